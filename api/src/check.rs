@@ -170,15 +170,16 @@ pub fn email(text: &str) -> Option<String> {
 }
 
 /// The mailbox behind a normalised e-mail address, as far as that is known: the text after a plus sign is a label that its owner chooses,
-/// and Gmail ignores dots. Other texts stay as they are.
+/// Gmail ignores dots, and all spellings of an internationalised domain have one ASCII form. Other texts stay as they are.
 #[must_use]
 pub fn mailbox(email: &str) -> String {
     let Some((local, domain)) = email.rsplit_once('@') else { return email.to_owned() };
     // Phone numbers begin with a plus sign.
     let name = local.split_once('+').map(|(name, _)| name).filter(|name| !name.is_empty()).unwrap_or(local);
-    match domain {
+    let domain = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
+    match domain.trim_end_matches('.') {
         "gmail.com" | "googlemail.com" => format!("{}@gmail.com", name.replace('.', "")),
-        _ => format!("{name}@{domain}"),
+        domain => format!("{name}@{domain}"),
     }
 }
 
@@ -202,6 +203,10 @@ mod tests {
             ("a.da@example.org", "a.da@example.org"),
             ("a.d.a+7@googlemail.com", "ada@gmail.com"),
             ("+491701234567@sms.example", "+491701234567@sms.example"),
+            ("ada@b\u{fc}cher.example", "ada@xn--bcher-kva.example"),
+            ("ada@bu\u{308}cher.example", "ada@xn--bcher-kva.example"),
+            ("ada@xn--bcher-kva.example", "ada@xn--bcher-kva.example"),
+            ("a.da@\u{ff47}mail\u{3002}com\u{3002}", "ada@gmail.com"),
             ("ven_1", "ven_1"),
         ] {
             assert_eq!(mailbox(email), expected);

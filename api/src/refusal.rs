@@ -193,18 +193,20 @@ pub fn promo_refused(reason: PromoReason) -> HttpProblem {
 /// The problem for a person whom a queue does not let in.
 #[must_use]
 pub fn queue_refused(reason: QueueReason) -> HttpProblem {
-    let detail = match reason {
+    let (code, detail) = match reason {
         QueueReason::AdmissionRequired => {
             return HttpProblem::new(
                 Code::AdmissionRequired,
                 "Buyers of this event enter from a queue, for a limited time. Join the queue or enter first.",
             );
         }
-        QueueReason::Paused => "The queue is paused. Nobody loses their place.",
-        QueueReason::JoinAgain => "Join the queue again. Your time to buy is over, or the cluster was restored from a backup.",
-        QueueReason::NotYourTurn => "Other people are before you.",
+        QueueReason::Paused => (Code::NotYourTurn, "The queue is paused. Nobody loses their place."),
+        QueueReason::JoinAgain => {
+            (Code::JoinAgain, "Join the queue again. Your time to buy is over, or the cluster was restored from a backup.")
+        }
+        QueueReason::NotYourTurn => (Code::NotYourTurn, "Other people are before you."),
     };
-    HttpProblem::new(Code::NotYourTurn, detail).with("reason", json::queue_reason(reason).into())
+    HttpProblem::new(code, detail).with("reason", json::queue_reason(reason).into())
 }
 
 fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {

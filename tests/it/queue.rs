@@ -42,6 +42,7 @@ async fn only_people_who_entered_can_hold_seats() {
     let queue = Queue::open(&staff, 4, || at_second(3600)).await;
     let fan = queue.person(buyer(1), "ann").await;
     let _ = shop::hold(&fan.client, &queue.event, &[0]).await.problem(403, "admission_required");
+    assert_eq!(fan.enter().await.problem(409, "join_again")["retryable"], false);
     let place = fan.join().await;
     assert_eq!((&place["number"], &place["early"]), (&json!(0), &json!(true)));
     for node in &nodes {
@@ -63,6 +64,18 @@ async fn only_people_who_entered_can_hold_seats() {
     assert!(matches!(shop::pay(&there.client, &queue.event, &shop::id(&held)).await.status, 200 | 201));
     let _ = there.hold(&session, &[1]).await.problem(403, "admission_required");
     shop::eventually("a new place after a purchase", PATIENCE, async || (there.join().await["number"] != 0).then_some(())).await;
+}
+
+#[tokio::test]
+async fn organisers_are_told_what_is_wrong_with_their_times() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &shop::Terms::free(1)).await;
+    let terms = json!({"closes_at": "2099-01-01T00:00:00Z", "active_max": 1, "rate_max": 1});
+    let problem = staff.post(&format!("/event/{event}/queue/create"), &terms).await.problem(422, "validation_failed");
+    assert!(problem["detail"].as_str().is_some_and(|detail| detail.contains("before the end of the sale")), "{problem}");
+    let queue = Queue::with_beacon(&staff, 1, || at_second(3600), Some("lottery")).await;
+    let problem = staff.post(&format!("{}/beacon", queue.path()), &json!({"value": "7"})).await;
+    assert!(problem.text.contains("people can still join early"), "{}", problem.text);
 }
 
 #[tokio::test]

@@ -45,4 +45,7 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     assert!(matches!(paid.status, 200 | 201), "{}", paid.text);
     assert_eq!(shop::tickets(&ada).await.0.len(), 1);
     let _ = ada.get(&path).await.problem(404, "not_found");
+
+    let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
+    let _ = ben.get(&path).await.problem(404, "not_found");
 }

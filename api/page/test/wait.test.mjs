@@ -314,13 +314,13 @@ test("an account joins without a code, unless it is logged out", async () => {
 test("a turn that is over leads to the end of the queue", async () => {
   const stored = new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(1)[1], position: "0000000000000001", life: 0 } })]]);
   const answers = {
-    "POST /event/evt_1/queue/enter": refused(409, "not_your_turn", { reason: "join_again" }),
+    "POST /event/evt_1/queue/enter": refused(409, "join_again", { reason: "join_again" }),
     "POST /event/evt_1/queue": place(20, { position: "8000000000000020" }),
   };
   const seen = await visit(serverOf({ threshold: "0000000000000002" }, answers), stored);
   assert.equal(seen.shown("title"), "It is your turn");
   await seen.submit();
-  assert.deepEqual([seen.shown("title"), seen.shown("go"), seen.shown("error")], ["Join the queue", "Join the queue", "not_your_turn."]);
+  assert.deepEqual([seen.shown("title"), seen.shown("go"), seen.shown("error")], ["Join the queue", "Join the queue", "join_again."]);
   await seen.submit();
   assert.deepEqual([seen.shown("title"), seen.shown("error")], ["You are number 9,899,903", ""]);
   seen.close();

@@ -28,6 +28,7 @@ pub enum Code {
     SoldOut,
     SaleRoundChanged,
     NotYourTurn,
+    JoinAgain,
     SaleMoveRefused,
     PaymentInProgress,
     TooOften,
@@ -134,8 +135,9 @@ static TABLE: &[Entry] = &[
         "The sale_round of the request is over, and this request will never succeed. Seats are on sale again in the given sale_round: send \
          a new request with it and a new Idempotency-Key."),
     entry(Code::NotYourTurn, "not_your_turn", 409, "Not your turn yet", true,
-        "reason says what to do. wait: try again when your position is below the threshold. paused: nobody enters at the moment. \
-         join_again: your number is used up or was lost in a restore, so join again."),
+        "reason says what to do. wait: try again when your position is below the threshold. paused: nobody enters at the moment."),
+    entry(Code::JoinAgain, "join_again", 409, "No place in the queue", false,
+        "You have not joined, your place is used up, or it was lost in a restore. Join the queue, and enter when your turn comes."),
     entry(Code::SaleMoveRefused, "sale_move_refused", 409, "Sale cannot change to this state", false,
         "state is the state of the sale. For example, only a paused sale can be resumed, and a cancelled sale stays cancelled."),
     entry(Code::PaymentInProgress, "payment_in_progress", 409, "Payment in progress", true,

@@ -98,7 +98,7 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
             let opens_at = answer::<Rfc3339>(schemas);
             vec![("state", true, answer::<Named<SaleStage>>(schemas)), ("opens_at", false, opens_at)]
         }
-        Code::NotYourTurn => vec![("reason", true, answer::<Named<QueueReason>>(schemas))],
+        Code::NotYourTurn | Code::JoinAgain => vec![("reason", true, answer::<Named<QueueReason>>(schemas))],
         Code::SaleMoveRefused => vec![("state", true, answer::<Named<SaleState>>(schemas))],
         Code::HoldExpired | Code::HoldEnded => vec![("state", true, answer::<Named<HoldState>>(schemas))],
         Code::VersionMismatch => vec![("current", false, count())],

@@ -131,7 +131,12 @@ impl Transaction<'_> {
         if queue.draw.as_ref() == Some(&draw) {
             return DONE_BEFORE;
         }
-        self.is_due(QueueStep::Draw)?;
+        self.is_due(QueueStep::Draw).map_err(|_| match (&queue.closing, &queue.draw) {
+            (None, _) => wrong("the draw is not due: people can still join early"),
+            (_, Some(_)) => wrong("the draw has already taken place"),
+            (Some(Closing { early: 0, .. }), _) => wrong("there is no draw, because nobody joined early"),
+            _ => wrong("the draw is not due: it needs the beacon's first value from a minute after the list was closed"),
+        })?;
         if !queue.is_valid(&draw) {
             return Err(wrong("the draw does not match the commitment, the terms or the join list"));
         }

@@ -53,6 +53,9 @@ impl Queues for Service {
         terms: QueueTerms,
     ) -> Answer<Written<DrawView>> {
         self.own_event(cx, caller, event).await?;
+        if terms.closes_at >= self.sale_end(event) {
+            return Err(invalid("/closes_at", "out_of_range", "must be before the end of the sale, or nobody could buy"));
+        }
         // A new node does not know the life of the cluster before it has data.
         self.barrier(cx, self.event_group(event)).await?;
         let commitment = self.next_commitment(event)?;

@@ -42,7 +42,8 @@ impl Waitlists for Service {
 
     async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<WaitlistView>> {
         let own = |ledger: &SeatLedger| ledger.event(event)?.waitlist_entry(caller.user, ledger.now());
-        self.find(cx, self.seats(event)?, own).await?.ok_or(Failure::NotFound("waiting list entry"))
+        let found = self.find(cx, self.seats(event)?, own).await?;
+        found.filter(|found| self.can_get_seats(event, &found.value)).ok_or(Failure::NotFound("waiting list entry"))
     }
 
     async fn waitlists(&self, cx: Context, caller: Caller) -> Answer<Vec<(EventId, WaitlistView)>> {
@@ -52,7 +53,14 @@ impl Waitlists for Service {
             let ledger = replica.read();
             found.extend(ledger.events().filter_map(|sale| Some((sale.id(), sale.waitlist_entry(caller.user, ledger.now())?))));
         }
-        found.retain(|(event, entry)| entry.offer.is_some() || !self.is_over(*event));
+        found.retain(|(event, entry)| self.can_get_seats(*event, entry));
         Ok(found)
+    }
+}
+
+impl Service {
+    /// Whether an entry can still lead to seats. After the sale, only an open offer can.
+    fn can_get_seats(&self, event: EventId, entry: &WaitlistView) -> bool {
+        entry.offer.is_some() || !self.is_over(event)
     }
 }

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::error::Code::{
-    AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, NotYourTurn, PaymentInProgress, Restoring, SaleNotOn, WrongState,
+    AdmissionRequired, EmailUnconfirmed, Forbidden, JoinAgain, LimitReached, NotYourTurn, PaymentInProgress, Restoring, SaleNotOn, WrongState,
 };
 use crate::json::{
     BeaconBody, BypassBody, ListOut, QueueBody, QueueCodeOut, QueueDrawOut, QueueEntryOut, QueueOut, QueuePassBody, QueuePassOut,
@@ -55,7 +55,7 @@ fn people() -> Vec<Operation> {
             )
             .header(PASS)
             .gives(200, "The session.", answer::<QueueSessionOut>)
-            .refused(&[NotYourTurn, SaleNotOn, WrongState, AdmissionRequired]),
+            .refused(&[NotYourTurn, JoinAgain, SaleNotOn, WrongState, AdmissionRequired]),
     ]
 }
 
