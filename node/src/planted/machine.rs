@@ -12,6 +12,8 @@
 //! | `join-before-commit` | people who join a queue get their place although only the leader has them in its list |
 //! | `number-not-checked` | people enter from a queue with the first number of the join list, not with their own |
 //! | `threshold-before-commit` | the leader lets people enter from a queue by a threshold that the other nodes do not know |
+//! | `draw-has-strangers` | somebody who never joined is added to the join list, and takes part in the draw |
+//! | `draw-miscounts` | the draw counts only one person, so the first step of the threshold lets everyone in |
 //! | `outbox-forgets` | tickets and orders count as delivered to their accounts, but are not stored there |
 
 use std::io;
@@ -19,7 +21,7 @@ use std::sync::Arc;
 
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{AccountCommand, QueueCommand, SeatCommand};
-use boxoffice_ledger::ids::RequestId;
+use boxoffice_ledger::ids::{PersonId, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::outcome::{Answer, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -90,6 +92,14 @@ fn change_for_seats(seats: &Replica<SeatLedger>, command: &[u8], leads: bool) ->
         }
         SeatCommand::Queue(QueueCommand::Join { .. }) if has("join-before-commit") && !leads => {
             Some((SeatLedger::encode_command(&SeatCommand::Pulse).into(), None))
+        }
+        SeatCommand::Queue(QueueCommand::Join { people, .. }) if has("draw-has-strangers") => {
+            people.push(PersonId(!people.first()?.0));
+            Some((SeatLedger::encode_command(&command).into(), None))
+        }
+        SeatCommand::Queue(QueueCommand::Draw { distinct, .. }) if has("draw-miscounts") => {
+            *distinct = 1;
+            Some((SeatLedger::encode_command(&command).into(), None))
         }
         SeatCommand::Queue(QueueCommand::Enter { number, .. }) if has("number-not-checked") => {
             *number = 0;

@@ -38,6 +38,8 @@ pub struct Client {
     /// The sale rounds that it has seen.
     rounds: BTreeMap<EventId, SaleRound>,
     acknowledged: Vec<(Intent, Done)>,
+    /// Its holds that have failed since it last released seats.
+    failed: Vec<Intent>,
     /// People who want to enter from a queue, if an event has one.
     people: Option<People>,
     stop: Arc<AtomicBool>,
@@ -77,11 +79,12 @@ impl Client {
         let user = UserId::new(BEGIN_US / 1000, slot, u128::from(rng.next()));
         let (caller, rounds) = (Caller { user, role: Role::Customer }, BTreeMap::new());
         let people = queue.map(|queue| People::new(queue, user));
-        Self { world, history, rng, caller, events, rounds, acknowledged: Vec::new(), people, stop }
+        Self { world, history, rng, caller, events, rounds, acknowledged: Vec::new(), failed: Vec::new(), people, stop }
     }
 
     /// Runs until the client is stopped.
     pub async fn run(mut self) {
+        self.read().await;
         while !self.stop.load(Ordering::Relaxed) {
             sleep(Duration::from_millis(self.rng.range(1, self.world.options.think_ms))).await;
             if let Some(people) = &mut self.people
@@ -140,7 +143,12 @@ impl Client {
             4 => Op::Extend(event, hold),
             _ => Op::Pay(event, hold),
         };
+        let is_release = matches!(op, Op::Release(..));
         self.write(op).await;
+        if is_release {
+            // Seats are back, but a hold that was refused must stay refused.
+            std::mem::take(&mut self.failed).iter().for_each(|intent| self.copy(intent));
+        }
     }
 
     async fn write(&mut self, op: Op) {
@@ -149,8 +157,10 @@ impl Client {
         if matches!(intent.op, Op::Hold(..)) {
             self.copy(&intent);
         }
-        if let Some(done) = settle(&self.world, &self.history, &self.rng, &intent, TRIES).await {
-            self.acknowledged.push((intent, done));
+        match settle(&self.world, &self.history, &self.rng, &intent, TRIES).await {
+            Some(done) => self.acknowledged.push((intent, done)),
+            None if matches!(intent.op, Op::Hold(..)) => self.failed.push(intent),
+            None => {}
         }
     }
 

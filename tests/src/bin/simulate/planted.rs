@@ -5,7 +5,7 @@ use std::time::Instant;
 use super::batch::{self, Job};
 
 /// All planted bugs. `raft/src/planted` and `node/src/planted` describe them.
-pub const BUGS: [&str; 22] = [
+pub const BUGS: [&str; 24] = [
     "skip-fsync",
     "ack-before-flush",
     "snapshot-not-synced",
@@ -24,6 +24,8 @@ pub const BUGS: [&str; 22] = [
     "join-before-commit",
     "number-not-checked",
     "threshold-before-commit",
+    "draw-has-strangers",
+    "draw-miscounts",
     "outbox-forgets",
     "double-charge",
     "free-without-answer",
