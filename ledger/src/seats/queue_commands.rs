@@ -135,7 +135,7 @@ impl Transaction<'_> {
             (None, _) => wrong("the draw is not due: people can still join early"),
             (_, Some(_)) => wrong("the draw has already taken place"),
             (Some(Closing { early: 0, .. }), _) => wrong("there is no draw, because nobody joined early"),
-            _ => wrong("the draw is not due: it needs the beacon's first value from a minute after the list was closed"),
+            _ => wrong("the draw is not due: the beacon's value counts from a minute after the close"),
         })?;
         if !queue.is_valid(&draw) {
             return Err(wrong("the draw does not match the commitment, the terms or the join list"));
