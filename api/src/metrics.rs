@@ -32,6 +32,7 @@ type Labels = [(&'static str, &'static str); 1];
 pub struct Metrics {
     reads: Histogram,
     writes: Histogram,
+    unavailable: Histogram,
     answers: Counters,
     refusals: Counters,
     bad_handshakes: Counter,
@@ -43,6 +44,7 @@ impl Default for Metrics {
         Self {
             reads: histogram(),
             writes: histogram(),
+            unavailable: histogram(),
             answers: Counters::new(CLASSES.len()),
             refusals: Counters::new(Code::all().count()),
             bad_handshakes: Counter::default(),
@@ -55,6 +57,9 @@ impl Metrics {
     pub fn answered(&self, is_read: bool, status: u16, took: Duration) {
         let histogram = if is_read { &self.reads } else { &self.writes };
         histogram.observe(took.as_secs_f64());
+        if status == 503 {
+            self.unavailable.observe(took.as_secs_f64());
+        }
         let class = usize::from(status / 100).clamp(1, CLASSES.len()) - 1;
         self.answers.count(class, [("class", CLASSES[class])]);
     }
@@ -81,6 +86,7 @@ impl Metrics {
             self.reads.clone(),
         );
         registry.register("http_write_seconds", "Like http_read_seconds, for all other methods", self.writes.clone());
+        registry.register("http_unavailable_seconds", "Time to refuse requests with status 503", self.unavailable.clone());
         registry.register("http_answers", "Responses by status class", self.answers.family.clone());
         registry.register("http_problems", "Error responses by error code", self.refusals.family.clone());
         registry.register("http_bad_handshakes", "Failed TLS handshakes", self.bad_handshakes.clone());

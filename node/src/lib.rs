@@ -21,6 +21,7 @@ mod mail;
 pub mod media;
 mod members;
 pub mod new_id;
+mod overload;
 mod passwords;
 pub mod payment;
 #[cfg(feature = "crash-points")]

@@ -36,6 +36,7 @@ use crate::join_list::{JoinLists, SharedFiles};
 use crate::journal::Journal;
 use crate::mail::{FileMailer, Mailer, SmtpMailer};
 use crate::media::Library;
+use crate::overload::HoldLimiter;
 use crate::passwords::Passwords;
 use crate::replica::Replica;
 use crate::search_index::Searching;
@@ -195,6 +196,7 @@ pub(crate) fn assemble(
         beacon: Beacon::new(&config.beacon),
         provider: outside.provider,
         pacer: outside.pacer,
+        hold_limiters: config.groups.event_groups().map(|group| (group, HoldLimiter::default())).collect(),
         sold_out_holds: config.groups.event_groups().map(|group| (group, Semaphore::new(SOLD_OUT_HOLDS_MAX))).collect(),
         bank_time_ms: config.payment.bank_time_ms(),
         keyring: outside.keyring,

@@ -43,6 +43,20 @@ fn all_seats_are_sold_and_checked() {
 }
 
 #[test]
+fn an_overload_is_measured() {
+    let output = Command::new(binary::boxoffice())
+        .args(["bench", "overload", "--seats", "5000", "--clients", "2", "--warm-up", "0", "--seconds", "1", "--rounds", "1"])
+        .args(["--output", "json", "--config"])
+        .arg(cluster().config(1))
+        .output()
+        .expect("the command runs");
+    // The command also compares every node's seats with the acknowledged sales.
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let round: Value = serde_json::from_slice(&output.stdout).expect("one JSON object");
+    assert!(["best", "half", "twice"].iter().any(|sale| round[sale]["accepted_per_second"].as_f64() > Some(0.0)), "{round}");
+}
+
+#[test]
 fn reads_are_measured_during_many_log_ins() {
     let output = Command::new(binary::boxoffice())
         .args(["bench", "login", "--clients", "4", "--seconds", "1", "--config"])

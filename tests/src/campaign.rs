@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use boxoffice_bench::client;
-use boxoffice_bench::load::{self, Progress, Tally, Workload};
+use boxoffice_bench::load::{self, Arrivals, Progress, Tally, Workload};
 use boxoffice_bench::verify;
 use boxoffice_ledger::command::Role;
 use jepsen::disk::Disk;
@@ -106,7 +106,7 @@ impl Campaign {
             buyers: Arc::new((0..self.clients).map(|_| cluster.someone(Role::Customer)).collect()),
             payment_method: shop::CARD_THAT_PAYS.into(),
             refused_percent: 20,
-            rate: Some(self.rate),
+            arrivals: Arrivals::Open(self.rate),
             at_most: None,
             threads: 1,
             run: self.seed,

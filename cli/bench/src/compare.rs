@@ -139,10 +139,8 @@ impl Bench {
         let cluster = Cluster::open(&args.config, &endpoints)?;
         let threads = cluster.config.threads.on(boxoffice_node::scheduling::cores()).http;
         let node = cluster.endpoints.first().context("the configuration has no member")?.clone();
-        let operator =
-            |node: &String| anyhow::Ok(Client::new(node.clone(), cluster.buyer(Role::Operator)?.token, new_id::entropy() as u64));
         Ok(Self {
-            operators: cluster.endpoints.iter().map(operator).collect::<anyhow::Result<_>>()?,
+            operators: cluster.clients(Role::Operator)?,
             generator: Builder::new_current_thread().enable_all().build()?,
             bare_runtime: Builder::new_multi_thread().worker_threads(threads).thread_name(BARE).enable_all().build()?,
             length: Duration::from_millis(args.millis),

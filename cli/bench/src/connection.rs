@@ -125,7 +125,7 @@ impl Head {
 /// The position of the first `needle` in `haystack`.
 #[must_use]
 pub fn find(haystack: &[u8], needle: &[u8]) -> Option<usize> {
-    haystack.windows(needle.len()).position(|window| window == needle)
+    memchr::memmem::find(haystack, needle)
 }
 
 /// The text after `"name":"` up to the next quote. Searches bytes instead of parsing JSON.

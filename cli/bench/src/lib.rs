@@ -6,8 +6,8 @@
 //!   address must be in `trusted_networks`, and `user_per_minute` must allow the load.
 //! - Closed loop: each client starts its next attempt when the last one is complete. Open loop: attempts start on schedule, and latency
 //!   counts from the scheduled time.
-//! - CPU time, fdatasync calls and log bytes come from the nodes' counters before and after the run; the generator's CPU time is reported
-//!   separately.
+//! - CPU time, fdatasync calls and log bytes come from the nodes' counters before the run, and after all tickets are delivered. The
+//!   generator's CPU time is reported separately.
 //! - At the end, the seat map of every node is compared with the acknowledged sales. With `--pricing demand`, every price is recomputed
 //!   from its recorded inputs.
 
@@ -16,6 +16,7 @@ pub mod chance;
 pub mod client;
 pub mod compare;
 pub mod connection;
+mod delivery;
 pub mod house;
 pub mod import;
 pub mod listings;
@@ -23,6 +24,7 @@ pub mod live;
 pub mod load;
 pub mod login;
 pub mod mix;
+mod overload;
 mod prices;
 pub mod queue;
 pub mod read;
@@ -51,8 +53,7 @@ use std::time::Duration;
 use boxoffice_ledger::command::Role;
 use clap::{Args, Subcommand, ValueEnum};
 
-use client::Client;
-use load::{Progress, Workload};
+use load::{Arrivals, Progress, Workload};
 use report::{Cost, Run};
 use setup::Cluster;
 
@@ -73,6 +74,9 @@ enum What {
     /// Sell every seat of an event, one seat for each booking.
     #[command(after_help = "Example:\n  boxoffice bench book --config node.toml --seats 50000 --clients 64,256")]
     Book(BookArgs),
+    /// Send twice as many buyers as the cluster can serve.
+    #[command(after_help = "Example:\n  boxoffice bench overload --config node.toml")]
+    Overload(overload::OverloadArgs),
     /// Measure reads while many users log in.
     #[command(after_help = "Example:\n  boxoffice bench login --config node.toml")]
     Login(login::LoginArgs),
@@ -179,6 +183,7 @@ struct BookArgs {
 pub fn run(args: &BenchArgs) -> anyhow::Result<ExitCode> {
     match &args.what {
         What::Book(args) => book(args),
+        What::Overload(args) => overload::run(args).map(|()| ExitCode::SUCCESS),
         What::Login(args) => login::run(args).map(|()| ExitCode::SUCCESS),
         What::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
         What::Refuse(args) => refuse::run(args).map(|()| ExitCode::SUCCESS),
@@ -214,10 +219,8 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     };
     let moving = args.pricing == PricingKind::Demand;
     let run = new_id::entropy() as u64;
-    let client =
-        |endpoint: &String, role: Role| -> anyhow::Result<Client> { Ok(Client::new(endpoint.clone(), cluster.buyer(role)?.token, run)) };
-    let mut coordinator = client(&cluster.endpoints[0], Role::Coordinator)?;
-    let mut nodes = cluster.endpoints.iter().map(|endpoint| client(endpoint, Role::Operator)).collect::<anyhow::Result<Vec<_>>>()?;
+    let (mut coordinator, mut nodes) = (cluster.clients(Role::Coordinator)?.remove(0), cluster.clients(Role::Operator)?);
+    let rate = (args.mode == Loop::Open).then_some(args.rate);
     let terms = if moving { prices::demand(price) } else { serde_json::Value::Null };
     let event = runtime.block_on(setup::put_on_sale_with(&mut coordinator, args.seats, price, terms))?;
     let workload = Workload {
@@ -227,7 +230,7 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
         buyers: Arc::new((0..clients).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
         payment_method: "pm_test_ok".into(),
         refused_percent: args.refused_percent,
-        rate: (args.mode == Loop::Open).then_some(args.rate),
+        arrivals: rate.map_or(Arrivals::Closed, Arrivals::Open),
         at_most: args.seconds.map(Duration::from_secs),
         threads: args.threads,
         run,
@@ -235,7 +238,16 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     let before = runtime.block_on(Cost::read(&mut nodes))?;
     let own_before = report::own_cpu_us()?;
     let backups = args.backups.then(|| backups::Backups::start(cluster)).transpose()?;
-    let tally = load::run(&workload, &Arc::new(Progress::default()))?;
+    let progress = Arc::new(Progress::default());
+    let (tally, measured) = std::thread::scope(|scope| {
+        let measuring = scope.spawn(|| runtime.block_on(delivery::measure(cluster, &event, args.seats, clients as u32, &progress)));
+        let tally = load::run(&workload, &progress);
+        progress.stop();
+        (tally, measuring.join())
+    });
+    let (mut tally, (delays, sales)) = (tally?, measured.map_err(|_| anyhow::anyhow!("a buyer panicked"))??);
+    tally.sales.extend(sales);
+    runtime.block_on(delivery::finish(&mut nodes[0]))?;
     let own_cpu_us = report::own_cpu_us()?.saturating_sub(own_before);
     let cost = runtime.block_on(Cost::read(&mut nodes))?.since(before);
     let backups = backups.map(backups::Backups::end).transpose()?;
@@ -246,5 +258,5 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     if let Some(path) = &args.record {
         runtime.block_on(prices::record(&cluster.endpoints, coordinator.token(), &event, path))?;
     }
-    Ok(Run { event, clients, rate: workload.rate, payment, tally, cost, own_cpu_us, backups, violations })
+    Ok(Run { event, clients, rate, payment, tally, delays, cost, own_cpu_us, backups, violations })
 }

@@ -27,7 +27,7 @@ use tokio::sync::watch as signal;
 use tokio::task::LocalSet;
 
 use super::client::Client;
-use super::load::{self, Progress, Tally, Workload};
+use super::load::{self, Arrivals, Progress, Tally, Workload};
 use super::setup::{self, Cluster};
 use super::socket::Socket;
 use super::watch::Watched;
@@ -143,7 +143,7 @@ fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs
         buyers: Arc::new((0..BUYERS).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
         payment_method: "any".into(),
         refused_percent: 0,
-        rate: Some(f64::from(args.seats) / args.seconds as f64),
+        arrivals: Arrivals::Open(f64::from(args.seats) / args.seconds as f64),
         at_most: None,
         threads: 1,
         run,

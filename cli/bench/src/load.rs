@@ -46,14 +46,24 @@ pub struct Workload {
     pub payment_method: String,
     /// The percentage of attempts that ask for a sold seat.
     pub refused_percent: u64,
-    /// Attempts per second over all clients; `None` = closed loop.
-    pub rate: Option<f64>,
+    pub arrivals: Arrivals,
     /// The time limit, if seats are left.
     pub at_most: Option<Duration>,
     /// Operating-system threads that generate load.
     pub threads: usize,
     /// Separates the idempotency keys of this run from those of others.
     pub run: u64,
+}
+
+/// When attempts start.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Arrivals {
+    /// When a client's last attempt is complete.
+    Closed,
+    /// This many per second, over all clients.
+    Open(f64),
+    /// The same, but a buyer gives up if their hold gets 503. The next one asks for that seat.
+    Impatient(f64),
 }
 
 /// The progress of a run. It can be read during the run.
@@ -86,6 +96,16 @@ impl Progress {
         self.sold.load(Ordering::Relaxed)
     }
 
+    /// The next seat that nobody has asked for, of an event with this many.
+    pub fn take_seat(&self, seats: u32) -> Option<u32> {
+        u32::try_from(self.next_seat.fetch_add(1, Ordering::Relaxed)).ok().filter(|seat| *seat < seats)
+    }
+
+    #[must_use]
+    pub fn is_stopped(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
     /// Lets every client complete its current attempt and stop.
     pub fn stop(&self) {
         self.stop.store(true, Ordering::Relaxed);
@@ -101,6 +121,8 @@ pub struct Sale {
     pub buyer: u32,
     /// When its hold was first sent, since the run started.
     pub begun: Duration,
+    /// When its hold was acknowledged, since the run started.
+    pub held: Duration,
     /// When the sale was acknowledged, since the run started.
     pub at: Duration,
 }
@@ -120,6 +142,8 @@ pub struct Tally {
     pub sales: Vec<Sale>,
     /// Attempts on sold seats that were refused, as expected.
     pub refused: u64,
+    /// When buyers gave up after a 503, since the run started.
+    pub gave_up: Vec<Duration>,
     /// Requests that were sent again.
     pub retries: u64,
     /// Seats with an unknown outcome.
@@ -140,6 +164,7 @@ impl Tally {
             sale: histogram(),
             sales: Vec::new(),
             refused: 0,
+            gave_up: Vec::new(),
             retries: 0,
             unknown: Vec::new(),
             wrong: BTreeMap::new(),
@@ -154,6 +179,7 @@ impl Tally {
         self.sale += &other.sale;
         self.sales.extend(other.sales);
         self.refused += other.refused;
+        self.gave_up.extend(other.gave_up);
         self.retries += other.retries;
         self.unknown.extend(other.unknown);
         for (what, count) in other.wrong {
@@ -213,6 +239,8 @@ struct Client {
     fixed: String,
     /// The event's sale round; `None` = it has none.
     round: Option<String>,
+    /// The seat for which the last buyer gave up.
+    unsold: Option<u32>,
     request: Vec<u8>,
     keys: u64,
     chance: Chance,
@@ -225,6 +253,7 @@ impl Client {
             fixed: format!("Host: boxoffice\r\nAuthorization: Bearer {token}\r\nContent-Type: application/json\r\n"),
             sender: Sender::new(&workload.endpoints, number, BACK_OFF),
             round: None,
+            unsold: None,
             request: Vec::with_capacity(1024),
             keys: 0,
             chance: Chance::new(number as u64 ^ workload.run),
@@ -244,26 +273,24 @@ impl Client {
                 self.try_taken(taken, begun).await;
                 continue;
             }
-            let seat = self.progress.next_seat.fetch_add(1, Ordering::Relaxed);
-            match u32::try_from(seat) {
-                Ok(seat) if seat < self.workload.seats => self.buy(seat, begun).await,
-                _ => return,
-            }
+            let Some(seat) = self.unsold.take().or_else(|| self.progress.take_seat(self.workload.seats)) else { return };
+            self.buy(seat, begun).await;
         }
     }
 
     /// Waits until the next attempt is due. `None` when the run is over.
     async fn next_start(&self) -> Option<Instant> {
-        let start = match self.workload.rate {
-            None => Instant::now(),
-            Some(rate) => {
+        let start = match self.workload.arrivals {
+            Arrivals::Closed => Instant::now(),
+            Arrivals::Open(rate) | Arrivals::Impatient(rate) => {
                 let arrival = self.progress.next_arrival.fetch_add(1, Ordering::Relaxed);
                 let due = self.progress.began + Duration::from_secs_f64(arrival as f64 / rate);
-                sleep_until(due.into()).await;
+                let end = self.workload.at_most.map_or(due, |limit| self.progress.began + limit);
+                sleep_until(due.min(end).into()).await;
                 due
             }
         };
-        let over = self.progress.stop.load(Ordering::Relaxed)
+        let over = self.progress.is_stopped()
             || self.workload.at_most.is_some_and(|limit| self.progress.began.elapsed() >= limit)
             || self.progress.next_seat.load(Ordering::Relaxed) >= u64::from(self.workload.seats);
         (!over).then_some(start)
@@ -279,7 +306,8 @@ impl Client {
         let path = format!("/event/{}/hold", self.workload.event);
         loop {
             let round = self.round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
-            let answer = self.send(&path, &format!("{{\"seats\":[{seat}]{round}}}"), "id").await?;
+            let gives_up = matches!(self.workload.arrivals, Arrivals::Impatient(_));
+            let answer = self.send(&path, &format!("{{\"seats\":[{seat}]{round}}}"), gives_up).await?;
             if answer.text != "sale_round_changed" {
                 return Some(answer);
             }
@@ -292,6 +320,10 @@ impl Client {
             self.tally.borrow_mut().unknown.push(seat);
             return;
         };
+        if held.status == 503 {
+            self.unsold = Some(seat);
+            return self.tally.borrow_mut().gave_up.push(self.progress.elapsed());
+        }
         if held.status != 201 {
             self.note_wrong("hold", &held);
             return;
@@ -300,7 +332,7 @@ impl Client {
         let paying = Instant::now();
         let path = format!("/event/{}/hold/{}/pay", self.workload.event, held.text);
         let body = format!("{{\"payment_method\":\"{}\"}}", self.workload.payment_method);
-        let Some(paid) = self.send(&path, &body, "id").await else {
+        let Some(paid) = self.send(&path, &body, false).await else {
             self.tally.borrow_mut().unknown.push(seat);
             return;
         };
@@ -317,6 +349,7 @@ impl Client {
             seat,
             buyer: self.number as u32,
             begun: begun.saturating_duration_since(self.progress.began),
+            held: paying.saturating_duration_since(self.progress.began),
             at: self.progress.began.elapsed(),
         });
     }
@@ -334,8 +367,8 @@ impl Client {
         }
     }
 
-    /// Sends a write, and repeats it with the same key until its outcome is definite.
-    async fn send(&mut self, path: &str, body: &str, field: &str) -> Option<Definite> {
+    /// Sends a write, and repeats it with the same key until its outcome is definite. With `gives_up`, a 503 ends it, too.
+    async fn send(&mut self, path: &str, body: &str, gives_up: bool) -> Option<Definite> {
         self.keys += 1;
         let Self { fixed, workload, number, keys, .. } = self;
         self.request.clear();
@@ -346,10 +379,12 @@ impl Client {
                 .as_bytes(),
         );
         let read = |reply: Reply<'_>| {
-            let field = if reply.status < 300 { field } else { "code" };
+            let field = if reply.status < 300 { "id" } else { "code" };
             let text = text_field(reply.body, field).unwrap_or_default().to_owned();
-            Definite { status: reply.status, text, round: text_field(reply.body, "sale_round").map(str::to_owned) }
+            let round = if text == "sale_round_changed" { text_field(reply.body, "sale_round") } else { None };
+            Definite { status: reply.status, text, round: round.map(str::to_owned) }
         };
+        self.sender.gives_up = gives_up;
         let answer = self.sender.send(&self.request, PATIENCE, read).await;
         self.tally.borrow_mut().retries += std::mem::take(&mut self.sender.retries);
         answer

@@ -28,7 +28,7 @@ use tokio::task::LocalSet;
 
 use super::client::Client;
 use super::connection::Connection;
-use super::load::{self, Progress, Tally, Workload};
+use super::load::{self, Arrivals, Progress, Tally, Workload};
 use super::setup::{self, Cluster};
 use super::{EXIT_VIOLATION, Output};
 use boxoffice_node::new_id;
@@ -164,7 +164,7 @@ fn prepare(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &MixArgs,
         buyers: Arc::new((0..args.clients.max(1)).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
         payment_method: "any".into(),
         refused_percent: 0,
-        rate,
+        arrivals: rate.map_or(Arrivals::Closed, Arrivals::Open),
         at_most: Some(Duration::from_secs(args.seconds)),
         threads: 1,
         run,

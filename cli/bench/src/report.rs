@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::backups::Made;
 use super::client::Client;
+use super::delivery::Delays;
 use super::load::Tally;
 
 /// The sum of all nodes' counters.
@@ -92,6 +93,7 @@ pub struct Run {
     /// "free" or "test".
     pub payment: &'static str,
     pub tally: Tally,
+    pub delays: Delays,
     pub cost: Cost,
     /// The CPU time of this process during the run, in microseconds.
     pub own_cpu_us: u64,
@@ -138,6 +140,7 @@ impl Run {
                 "refuse": percentiles(&self.tally.refuse),
                 "sale": percentiles(&self.tally.sale),
             },
+            "listed_within_ms": {"ticket": self.delays.ticket.as_millis(), "order": self.delays.order.as_millis()},
             "server_cpu_seconds_per_10000_sold": self.per_sold(self.cost.cpu_us) / 100.0,
             "generator_cpu_seconds_per_10000_sold": self.per_sold(self.own_cpu_us) / 100.0,
             "log_bytes_per_sold": self.per_sold(self.cost.log_bytes),
@@ -163,6 +166,7 @@ impl Run {
             let at = |quantile: f64| histogram.value_at_quantile(quantile) as f64 / 1000.0;
             line(&format!("{name} p50 / p99 / p99.9"), format!("{:.2} / {:.2} / {:.2} ms", at(0.5), at(0.99), at(0.999)));
         }
+        line("ticket / order listed within", format!("{} / {} ms", self.delays.ticket.as_millis(), self.delays.order.as_millis()));
         line("server CPU per 10,000 sold", format!("{:.2} s over all nodes", self.per_sold(self.cost.cpu_us) / 100.0));
         line("generator CPU per 10,000 sold", format!("{:.2} s", self.per_sold(self.own_cpu_us) / 100.0));
         line("log bytes per sold seat", format!("{:.0} over all nodes", self.per_sold(self.cost.log_bytes)));

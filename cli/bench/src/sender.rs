@@ -17,6 +17,8 @@ pub struct Sender {
     connections: Vec<Connection>,
     current: usize,
     back_off_max: Duration,
+    /// Whether a 503 to the first try is returned instead of retried. After other tries, the request may still have taken effect.
+    pub gives_up: bool,
     /// How often a request was sent again.
     pub retries: u64,
 }
@@ -27,15 +29,15 @@ impl Sender {
     #[must_use]
     pub fn new(endpoints: &[String], number: usize, back_off_max: Duration) -> Self {
         let connections: Vec<_> = endpoints.iter().cloned().map(Connection::new).collect();
-        Self { current: number % connections.len().max(1), connections, back_off_max, retries: 0 }
+        Self { current: number % connections.len().max(1), connections, back_off_max, gives_up: false, retries: 0 }
     }
 
     /// Sends a request. Returns what `read` makes of the definite response; `None` if there is none in time.
     pub async fn send<T>(&mut self, request: &[u8], patience: Duration, read: impl FnOnce(Reply<'_>) -> T) -> Option<T> {
-        let (since, mut back_off) = (Instant::now(), BACK_OFF);
+        let (since, mut back_off, mut gives_up) = (Instant::now(), BACK_OFF, self.gives_up);
         loop {
             let is_unavailable = match self.connections[self.current].exchange(request, TRY_PATIENCE).await {
-                Ok(reply) if !is_retryable(reply.status, reply.body) => return Some(read(reply)),
+                Ok(reply) if !is_retryable(reply.status, reply.body) || (gives_up && reply.status == 503) => return Some(read(reply)),
                 Ok(reply) => reply.status == 503,
                 Err(Lost::NotSent | Lost::NoAnswer) => true,
             };
@@ -45,6 +47,7 @@ impl Sender {
             if is_unavailable {
                 self.current = (self.current + 1) % self.connections.len();
             }
+            gives_up = false;
             self.retries += 1;
             sleep(back_off).await;
             back_off = (back_off * 2).min(self.back_off_max);

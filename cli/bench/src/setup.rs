@@ -65,6 +65,15 @@ impl Cluster {
         self.token(user, role).map(|token| Buyer { user: user.to_string(), token })
     }
 
+    /// A client of each node, all for one new account with this role.
+    ///
+    /// # Errors
+    /// When signing fails.
+    pub fn clients(&self, role: Role) -> anyhow::Result<Vec<Client>> {
+        let token = self.buyer(role)?.token;
+        Ok(self.endpoints.iter().map(|node| Client::new(node.clone(), token.clone(), new_id::entropy() as u64)).collect())
+    }
+
     /// A token for an account id.
     ///
     /// # Errors

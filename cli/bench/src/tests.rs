@@ -6,7 +6,7 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use super::load::{Buyer, Progress, Tally, Workload, run};
+use super::load::{Arrivals, Buyer, Progress, Tally, Workload, run};
 
 /// The fake server's seats and remembered outcomes.
 #[derive(Default)]
@@ -97,7 +97,7 @@ fn sell(fault: u64, rate: Option<f64>) -> (Tally, Arc<Mutex<House>>) {
         buyers: Arc::new(vec![Buyer { user: "usr_1".into(), token: "t".into() }; 4]),
         payment_method: "any".into(),
         refused_percent: 20,
-        rate,
+        arrivals: rate.map_or(Arrivals::Closed, Arrivals::Open),
         at_most: None,
         threads: 2,
         run: 7,

@@ -461,7 +461,9 @@ fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
             Ok(json!({"number": body["number"], "early": body["early"], "position": body["position"]}))
         }
         ("enter", 200) => Ok(json!({})),
-        ("enter", 409) if matches!(code, "not_your_turn" | "join_again") => Err((body["reason"].as_str().unwrap_or(code).to_owned(), Value::Null)),
+        ("enter", 409) if matches!(code, "not_your_turn" | "join_again") => {
+            Err((body["reason"].as_str().unwrap_or(code).to_owned(), Value::Null))
+        }
         ("enter", 409) if code == "wrong_state" => Err((code.to_owned(), Value::Null)),
         (f @ ("pass" | "join" | "enter"), status) => Err((format!("unexpected response to {f}: {status} {code}"), Value::Null)),
         _ => seat::value(write, reply),

@@ -1,5 +1,7 @@
 //! Holding seats, and everything about a hold except its payment. Every change of a seat is a committed entry of the event's group.
 
+use std::time::Instant;
+
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     Answer, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision, SaleRound, SaleStage, Written,
@@ -34,12 +36,15 @@ impl Booking for Service {
         if let Some(applied) = self.decided_hold(request, event, &input, sale_round)? {
             return hold_of(applied);
         }
+        let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
+        let in_flight = limiter.admit(Instant::now()).ok_or(Failure::Overloaded(1_000))?;
         let _permit = self.permit_to_hold(event)?;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
         let HoldInput { choice, expect_total, promo, .. } = input;
         let command = SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        in_flight.committed(Instant::now());
         hold_of(applied)
     }
 

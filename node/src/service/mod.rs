@@ -68,6 +68,7 @@ use crate::feed::Feed;
 use crate::join_list::SharedFiles;
 use crate::mail::Mailer;
 use crate::media::Library;
+use crate::overload::HoldLimiter;
 use crate::passwords::Passwords;
 use crate::payment::PaymentProvider;
 use crate::payment::pacer::Pacer;
@@ -116,6 +117,8 @@ pub struct Service {
     pub shared_files: Arc<SharedFiles>,
     /// People who join queues, by event group.
     pub joins: BTreeMap<GroupId, Joins>,
+    /// Limits on holds during an overload, by event group.
+    pub hold_limiters: BTreeMap<GroupId, HoldLimiter>,
     /// Permits for holds that go to the log although nothing is left, by event group; see `booking.rs`.
     pub sold_out_holds: BTreeMap<GroupId, tokio::sync::Semaphore>,
     /// Fetches public random values for the draws of queues.

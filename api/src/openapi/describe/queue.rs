@@ -3,7 +3,8 @@
 use serde_json::json;
 
 use crate::error::Code::{
-    AdmissionRequired, EmailUnconfirmed, Forbidden, JoinAgain, LimitReached, NotYourTurn, PaymentInProgress, Restoring, SaleNotOn, WrongState,
+    AdmissionRequired, EmailUnconfirmed, Forbidden, JoinAgain, LimitReached, NotYourTurn, PaymentInProgress, Restoring, SaleNotOn,
+    WrongState,
 };
 use crate::json::{
     BeaconBody, BypassBody, ListOut, QueueBody, QueueCodeOut, QueueDrawOut, QueueEntryOut, QueueOut, QueuePassBody, QueuePassOut,
