@@ -7,6 +7,7 @@ use std::time::Duration;
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::Response;
+use futures::future::BoxFuture;
 
 use crate::auth::{KeyError, Tokens};
 use crate::backend::{Backend, Caller};
@@ -77,9 +78,9 @@ impl Api {
     }
 
     /// Answers a request that arrived on a connection from this address.
-    pub async fn answer(&self, request: Request, from: IpAddr) -> Response<Body> {
+    pub fn answer(&self, request: Request, from: IpAddr) -> BoxFuture<'static, Response<Body>> {
         let from = client(request.headers(), from, &self.edge.config.proxies);
-        dispatch::answer(&self.edge, request, from).await
+        dispatch::answer(&self.edge, request, from)
     }
 
     /// Answers a request at the port for probes, which serves no other routes.

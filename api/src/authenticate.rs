@@ -58,10 +58,10 @@ impl Who {
 ///
 /// # Errors
 /// 401 for invalid credentials, 403 for insufficient rights.
-pub async fn identify(edge: &Arc<Edge>, route: &Route, parts: &Parts, cx: Context) -> Result<Who, HttpProblem> {
+pub async fn identify(edge: &Arc<Edge>, route: &Route, parts: &Parts, cx: &Context) -> Result<Who, HttpProblem> {
     let who = find(edge, route.method, &parts.headers, cx).await?;
     if let Err(problem) = allow(route, &who) {
-        note_denied(edge, route, &who, cx);
+        note_denied(edge, route, &who, *cx);
         return Err(problem);
     }
     // Where no account is required, a key without the route's scope counts as no key: the program does not act for the key's owner.
@@ -69,10 +69,10 @@ pub async fn identify(edge: &Arc<Edge>, route: &Route, parts: &Parts, cx: Contex
     Ok(if matches!(&who, Who::Program(_, scopes) if !acts(scopes)) { Who::Visitor } else { who })
 }
 
-async fn find(edge: &Edge, method: Verb, headers: &HeaderMap, cx: Context) -> Result<Who, HttpProblem> {
+async fn find(edge: &Edge, method: Verb, headers: &HeaderMap, cx: &Context) -> Result<Who, HttpProblem> {
     Ok(match bearer(headers)? {
         Some(text) if api_key::is_key(text) => {
-            let (caller, scopes) = api_key::holder(&*edge.backend, cx, text).await?.ok_or_else(call::unauthenticated)?;
+            let (caller, scopes) = Box::pin(api_key::holder(&*edge.backend, *cx, text)).await?.ok_or_else(call::unauthenticated)?;
             Who::Program(caller, scopes)
         }
         Some(token) => Who::Person(edge.grant_of(token).ok_or_else(call::unauthenticated)?),
@@ -87,8 +87,8 @@ async fn find(edge: &Edge, method: Verb, headers: &HeaderMap, cx: Context) -> Re
 
 /// Whether the credentials of a stream's reader are still valid. A stream can stay open longer than its access token is valid.
 pub async fn still_is(edge: &Edge, caller: Caller, headers: &HeaderMap, cx: Context) -> bool {
-    let Ok(who) = find(edge, Verb::Get, headers, cx).await else { return false };
-    who.caller() == Some(caller) && check_standing(edge, &who, cx, Proof::OfReader).await.is_ok()
+    let Ok(who) = find(edge, Verb::Get, headers, &cx).await else { return false };
+    who.caller() == Some(caller) && check_standing(edge, &who, &cx, Proof::OfReader).await.is_ok()
 }
 
 /// Records a denied request in the audit trail, in the background.
@@ -122,7 +122,7 @@ pub fn must_be_proved(route: &Route) -> bool {
 ///
 /// # Errors
 /// 401 on all other routes.
-pub async fn with_access(edge: &Edge, route: &Route, who: Who, cx: Context, proof: Proof) -> Result<Who, HttpProblem> {
+pub async fn with_access(edge: &Edge, route: &Route, who: Who, cx: &Context, proof: Proof) -> Result<Who, HttpProblem> {
     if route.access == Access::Public {
         return Ok(Who::Visitor);
     }
@@ -136,13 +136,13 @@ pub async fn with_access(edge: &Edge, route: &Route, who: Who, cx: Context, proo
 ///
 /// # Errors
 /// 401 if it may not.
-async fn check_standing(edge: &Edge, who: &Who, cx: Context, proof: Proof) -> Result<(), HttpProblem> {
+async fn check_standing(edge: &Edge, who: &Who, cx: &Context, proof: Proof) -> Result<(), HttpProblem> {
     let Who::Person(grant) = who else { return Ok(()) };
     let mut standing = edge.backend.standing(grant);
     // Tokens issued with the cluster's secret have no account version that a quorum could confirm.
     let is_proved = proof != Proof::ByQuorum || grant.version.is_none();
     if standing == Standing::Unsure || (standing == Standing::Good && !is_proved) {
-        let confirmed = edge.backend.confirmed_standing(Context { freshness: Freshness::Linearizable, ..cx }, grant).await;
+        let confirmed = edge.backend.confirmed_standing(Context { freshness: Freshness::Linearizable, ..*cx }, grant).await;
         standing = if proof == Proof::OfReader { confirmed.unwrap_or(Standing::Good) } else { confirmed? };
     }
     if standing == Standing::Good { Ok(()) } else { Err(call::unauthenticated()) }

@@ -18,7 +18,7 @@ use crate::error::{Code, HttpProblem};
 use crate::json::Expand;
 
 /// Header with the oldest revision that an answer may reflect.
-const MIN_REVISION: HeaderName = HeaderName::from_static("boxoffice-min-revision");
+pub const MIN_REVISION: HeaderName = HeaderName::from_static("boxoffice-min-revision");
 
 /// Default number of items in a page.
 const PAGE_DEFAULT: usize = 25;

@@ -6,12 +6,13 @@ use std::sync::{Arc, LazyLock};
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, Method, Response, StatusCode, header};
-use hyper::body::Body as _;
+use futures::future::BoxFuture;
 
 use crate::call::Params;
 use crate::edge::Edge;
 use crate::endpoint::{Class, Route, Verb};
 use crate::error::Code;
+use crate::fast_path;
 use crate::pipeline;
 use crate::router::ROUTES;
 
@@ -35,17 +36,18 @@ static PATHS: LazyLock<matchit::Router<Methods>> = LazyLock::new(|| {
     paths
 });
 
-/// Answers a request from the client at this address.
-pub async fn answer(edge: &Arc<Edge>, request: Request, from: IpAddr) -> Response<Body> {
-    let head = request.method() == Method::HEAD;
-    let mut response = match PATHS.at(request.uri().path()) {
+/// Answers a request from the client at this address. The future is boxed at once: each future around it would copy it, and every open
+/// connection would reserve memory for it.
+pub fn answer(edge: &Arc<Edge>, request: Request, from: IpAddr) -> BoxFuture<'static, Response<Body>> {
+    if let Some(answer) = fast_path::answer(edge, &request, from) {
+        return answer;
+    }
+    let response = match PATHS.at(request.uri().path()) {
         Err(_) => pipeline::unrouted(edge, &request, Code::NotFound, from),
         Ok(found) => match verb(request.method()).and_then(|verb| found.value[verb as usize]) {
             Some(route) => {
                 let params = Params::decode(&found.params);
-                // Boxed, because the futures around it are copied several times for each request, and every open connection reserves memory
-                // for the outermost one.
-                Box::pin(pipeline::run(edge, route, params, request, from)).await
+                return Box::pin(pipeline::run(Arc::clone(edge), route, params, request, from));
             }
             None => {
                 let mut response = pipeline::unrouted(edge, &request, Code::MethodNotAllowed, from);
@@ -56,14 +58,7 @@ pub async fn answer(edge: &Arc<Edge>, request: Request, from: IpAddr) -> Respons
             }
         },
     };
-    if head {
-        let length = response.body().size_hint().exact();
-        if let Some(length) = length.filter(|_| response.status() != StatusCode::NOT_MODIFIED) {
-            response.headers_mut().insert(header::CONTENT_LENGTH, length.into());
-        }
-        *response.body_mut() = Body::empty();
-    }
-    response
+    Box::pin(std::future::ready(if request.method() == Method::HEAD { pipeline::without_body(response) } else { response }))
 }
 
 /// Answers a request at the port for probes, which serves no other routes.

@@ -43,6 +43,8 @@ mod denied;
 mod dispatch;
 mod endpoint;
 mod event_version;
+mod exchange;
+mod fast_path;
 mod headers;
 mod idempotency;
 mod json;

@@ -151,7 +151,8 @@ pub fn holder(text: &str) -> Option<PersonId> {
 
 /// The bytes of a pass, and its content.
 fn decoded(text: &str) -> Option<([u8; 49], Pass)> {
-    let bytes: [u8; 49] = BASE64.decode(text).ok()?.try_into().ok()?;
+    let mut bytes = [0; 49];
+    BASE64.decode_slice(text, &mut bytes).ok().filter(|length| *length == 49)?;
     let id = u128::from_be_bytes(bytes[1..17].try_into().ok()?);
     let pass = match bytes[0] {
         0 => Pass::Email(PersonId(id)),

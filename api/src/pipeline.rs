@@ -2,29 +2,26 @@
 //! idempotency, the handler, and the headers of the answer. A panic becomes a 500.
 
 use std::net::IpAddr;
-use std::panic::AssertUnwindSafe;
 use std::pin::pin;
 use std::sync::Arc;
-use std::time::Instant;
 
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderValue, Method, Response, header};
-use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
+use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode, header};
 use bytes::Bytes;
 use futures::FutureExt;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Body as _;
 
 use crate::authenticate::{self, Proof};
-use crate::backend::{Context, Freshness};
 use crate::call::{self, Call, Params};
 use crate::coding::Coding;
 use crate::cors;
-use crate::edge::{Edge, REQUEST_ID};
+use crate::edge::Edge;
 use crate::endpoint::{Class, Key, Route, Takes, Verb};
 use crate::error::{Code, HttpProblem};
+use crate::exchange::{Exchange, set_headers};
 use crate::idempotency;
 use crate::route::site;
 
@@ -34,44 +31,25 @@ const URI_BYTES_MAX: usize = 2048;
 const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Answers a request to a route. `params` is `None` if the parameters of the path are malformed.
-pub async fn run(edge: &Arc<Edge>, route: &'static Route, params: Option<Params>, request: Request, from: IpAddr) -> Response<Body> {
+pub async fn run(edge: Arc<Edge>, route: &'static Route, params: Option<Params>, request: Request, from: IpAddr) -> Response<Body> {
     let (parts, mut body) = request.into_parts();
     let asks_first = parts.headers.contains_key(header::EXPECT);
-    let id = edge.ids.take(&parts.headers);
-    let (uri, coding) = (parts.uri.clone(), Coding::asked(&parts.headers));
-    let origin = cors::allowed(&edge.config, &parts.headers);
-    let started = Instant::now();
-    let head = Head { parts, params, from, started, tag: RequestTag::of(id.as_bytes()) };
-    let outcome = AssertUnwindSafe(serve(edge, route, head, &mut body)).catch_unwind().await;
-    let mut response = match outcome {
-        Ok(Ok(response)) => response,
-        Ok(Err(problem)) => {
-            edge.metrics.refused(problem.code);
-            problem.at(edge.config.now_us()).response(uri.path(), id.to_str().unwrap_or_default())
-        }
-        Err(_) => {
-            edge.metrics.refused(Code::Internal);
-            tracing::error!(request_id = ?id, path = uri.path(), "request handler panicked");
-            let problem = HttpProblem::new(Code::Internal, "An unexpected error occurred.");
-            problem.response(uri.path(), id.to_str().unwrap_or_default())
-        }
-    };
-    let (status, took) = (response.status().as_u16(), started.elapsed());
-    edge.metrics.answered(route.method == Verb::Get, status, took);
-    let (path, us) = (uri.path(), took.as_micros());
-    tracing::debug!(target: LOG_TARGET, request_id = ?id, method = ?route.method, path, status, us, "answered");
-    if route.class != Class::Probe
-        && let Some(left_out) = edge.request_log.should_log(status, took, started + took)
-    {
-        tracing::info!(request_id = ?id, method = ?route.method, path, status, us, left_out, "request failed or was slow");
-    }
-    finish(edge, response.headers_mut(), id);
-    let mut response = edge.packed.pack(coding, &uri, response);
-    cors::allow(response.headers_mut(), origin);
-    if !body.is_end_stream() && (asks_first || !drain(edge, body).await) {
+    let exchange = Exchange::begin(&edge, route.method, route.class, &parts.headers);
+    let (uri, coding, is_head) = (parts.uri.clone(), Coding::asked(&parts.headers), parts.method == Method::HEAD);
+    let outcome = exchange.catch_panic(pin!(serve(&edge, route, &exchange, (parts, params, from), &mut body))).await;
+    let mut response = edge.packed.pack(coding, &uri, exchange.end(&edge, &uri.path(), outcome));
+    if !body.is_end_stream() && (asks_first || !drain(&edge, body).await) {
         response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     }
-    response
+    if is_head { without_body(response) } else { response }
+}
+
+/// The answer to `HEAD`, from that to `GET`.
+pub fn without_body(mut response: Response<Body>) -> Response<Body> {
+    if let Some(length) = response.body().size_hint().exact().filter(|_| response.status() != StatusCode::NOT_MODIFIED) {
+        response.headers_mut().insert(header::CONTENT_LENGTH, length.into());
+    }
+    response.map(|_| Body::empty())
 }
 
 /// Reads the rest of the body after a request was refused early. Otherwise the connection could not be reused, and a reset could destroy
@@ -92,7 +70,7 @@ pub fn unrouted(edge: &Edge, request: &Request, code: Code, from: IpAddr) -> Res
     if allowed.is_ok()
         && let Some(mut response) = cors::preflight(&edge.config, request)
     {
-        finish(edge, response.headers_mut(), id);
+        set_headers(edge, response.headers_mut(), id);
         return response;
     }
     let detail = if code == Code::NotFound { "This path does not exist." } else { "The Allow header lists the supported methods." };
@@ -100,33 +78,17 @@ pub fn unrouted(edge: &Edge, request: &Request, code: Code, from: IpAddr) -> Res
     let file = || if reads { site::file(edge, request.uri().path(), request.headers()) } else { None };
     let found = allowed.and_then(|()| file().ok_or_else(|| HttpProblem::new(code, detail)));
     let mut response = found.unwrap_or_else(|problem| problem.response(request.uri().path(), id.to_str().unwrap_or_default()));
-    finish(edge, response.headers_mut(), id);
+    set_headers(edge, response.headers_mut(), id);
     edge.packed.pack(Coding::asked(request.headers()), request.uri(), response)
 }
 
-/// Sets the headers of every answer.
-fn finish(edge: &Edge, headers: &mut HeaderMap, id: HeaderValue) {
-    if edge.config.secure_cookies {
-        headers.insert(header::STRICT_TRANSPORT_SECURITY, HeaderValue::from_static("max-age=31536000"));
-    }
-    headers.insert(REQUEST_ID, id);
-    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    headers.insert(header::X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
-    headers.entry(header::REFERRER_POLICY).or_insert(HeaderValue::from_static("no-referrer"));
-    headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("private, no-store"));
-}
-
-/// A request without its body.
-struct Head {
-    parts: Parts,
-    params: Option<Params>,
-    from: IpAddr,
-    started: Instant,
-    tag: RequestTag,
-}
-
-async fn serve(edge: &Arc<Edge>, route: &'static Route, head: Head, body: &mut Body) -> Result<Response<Body>, HttpProblem> {
-    let Head { parts, params, from: address, started, tag } = head;
+async fn serve(
+    edge: &Arc<Edge>,
+    route: &'static Route,
+    exchange: &Exchange,
+    (parts, params, address): (Parts, Option<Params>, IpAddr),
+    body: &mut Body,
+) -> Result<Response<Body>, HttpProblem> {
     if parts.uri.path_and_query().is_some_and(|target| target.as_str().len() > URI_BYTES_MAX) {
         return Err(HttpProblem::new(Code::UriTooLong, format!("Path and query can have at most {URI_BYTES_MAX} bytes.")));
     }
@@ -138,14 +100,13 @@ async fn serve(edge: &Arc<Edge>, route: &'static Route, head: Head, body: &mut B
         edge.limits.login(authenticate::known_device(edge, &parts.headers), address)?;
     }
     let reads = route.method == Verb::Get;
-    let deadline = started + if reads { edge.config.read_deadline } else { edge.config.write_deadline };
-    let cx = Context { deadline, freshness: Freshness::Local, from: Some(address), request: tag, grant: None };
-    let who = authenticate::identify(edge, route, &parts, cx).await?;
+    let cx = exchange.context(edge, address);
+    let who = authenticate::identify(edge, route, &parts, &cx).await?;
     if let Some(caller) = who.caller() {
         edge.limits.user(caller.user)?;
     }
     let proof = if reads { Proof::OfReader } else { Proof::Local };
-    let mut who = authenticate::with_access(edge, route, who, cx, proof).await?;
+    let mut who = authenticate::with_access(edge, route, who, &cx, proof).await?;
     let params = params.ok_or_else(|| HttpProblem::new(Code::MalformedRequest, "The path is malformed."))?;
     let query = if route.is_page() || parts.uri.path().ends_with(".ics") { Vec::new() } else { call::query(&parts, route.query)? };
     let freshness = call::freshness(&parts.headers, &query)?;
@@ -157,7 +118,7 @@ async fn serve(edge: &Arc<Edge>, route: &'static Route, head: Head, body: &mut B
     let body = read_body(edge, route, &parts.headers, body).await?;
     // The body may have taken long to arrive, and access may have been revoked meanwhile.
     if authenticate::must_be_proved(route) {
-        who = authenticate::with_access(edge, route, who, cx, Proof::ByQuorum).await?;
+        who = authenticate::with_access(edge, route, who, &cx, Proof::ByQuorum).await?;
     }
     // The permit is taken after the body has arrived, so slow senders do not block other clients.
     let _room = if route.class == Class::Probe { None } else { Some(edge.limits.request()?) };
@@ -169,7 +130,7 @@ async fn serve(edge: &Arc<Edge>, route: &'static Route, head: Head, body: &mut B
         edge.requests.derive(scope.as_ref().map_or(&[], |scope| &scope[..]), &parts.method, target, key, &body)
     });
     let grant = who.grant();
-    let call = Call { parts, caller, grant, address, tag, body, request, deadline, freshness, params, query };
+    let call = Call { parts, caller, grant, address, tag: cx.request, body, request, deadline: cx.deadline, freshness, params, query };
     (route.run)(Arc::clone(edge), call).await
 }
 

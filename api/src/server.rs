@@ -14,6 +14,7 @@ use axum::http::Request;
 use boxoffice_tls::stream::Stream;
 use bytes::Bytes;
 use futures::future::{BoxFuture, Either, select};
+use futures::stream::{FuturesUnordered, StreamExt};
 use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -113,8 +114,9 @@ impl Connection {
     async fn run(self, stream: TcpStream, from: SocketAddr) {
         let leave = Arc::clone(&self.place.leave);
         tokio::select! {
-            () = self.serve(stream, from) => {}
+            biased;
             () = leave.notified() => {}
+            () = self.serve(stream, from) => {}
         }
     }
 
@@ -139,7 +141,7 @@ impl Connection {
         let Some(stream) = self.shake_hands(stream).await else { return };
         let (api, pace) = (self.api, Arc::clone(&self.place.pace));
         let service = service_fn(move |request: Request<Incoming>| {
-            let (api, work) = (api.clone(), Work::of(&pace));
+            let work = Work::of(&pace);
             let request = request.map(|body| match body.is_end_stream() {
                 true => {
                     work.begin();
@@ -147,8 +149,9 @@ impl Connection {
                 }
                 false => Body::new(Arriving { body, work: work.clone() }),
             });
+            let answer = api.answer(request, from);
             async move {
-                let answer = api.answer(request, from).await;
+                let answer = answer.await;
                 work.begin();
                 Ok::<_, Infallible>(if is_long(answer.body()) { answer.map(|body| Body::new(Long { body, _work: work })) } else { answer })
             }
@@ -156,12 +159,14 @@ impl Connection {
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
         let ended = pin!(async move { self.ended.wait_for(|ended| *ended).await.is_ok() });
         let idle = pin!(self.place.pace.idle(|| self.connections.patience(edge.config.header_timeout)));
+        // The set polls them only when they are woken, not whenever the connection is.
+        let mut stop = FuturesUnordered::from_iter([select(ended, idle)]);
         let connection = pin!(connection);
         // The client causes these errors: it disconnected, or did not send HTTP (hyper has answered 400 or 431).
-        if let Either::Right((ended, mut connection)) = select(connection, select(ended, idle)).await {
+        if let Either::Right((ended, mut connection)) = select(connection, stop.next()).await {
             connection.as_mut().graceful_shutdown();
             // An idle client may have sent an incomplete head. The server waits only briefly for the rest.
-            let rest = if let Either::Left(_) = ended { edge.config.drain_timeout } else { IDLE_REST };
+            let rest = if let Some(Either::Left(_)) = ended { edge.config.drain_timeout } else { IDLE_REST };
             let _ = tokio::time::timeout(rest, connection).await;
         }
     }

@@ -47,5 +47,5 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let _ = ada.get(&path).await.problem(404, "not_found");
 
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
-    let _ = ben.get(&path).await.problem(404, "not_found");
+    let _ = ben.get(&format!("{path}?consistency=linearizable")).await.problem(404, "not_found");
 }

@@ -10,7 +10,7 @@ use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::queue::Identity;
 
 use super::{Outcome, cacheable, linked};
-use crate::backend::{DrawView, Freshness};
+use crate::backend::{DrawView, Freshness, QueuePlace};
 use crate::call::{self, Call};
 use crate::check::{Check, mailbox};
 use crate::edge::Edge;
@@ -189,7 +189,12 @@ pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
     let Some(Pass::Email(person) | Pass::Other(person)) = pass_of(&edge, &call.parts.headers, event) else { return Err(invalid_pass()) };
     let place = edge.backend.join_queue(call.context(), event, person).await?;
-    Ok(json::answer(StatusCode::OK, &QueuePlaceOut::new(person, &place)))
+    Ok(joined(person, &place))
+}
+
+/// The answer to a join.
+pub fn joined(person: PersonId, place: &QueuePlace) -> Response<Body> {
+    json::answer(StatusCode::OK, &QueuePlaceOut::new(person, place))
 }
 
 /// `POST /event/{id}/queue/enter`: starts the caller's time to buy, or returns the rest of it.

@@ -46,6 +46,7 @@ fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
         Rejection::TicketRefused { .. } => (409, "ticket_refused"),
         Rejection::PromoRefused { .. } => (422, "promo_refused"),
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired } => (403, "admission_required"),
+        Rejection::QueueRefused { reason: QueueReason::JoinAgain } => (409, "join_again"),
         Rejection::QueueRefused { .. } => (409, "not_your_turn"),
         Rejection::WrongState { .. } => (409, "wrong_state"),
     };
@@ -85,6 +86,7 @@ fn rejections() -> Vec<Rejection> {
         Rejection::PromoRefused { reason: PromoReason::NotForTheseSeats },
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired },
         Rejection::QueueRefused { reason: QueueReason::NotYourTurn },
+        Rejection::QueueRefused { reason: QueueReason::JoinAgain },
         Rejection::WrongState { detail: "x".into() },
     ]
 }

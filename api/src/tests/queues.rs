@@ -207,3 +207,31 @@ async fn a_browser_without_scripts_has_its_place_in_a_cookie() {
     assert!(later.text.contains("You are in the queue") && later.text.contains("http-equiv=\"refresh\""), "{}", later.text);
     assert_eq!(edge.send("POST", &path, &[], "{}").await.status, 415);
 }
+
+/// A query sends a request to its route instead of the fast path.
+#[tokio::test]
+async fn the_fast_path_answers_like_the_routes() {
+    let edge = Edge::with(ApiConfig { clock: Arc::new(|| EXPIRES.0), allowed_origins: vec!["https://shop.example".into()], ..config() });
+    let passes = &edge.api.edge().passes;
+    let pass = passes.issue(event_id(), Pass::Other(passes.person(event_id(), Subject::Partner("ada"))));
+    let headers = [&format!("boxoffice-pass: {pass}"), "x-request-id: same", "origin: https://shop.example"];
+    for method in ["GET", "POST"] {
+        let routed = edge.send(method, &path("?"), &headers, "").await;
+        let fast = edge.send(method, &path(""), &headers, "").await;
+        assert_eq!((fast.status.as_u16(), &fast.headers, &fast.text), (200, &routed.headers, &routed.text), "{method}");
+    }
+}
+
+#[tokio::test]
+async fn the_fast_path_keeps_the_limit_of_an_address() {
+    let mut config = ApiConfig { clock: Arc::new(|| EXPIRES.0), exempt: Vec::new(), ..config() };
+    config.limits.address = Rate { per_minute: 1, burst: 1 };
+    let edge = Edge::with(config);
+    let passes = &edge.api.edge().passes;
+    let pass = passes.issue(event_id(), Pass::Other(passes.person(event_id(), Subject::Partner("ada"))));
+    assert_eq!(edge.get(&path("")).await.status, 200);
+    for method in ["GET", "POST"] {
+        let refused = edge.send(method, &path(""), &[&format!("boxoffice-pass: {pass}")], "").await;
+        assert_eq!((refused.code(), &refused.json["instance"]), ("rate_limited", &json!(path(""))), "{method}");
+    }
+}

@@ -255,7 +255,7 @@ impl Service {
                 return Err(Failure::Gone);
             }
             let deadline = cx.deadline.min(Instant::now() + MIN_REVISION_WAIT);
-            handle.wait_applied(revision.index, deadline.into()).await.map_err(read_failure)?;
+            Box::pin(handle.wait_applied(revision.index, deadline.into())).await.map_err(read_failure)?;
         }
         let revision = Revision { incarnation: handle.incarnation(), group: group.0, index: handle.applied() };
         Ok((revision, handle.age_ms()))
@@ -282,7 +282,8 @@ impl Service {
     /// Waits until this node's replica has everything that was acknowledged before the call, for a linearizable read.
     pub async fn barrier(&self, cx: Context, group: GroupId) -> Answer<(Revision, u64)> {
         let handle = self.group(group)?;
-        let index = handle.read_barrier_for(cx.request, cx.deadline.into()).await.map_err(read_failure)?;
+        // Most calls never get here. Without the box, their futures would still be large enough for it.
+        let index = Box::pin(handle.read_barrier_for(cx.request, cx.deadline.into())).await.map_err(read_failure)?;
         Ok((Revision { incarnation: handle.incarnation(), group: group.0, index }, 0))
     }
 

@@ -77,7 +77,8 @@ impl Checkout for Service {
             SeatOutcome::Paying(info) => {
                 let order = info.order.unwrap_or(order);
                 let begun = Begun { cx, subject: Subject { event, order, attempt }, info, revision, replayed };
-                if replayed { self.rejoin(begun).await } else { self.authorize(begun, method).await }
+                // These futures are large, and free orders do not need them.
+                if replayed { Box::pin(self.rejoin(begun)).await } else { Box::pin(self.authorize(begun, method)).await }
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
             _ => Err(Failure::Unknown),
@@ -120,12 +121,12 @@ impl Service {
         let waits = |last: &&Attempt| matches!(last.state, AttemptState::RequiresAction | AttemptState::Cancelling);
         if let Some(last) = order.attempts.last().filter(waits).filter(|_| can_retry) {
             let (order, attempt) = (order.id, last.id);
-            self.say(cx, SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt }), event).await?;
+            Box::pin(self.say(cx, SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt }), event)).await?;
             self.barrier(cx, group).await?;
             let open = seats.read().open_attempt(event, order, attempt);
             if let Some(open) = open {
                 let until = cx.deadline.checked_sub(WRITE_TIME).unwrap_or(cx.deadline);
-                let _ = tokio::time::timeout_at(until.into(), self.reconcile(&open)).await;
+                let _ = tokio::time::timeout_at(until.into(), Box::pin(self.reconcile(&open))).await;
                 self.barrier(cx, group).await?;
             }
             if paid_by_another().is_none() {

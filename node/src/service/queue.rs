@@ -186,7 +186,7 @@ impl Queues for Service {
     }
 
     async fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Answer<QueuePlace> {
-        self.must_have_queue(cx, event).await?;
+        self.must_have_queue(&cx, event).await?;
         if let Some(place) = self.place(event, person).await? {
             return Ok(place);
         }
@@ -198,7 +198,7 @@ impl Queues for Service {
     }
 
     async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
-        self.must_have_queue(cx, event).await?;
+        self.must_have_queue(&cx, event).await?;
         let mut turn = self.turn(event, person, user).await;
         if matches!(turn, Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::JoinAgain }, _))) {
             // Perhaps another node added them a moment ago.
@@ -239,14 +239,14 @@ impl Service {
         self.seats(event).is_ok_and(|replica| replica.read().event(event).is_some_and(|sale| can_still_sell(sale, end, now).is_err()))
     }
 
-    async fn must_have_queue(&self, cx: Context, event: EventId) -> Answer<()> {
+    async fn must_have_queue(&self, cx: &Context, event: EventId) -> Answer<()> {
         let has_queue = |ledger: &SeatLedger| ledger.event(event)?.queue().is_some().then_some(());
         let replica = self.seats(event)?;
         // This node nearly always knows the queue. `find` would also determine how old its state is, which costs more than the look-up.
         if cx.freshness == Freshness::Local && has_queue(&replica.read()).is_some() {
             return Ok(());
         }
-        self.find(cx, replica, has_queue).await?.map(|_| ()).ok_or(Failure::NotFound("queue"))
+        Box::pin(self.find(*cx, replica, has_queue)).await?.map(|_| ()).ok_or(Failure::NotFound("queue"))
     }
 
     /// Reads a queue with its sale. If this node does not know it, a quorum confirms that it does not exist.
@@ -308,9 +308,8 @@ impl Service {
 
     /// The numbers of a person in the join list, ascending. `None` if this node cannot tell yet.
     async fn numbers_of(&self, event: EventId, person: PersonId) -> Answer<Option<Vec<u64>>> {
-        let is_empty = queue_in(&self.seats(event)?.read(), event)?.1.list().count() == 0;
         let list = self.lists().get(event);
-        if is_empty || list.lacks(person) {
+        if list.lacks(person) || queue_in(&self.seats(event)?.read(), event)?.1.list().count() == 0 {
             return Ok(Some(Vec::new()));
         }
         read_list(move || Ok(list.numbers(person))).await

@@ -11,7 +11,7 @@ use tokio::sync::{Notify, oneshot};
 const WAITING_MAX: usize = 65_536;
 
 /// With this many, an entry is cheap enough per person. They are sent at once, or else after [`PATIENCE`].
-const ENOUGH: usize = 64;
+const ENOUGH: usize = 512;
 
 const PATIENCE: Duration = Duration::from_millis(50);
 

@@ -1,0 +1,83 @@
+//! The start and the end of every request to a route: its id and deadline, and the headers, metrics and log lines of its answer.
+
+use std::fmt::Display;
+use std::net::IpAddr;
+use std::panic::AssertUnwindSafe;
+use std::time::Instant;
+
+use axum::body::Body;
+use axum::http::{HeaderMap, HeaderValue, Response, header};
+use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
+use futures::FutureExt;
+
+use crate::backend::{Context, Freshness};
+use crate::cors;
+use crate::edge::{Edge, REQUEST_ID};
+use crate::endpoint::{Class, Verb};
+use crate::error::{Code, HttpProblem};
+
+type Outcome = Result<Response<Body>, HttpProblem>;
+
+/// A request that has no answer yet.
+pub struct Exchange {
+    id: HeaderValue,
+    /// The other site that may read the answer.
+    origin: Option<HeaderValue>,
+    started: Instant,
+    method: Verb,
+    class: Class,
+}
+
+impl Exchange {
+    pub fn begin(edge: &Edge, method: Verb, class: Class, headers: &HeaderMap) -> Self {
+        Self { id: edge.ids.take(headers), origin: cors::allowed(&edge.config, headers), started: Instant::now(), method, class }
+    }
+
+    /// The context of calls to the backend, before the caller is known.
+    pub fn context(&self, edge: &Edge, from: IpAddr) -> Context {
+        let deadline = self.started + if self.method == Verb::Get { edge.config.read_deadline } else { edge.config.write_deadline };
+        Context { deadline, freshness: Freshness::Local, from: Some(from), request: RequestTag::of(self.id.as_bytes()), grant: None }
+    }
+
+    /// Turns a panic of `work` into a 500.
+    pub fn catch_panic(&self, work: impl Future<Output = Outcome>) -> impl Future<Output = Outcome> {
+        AssertUnwindSafe(work).catch_unwind().map(move |caught| {
+            caught.unwrap_or_else(|_| {
+                tracing::error!(request_id = ?self.id, "request handler panicked");
+                Err(HttpProblem::new(Code::Internal, "An unexpected error occurred."))
+            })
+        })
+    }
+
+    /// Counts and logs the outcome, and returns the complete answer.
+    pub fn end(self, edge: &Edge, path: &dyn Display, outcome: Outcome) -> Response<Body> {
+        let Self { id, origin, started, method, class } = self;
+        let mut response = outcome.unwrap_or_else(|problem| {
+            edge.metrics.refused(problem.code);
+            problem.at(edge.config.now_us()).response(&path.to_string(), id.to_str().unwrap_or_default())
+        });
+        let (status, took) = (response.status().as_u16(), started.elapsed());
+        edge.metrics.answered(method == Verb::Get, status, took);
+        tracing::debug!(target: LOG_TARGET, request_id = ?id, ?method, %path, status, us = took.as_micros(), "answered");
+        if class != Class::Probe
+            && let Some(left_out) = edge.request_log.should_log(status, took, started + took)
+        {
+            tracing::info!(request_id = ?id, ?method, %path, status, us = took.as_micros(), left_out, "request failed or was slow");
+        }
+        set_headers(edge, response.headers_mut(), id);
+        cors::allow(response.headers_mut(), origin);
+        response
+    }
+}
+
+/// Sets the headers of every answer.
+pub fn set_headers(edge: &Edge, headers: &mut HeaderMap, id: HeaderValue) {
+    if edge.config.secure_cookies {
+        headers.insert(header::STRICT_TRANSPORT_SECURITY, HeaderValue::from_static("max-age=31536000"));
+    }
+    headers.insert(REQUEST_ID, id);
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    headers.insert(header::X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
+    headers.entry(header::REFERRER_POLICY).or_insert(HeaderValue::from_static("no-referrer"));
+    headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("private, no-store"));
+}
