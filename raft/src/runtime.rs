@@ -1,6 +1,6 @@
 //! The async runtime for openraft: tokio, with timers rounded up to a common grid.
 //!
-//! The core of each group ticks about thirty times a second, at its own phase. On a node with a dozen groups, that is hundreds of
+//! The core of each group ticks about fifty times a second, at its own phase. On a node with a dozen groups, that is hundreds of
 //! unnecessary wake-ups per second. On a common grid, one wake-up serves the ticks of all groups.
 
 use std::future::Future;
@@ -13,8 +13,8 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use openraft_rt_tokio::{TokioInstant, TokioRuntime};
 use tokio::time::Instant;
 
-/// Step of the grid. It is small compared to every timeout that a tick checks.
-const GRID: Duration = Duration::from_millis(20);
+/// Step of the grid. Ticks only check the election timeout, which is at least twenty times as long by default.
+const GRID: Duration = Duration::from_millis(50);
 
 /// Start of the grid.
 static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);

@@ -25,6 +25,9 @@ const COMMANDS_MAX: usize = 16;
 /// Minimum time between two rounds. After a quiet period the first delivery is immediate. Under load each round is an entry in every user
 /// group, so more rounds would cost as much as the sales themselves.
 const ROUNDS_APART: Duration = Duration::from_millis(150);
+/// The same after a round with records for at least [`BUSY_SLOTS`] slots, if it had room for all of them.
+const BUSY_ROUNDS_APART: Duration = Duration::from_millis(500);
+const BUSY_SLOTS: usize = 100;
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let note = |waits| {
@@ -37,12 +40,13 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         note(false);
         wake(service.feed.wakers(group).map(|wakers| &wakers.outbox)).await;
         while leads(&service, group) {
-            let next = Instant::now() + ROUNDS_APART;
+            let begun = Instant::now();
             let round = round(&service, group, &mut first).await;
             note(round != Some(0));
             match round {
                 Some(0) => break,
-                Some(_) => tokio::time::sleep_until(next).await,
+                Some(BUSY_SLOTS..) if first == 0 => tokio::time::sleep_until(begun + BUSY_ROUNDS_APART).await,
+                Some(_) => tokio::time::sleep_until(begun + ROUNDS_APART).await,
                 None => tokio::time::sleep(PAUSE).await,
             }
         }
