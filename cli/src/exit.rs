@@ -24,6 +24,21 @@ pub const VIOLATION: u8 = 8;
 /// A check found no violation, but could not check everything.
 pub const INCOMPLETE: u8 = 9;
 
+/// Ends the process with exit code 1 when standard output cannot be written, as in `boxoffice openapi | head`. `println!` would panic. The
+/// default action of SIGPIPE is no alternative, because a closed socket would end the process, too.
+pub fn on_failed_output() {
+    let usual = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        let Some(error) = panic.payload_as_str().and_then(|text| text.strip_prefix("failed printing to stdout: ")) else {
+            return usual(panic);
+        };
+        if !error.starts_with("Broken pipe") {
+            eprintln!("error: cannot write the output: {error}");
+        }
+        std::process::exit(1);
+    }));
+}
+
 /// The exit code of a failed command.
 pub fn of(error: &anyhow::Error) -> ExitCode {
     let Some(error) = error.chain().find_map(|cause| cause.downcast_ref::<ClientError>()) else { return ExitCode::FAILURE };

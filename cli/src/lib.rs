@@ -127,6 +127,7 @@ enum Command {
 
 /// Runs the command that the arguments name, and returns its exit code.
 pub fn main() -> ExitCode {
+    exit::on_failed_output();
     let cli = Cli::parse();
     let result = match cli.command {
         Command::Dev(args) => dev::run(args),

@@ -194,3 +194,10 @@ async fn settled(operator: &Client) -> std::collections::BTreeMap<u64, u64> {
     })
     .await
 }
+
+#[test]
+fn a_command_whose_reader_has_gone_ends_quietly() {
+    let (_, closed) = std::io::pipe().expect("a pipe");
+    let output = std::process::Command::new(boxoffice_tests::binary::boxoffice()).arg("openapi").stdout(closed).output().expect("it runs");
+    assert_eq!((output.status.code(), String::from_utf8_lossy(&output.stderr)), (Some(1), "".into()));
+}
