@@ -1,8 +1,8 @@
 //! Load shedding: limits the holds that wait for an event group, so that those that are accepted stay fast.
 //!
-//! There is no limit until holds have been slow for a second, so bursts and failovers cause no refusals. This is how CoDel (Nichols and
-//! Jacobson, 2012) recognises a standing queue. The limit then follows from Little's law: the holds that the group commits within the
-//! target latency. It ends when nothing has been refused for a second. Payments are never limited.
+//! There is no limit until many holds have been slow for a second, so bursts and failovers cause no refusals. This is how CoDel (Nichols
+//! and Jacobson, 2012) recognises a standing queue. The limit then follows from Little's law: the holds that the group commits within the
+//! target latency. It ends once it has hardly been needed for a second. Payments are never limited.
 
 use std::time::{Duration, Instant};
 
@@ -10,14 +10,16 @@ use parking_lot::Mutex;
 
 /// The limit is computed after each window of this length.
 const WINDOW: Duration = Duration::from_millis(100);
-/// This many slow windows in a row are an overload.
+/// This many slow windows in a row are an overload, if each had more than [`BACKLOG_MIN`] holds in flight.
 const SLOW_WINDOWS: u32 = 10;
-/// The limit ends this long after the last refusal.
+/// Fewer holds than this fit into the next batch. They are slow because the machine is, and refusing them would not help.
+const BACKLOG_MIN: u32 = 192;
+/// The limit ends this long after the last two windows in a row in which it refused a tenth as many holds as were committed.
 const RECOVERY: Duration = Duration::from_secs(1);
 /// The lowest limit. With fewer holds, batches would be so small that the group would commit less.
 const LIMIT_MIN: u32 = 32;
 /// The lowest target for the mean latency.
-const TARGET_MIN: Duration = Duration::from_millis(20);
+const TARGET_MIN: Duration = Duration::from_millis(10);
 /// The target is at least this many times the latency without load, so that slow disks and distant nodes are no overload.
 const TARGET_FACTOR: u32 = 3;
 
@@ -38,6 +40,9 @@ struct State {
     limit: u32,
     limited_until: Option<Instant>,
     slow_windows: u32,
+    /// Refusals in the current window, and whether the one before had many.
+    refused: u32,
+    was_needed: bool,
     /// The latency of the fastest hold since the last window with few holds in flight.
     unloaded: Option<Duration>,
     window: Option<Window>,
@@ -57,7 +62,7 @@ impl HoldLimiter {
     pub fn admit(&self, now: Instant) -> Option<HoldPermit<'_>> {
         let mut state = self.0.lock();
         if state.in_flight >= state.limit && state.limited_until.is_some_and(|until| now < until) {
-            state.limited_until = Some(now + RECOVERY);
+            state.refused = state.refused.saturating_add(1);
             return None;
         }
         state.in_flight += 1;
@@ -97,9 +102,11 @@ impl State {
         self.unloaded = Some(unloaded);
         self.limit = LIMIT_MIN.max((target * window.count).div_duration_f64(length) as u32);
         // A long window contains a pause between two bursts, or a failover.
-        let is_slow = is_busy && length < RECOVERY && window.total / window.count > target;
+        let is_slow = window.in_flight_max > BACKLOG_MIN && length < RECOVERY && window.total / window.count > target;
         self.slow_windows = if is_slow { self.slow_windows.saturating_add(1) } else { 0 };
-        if self.slow_windows >= SLOW_WINDOWS {
+        let is_needed = std::mem::take(&mut self.refused) > window.count / 10 && length < RECOVERY / 2;
+        let was_needed = std::mem::replace(&mut self.was_needed, is_needed);
+        if self.slow_windows >= SLOW_WINDOWS || (is_needed && was_needed) {
             self.limited_until = Some(now + RECOVERY);
         }
     }
@@ -161,7 +168,11 @@ mod tests {
         group.run(3_000, 20);
         let counts = group.run(10_000, 20);
         assert!(counts.committed == 100_000 && counts.slowest <= TARGET_MIN, "{counts:?}");
-        assert_eq!(group.run(2_000, 5).refused, 0);
+        // Bursts that exceed the limit do not keep it alive.
+        for _ in 0..4 {
+            group.run(1, 500);
+            group.run(700, 1);
+        }
         assert_eq!(group.run(1, 5_000).refused, 0, "the limit has ended");
     }
 
@@ -176,6 +187,13 @@ mod tests {
         assert_eq!(group.run(2_000, 2).refused, 0);
         group.commits_per_ms = 10;
         assert_eq!(group.run(5_000, 2).refused, 0);
+    }
+
+    #[test]
+    fn a_short_backlog_is_no_overload() {
+        let limiter = HoldLimiter::default();
+        let mut group = Group { commits_per_ms: 1, ..Group::new(&limiter) };
+        assert_eq!(group.run(1, 150).refused + group.run(10_000, 1).refused, 0);
     }
 
     #[test]

@@ -37,14 +37,17 @@ impl Booking for Service {
             return hold_of(applied);
         }
         let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
-        let in_flight = limiter.admit(Instant::now()).ok_or(Failure::Overloaded(1_000))?;
+        // People who entered from a queue have waited already, and its admission limits their number.
+        let in_flight = if input.has_entered { None } else { Some(limiter.admit(Instant::now()).ok_or(Failure::Overloaded(1_000))?) };
         let _permit = self.permit_to_hold(event)?;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
         let HoldInput { choice, expect_total, promo, .. } = input;
         let command = SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        in_flight.committed(Instant::now());
+        if let Some(in_flight) = in_flight {
+            in_flight.committed(Instant::now());
+        }
         hold_of(applied)
     }
 
