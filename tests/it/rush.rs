@@ -6,13 +6,8 @@ use boxoffice_tests::budget::permit;
 use boxoffice_tests::{binary, process};
 use serde_json::Value;
 
-/// Unoptimised nodes on two cores take about a thousand joins per second, so 20,000 people and 900 seats would take longer than a minute.
-/// These numbers pass through the same steps: many batches of joins, a draw, late people, abandoned holds, and a sale that ends.
-const PEOPLE: &str = "4000";
-const SEATS: &str = "300";
-
-/// Enough for batches of 64 on each node.
-const CONNECTIONS: &str = "240";
+const PEOPLE: &str = "20000";
+const SEATS: &str = "900";
 
 const CHECKS: [&str; 11] =
     ["joins", "draw", "admission", "threshold", "order of arrival", "seats", "payments", "sale", "replicas", "costs", "responses"];
@@ -23,7 +18,7 @@ fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
     let folder = tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");
     let report = folder.path().join("report.html");
     let mut command = Command::new(binary::boxoffice());
-    command.args(["rush", "--people", PEOPLE, "--seats", SEATS, "--connections", CONNECTIONS, "--late", "5%"]);
+    command.args(["rush", "--people", PEOPLE, "--seats", SEATS]);
     command.args(["--fault", "kill-leader@join:50%", "--output", "json"]).arg("--report").arg(&report);
     command.arg("--own").arg(folder.path().join("nodes")).env_remove("BOXOFFICE_CONFIG");
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());

@@ -75,7 +75,6 @@ pub struct Bench {
 pub struct Subject {
     pub name: &'static str,
     pub status: u16,
-    pub content_type: &'static str,
     /// One for each connection, which repeats it.
     pub requests: Vec<String>,
     /// What differs between the repetitions.
@@ -126,7 +125,8 @@ struct Compared {
 struct Side {
     rates: Vec<f64>,
     times: Option<Histogram<u64>>,
-    cpu_us: u64,
+    /// CPU time per request in each round, in microseconds.
+    cpu_us: Vec<f64>,
 }
 
 impl Bench {
@@ -135,6 +135,7 @@ impl Bench {
     /// # Errors
     /// When the configuration cannot be read.
     pub fn open(args: &CompareArgs) -> anyhow::Result<Self> {
+        boxoffice_node::files::take_what_is_granted();
         let endpoints: Vec<String> = args.endpoint.iter().cloned().collect();
         let cluster = Cluster::open(&args.config, &endpoints)?;
         let threads = cluster.config.threads.on(boxoffice_node::scheduling::cores()).http;
@@ -165,17 +166,16 @@ impl Bench {
     }
 
     fn measure(&mut self, subject: &Subject) -> anyhow::Result<Compared> {
-        let Subject { name, status, content_type, requests, varied, nodes } = subject;
+        let Subject { name, status, requests, varied, nodes } = subject;
         let mut first = requests.first().context("there is nothing to send")?.clone().into_bytes();
         if let Some(varied) = varied
             && let Some(at) = varied.find(&first)
         {
             varied.write(&mut first, at, new_id::entropy() as u64);
         }
-        let body = self.generator.block_on(fetch(&self.node, &first, *status))?;
-        let (bytes, listener) = (body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);
+        let answer = self.generator.block_on(fetch(&self.node, &first, *status))?;
+        let (bytes, listener) = (answer.body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);
         let address = listener.local_addr()?.to_string();
-        let answer = FixedAnswer { status: *status, content_type, body };
         let serving = self.bare_runtime.spawn(async move { baseline::serve(TcpListener::from_std(listener)?, answer).await });
         let bare_requests: Vec<String> = requests.iter().map(|request| at_root(request)).collect();
         let (mut node, mut bare, mut log_bytes) = (Side::default(), Side::default(), 0);
@@ -184,13 +184,14 @@ impl Bench {
             for is_node in [round % 2 == 0, round % 2 != 0] {
                 if is_node {
                     let before = self.generator.block_on(Cost::read(&mut self.operators[..working]))?;
-                    self.generator.block_on(ask(&self.node, requests, subject, self.length, &mut node))?;
+                    let count = self.generator.block_on(ask(&self.node, requests, subject, self.length, &mut node))?;
                     let cost = self.generator.block_on(Cost::read(&mut self.operators[..working]))?.since(before);
-                    (node.cpu_us, log_bytes) = (node.cpu_us + cost.cpu_us, log_bytes + cost.log_bytes);
+                    node.cpu_us.push(cost.cpu_us as f64 / count);
+                    log_bytes += cost.log_bytes;
                 } else {
                     let before = cpu_us_of_threads(BARE)?;
-                    self.generator.block_on(ask(&address, &bare_requests, subject, self.length, &mut bare))?;
-                    bare.cpu_us += cpu_us_of_threads(BARE)?.saturating_sub(before);
+                    let count = self.generator.block_on(ask(&address, &bare_requests, subject, self.length, &mut bare))?;
+                    bare.cpu_us.push(cpu_us_of_threads(BARE)?.saturating_sub(before) as f64 / count);
                 }
             }
         }
@@ -207,8 +208,8 @@ fn at_root(request: &str) -> String {
     format!("{method} / {rest}")
 }
 
-/// Measures one handler for this long.
-async fn ask(address: &str, requests: &[String], subject: &Subject, length: Duration, side: &mut Side) -> anyhow::Result<()> {
+/// Measures one handler for this long. Returns the number of responses, at least 1.
+async fn ask(address: &str, requests: &[String], subject: &Subject, length: Duration, side: &mut Side) -> anyhow::Result<f64> {
     let (local, numbers) = (LocalSet::new(), Rc::new(Cell::new(new_id::entropy() as u64)));
     let begun = Instant::now();
     let until = begun + length;
@@ -224,18 +225,24 @@ async fn ask(address: &str, requests: &[String], subject: &Subject, length: Dura
             anyhow::Ok(())
         })
         .await?;
+    let count = times.len().max(1) as f64;
     side.rates.push(times.len() as f64 / begun.elapsed().as_secs_f64());
     match &mut side.times {
         Some(all) => all.add(times)?,
         none => *none = Some(times),
     }
-    Ok(())
+    Ok(count)
 }
 
-async fn fetch(address: &str, request: &[u8], status: u16) -> anyhow::Result<Bytes> {
+async fn fetch(address: &str, request: &[u8], status: u16) -> anyhow::Result<FixedAnswer> {
     let mut connection = Connection::new(address.to_owned());
     match connection.exchange(request, PATIENCE).await {
-        Ok(reply) if reply.status == status => Ok(Bytes::copy_from_slice(reply.body)),
+        Ok(reply) if reply.status == status => {
+            let (body, mut headers) = (Bytes::copy_from_slice(reply.body), connection.headers());
+            // The HTTP library writes these.
+            headers.retain(|line| !line.starts_with("date:") && !line.starts_with("content-length:"));
+            Ok(FixedAnswer { status, headers, body })
+        }
         Ok(reply) => bail!("{address} returned {}: {}", reply.status, String::from_utf8_lossy(reply.body)),
         Err(_) => bail!("no response from {address}"),
     }
@@ -270,6 +277,11 @@ async fn repeat(address: String, request: String, status: u16, varying: Varying,
     }
 }
 
+fn median(mut values: Vec<f64>) -> f64 {
+    values.sort_by(f64::total_cmp);
+    values.get(values.len() / 2).copied().unwrap_or(0.0)
+}
+
 impl Side {
     fn count(&self) -> u64 {
         self.times.as_ref().map_or(0, Histogram::len)
@@ -277,9 +289,7 @@ impl Side {
 
     /// Responses per second: the median of the rounds.
     fn rate(&self) -> f64 {
-        let mut rates = self.rates.clone();
-        rates.sort_by(f64::total_cmp);
-        rates.get(rates.len() / 2).copied().unwrap_or(0.0)
+        median(self.rates.clone())
     }
 
     /// A quantile of the latencies, in milliseconds.
@@ -287,9 +297,9 @@ impl Side {
         self.times.as_ref().map_or(0.0, |times| times.value_at_quantile(quantile) as f64 / 1000.0)
     }
 
-    /// CPU time per request, in microseconds.
+    /// CPU time per request, in microseconds: the median of the rounds.
     fn cpu_us(&self) -> f64 {
-        self.cpu_us as f64 / self.count().max(1) as f64
+        median(self.cpu_us.clone())
     }
 }
 
@@ -299,7 +309,7 @@ impl Compared {
     }
 
     fn cpu_ratio(&self) -> f64 {
-        self.node.cpu_us() / self.bare.cpu_us()
+        median(self.node.cpu_us.iter().zip(&self.bare.cpu_us).map(|(node, bare)| node / bare).collect())
     }
 
     fn table(&self) -> String {

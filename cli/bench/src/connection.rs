@@ -68,6 +68,12 @@ impl Connection {
         }
     }
 
+    /// The header lines of the last response.
+    #[must_use]
+    pub fn headers(&self) -> Vec<String> {
+        String::from_utf8_lossy(&self.inbox).lines().skip(1).take_while(|line| !line.is_empty()).map(str::to_owned).collect()
+    }
+
     async fn converse(&mut self, request: &[u8]) -> io::Result<Head> {
         let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
         self.inbox.clear();

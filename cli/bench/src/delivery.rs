@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Role;
 use serde_json::json;
 use tokio::time::sleep;
@@ -13,7 +14,7 @@ use super::setup::Cluster;
 
 /// The pause between two buyers, and between two reads of a list.
 const BUYERS_APART: Duration = Duration::from_millis(100);
-const READS_APART: Duration = Duration::from_millis(20);
+const READS_APART: Duration = Duration::from_millis(100);
 /// The timeout of a delivery.
 const PATIENCE: Duration = Duration::from_secs(120);
 
@@ -24,6 +25,8 @@ pub struct Delays {
     pub ticket: Duration,
     /// In `GET /user/order`, which has it once the outbox has delivered it.
     pub order: Duration,
+    /// The number of purchases that were measured.
+    pub samples: usize,
 }
 
 /// Buys one seat after the other, until none is left or the run is stopped. `buyer` is the number for the returned sales.
@@ -44,7 +47,7 @@ pub async fn measure(cluster: &Cluster, event: &str, seats: u32, buyer: u32, pro
         delays.order = delays.order.max(listed(&mut nodes[second], "/user/order", paid).await?);
         sleep(BUYERS_APART).await;
     }
-    Ok((delays, sales))
+    Ok((Delays { samples: sales.len(), ..delays }, sales))
 }
 
 /// Waits until a list is not empty. Returns the time since the payment.
@@ -56,13 +59,13 @@ async fn listed(client: &mut Client, path: &str, paid: Instant) -> anyhow::Resul
     Ok(paid.elapsed())
 }
 
-/// Waits until the outboxes of a node are empty. Deliveries belong to the cost of a sale, even if they take place after it.
+/// Waits until the outbox of a group is empty. Deliveries belong to the cost of a sale, even if they take place after it.
 ///
 /// # Errors
 /// When a call fails, or deliveries take too long.
-pub async fn finish(operator: &mut Client) -> anyhow::Result<()> {
-    let since = Instant::now();
-    let waits = |line: &str| line.starts_with("boxoffice_outbox_waiting_records") && !line.ends_with(" 0.0");
+pub async fn finish(operator: &mut Client, group: GroupId) -> anyhow::Result<()> {
+    let (since, metric) = (Instant::now(), format!("boxoffice_outbox_waiting_records{{group=\"{}\"}}", group.0));
+    let waits = |line: &str| line.starts_with(&metric) && !line.ends_with(" 0.0");
     while String::from_utf8_lossy(&operator.bytes("/metrics").await?).lines().any(waits) {
         ensure!(since.elapsed() < PATIENCE, "the outbox is not empty after {} s", PATIENCE.as_secs());
         sleep(BUYERS_APART).await;

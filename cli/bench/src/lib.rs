@@ -51,6 +51,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_ledger::command::Role;
+use boxoffice_ledger::ids::EventId;
 use clap::{Args, Subcommand, ValueEnum};
 
 use load::{Arrivals, Progress, Workload};
@@ -247,7 +248,8 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     });
     let (mut tally, (delays, sales)) = (tally?, measured.map_err(|_| anyhow::anyhow!("a buyer panicked"))??);
     tally.sales.extend(sales);
-    runtime.block_on(delivery::finish(&mut nodes[0]))?;
+    let group = cluster.config.groups.of_event_slot(EventId::parse(&event)?.slot().number());
+    runtime.block_on(delivery::finish(&mut nodes[0], group))?;
     let own_cpu_us = report::own_cpu_us()?.saturating_sub(own_before);
     let cost = runtime.block_on(Cost::read(&mut nodes))?.since(before);
     let backups = backups.map(backups::Backups::end).transpose()?;

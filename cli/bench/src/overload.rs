@@ -37,11 +37,11 @@ pub struct OverloadArgs {
     /// Seats of each event. They must last for the whole sale.
     #[arg(long, default_value_t = 200_000, value_parser = clap::value_parser!(u32).range(1..=200_000))]
     seats: u32,
-    /// Concurrent clients in the closed loop. The open loops have four times as many.
-    #[arg(long, default_value_t = 256, value_parser = clap::value_parser!(u16).range(1..=10_000))]
+    /// Concurrent clients in the closed loop. The open loops have eight times as many.
+    #[arg(long, default_value_t = 256, value_parser = clap::value_parser!(u16).range(1..=5_000))]
     clients: u16,
     /// Seconds at the start of each sale that do not count.
-    #[arg(long, default_value_t = 4)]
+    #[arg(long, default_value_t = 6)]
     warm_up: u16,
     /// Seconds of each sale that count.
     #[arg(long, default_value_t = 4, value_parser = clap::value_parser!(u16).range(1..))]
@@ -107,9 +107,9 @@ impl Bench<'_> {
         let clients = self.args.clients;
         let best = self.sell(clients, Arrivals::Closed)?;
         let rate = best.accepted_per_second.max(1.0);
-        let half = self.sell(4 * clients, Arrivals::Impatient(rate / 2.0))?;
+        let half = self.sell(8 * clients, Arrivals::Impatient(rate / 2.0))?;
         let before = self.refusals()?;
-        let twice = self.sell(4 * clients, Arrivals::Impatient(rate * 2.0))?;
+        let twice = self.sell(8 * clients, Arrivals::Impatient(rate * 2.0))?;
         Ok(Round { best, half, twice, refusal_p50_ms: median_ms(&before, &self.refusals()?) })
     }
 
@@ -137,10 +137,10 @@ impl Bench<'_> {
         let sales = tally.sales.iter().filter(|sale| counted.contains(&sale.held));
         let mut times: Vec<Duration> = sales.map(|sale| sale.held.saturating_sub(sale.begun)).collect();
         times.sort_unstable();
-        let at = |percent: usize| times.get(times.len() * percent / 100).map_or(0.0, |time| time.as_secs_f64() * 1000.0);
+        let at = |percent: usize| times.get(times.len() * percent / 100).map_or(f64::NAN, |time| time.as_secs_f64() * 1000.0);
         Ok(Measured {
             accepted_per_second: times.len() as f64 / length.as_secs_f64(),
-            refused_per_second: tally.gave_up.iter().filter(|at| counted.contains(at)).count() as f64 / length.as_secs_f64(),
+            refused_per_second: tally.gave_up.iter().filter(|at| counted.contains(*at)).count() as f64 / length.as_secs_f64(),
             p50_ms: at(50),
             p99_ms: at(99),
         })
@@ -182,8 +182,9 @@ impl Round {
             format!("{accepted_per_second:.0} accepted/s, {refused_per_second:.0} refused/s, p50 {p50_ms:.1} ms, p99 {p99_ms:.1} ms")
         };
         format!(
-            "at twice the rate: {:.0} % of the best rate accepted, p99 {:.1} times that at half the rate, {}\n  \
+            "at {:.2} times the rate, after the warm-up: {:.0} % of the best rate accepted, p99 {:.1} times that at half the rate, {}\n  \
              best   {}\n  half   {}\n  twice  {}",
+            (self.twice.accepted_per_second + self.twice.refused_per_second) / self.best.accepted_per_second,
             100.0 * self.twice.accepted_per_second / self.best.accepted_per_second,
             self.twice.p99_ms / self.half.p99_ms,
             self.refusal_p50_ms.map_or("no refusals".into(), |ms| format!("median refusal within {ms} ms")),

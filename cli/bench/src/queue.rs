@@ -22,7 +22,7 @@ const EARLY: Duration = Duration::from_secs(24 * 3600);
 
 /// Arguments.
 #[derive(Args, Debug)]
-#[command(mut_arg("clients", |clients| clients.default_value("400")))]
+#[command(mut_arg("clients", |clients| clients.default_value("1000")))]
 pub struct QueueArgs {
     #[command(flatten)]
     compare: CompareArgs,
@@ -49,7 +49,7 @@ pub fn run(args: &QueueArgs) -> anyhow::Result<()> {
     let nodes = bench.cluster.endpoints.len();
     for (name, request, varied, nodes) in [("join", joins, varied, nodes), ("poll", polls, None, 1)] {
         let requests = vec![request; args.compare.clients as usize];
-        bench.compare(&Subject { name, status: 200, content_type: "application/json", requests, varied, nodes })?;
+        bench.compare(&Subject { name, status: 200, requests, varied, nodes })?;
     }
     Ok(())
 }

@@ -34,7 +34,7 @@ pub fn run(args: &ReadArgs) -> anyhow::Result<()> {
     for (name, path) in [("event", format!("/event/{event}")), ("seat map", format!("/event/{event}/seat"))] {
         let request = format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", bench.node);
         let requests = vec![request; args.compare.clients as usize];
-        bench.compare(&Subject { name, status: 200, content_type: "application/json", requests, varied: None, nodes: 1 })?;
+        bench.compare(&Subject { name, status: 200, requests, varied: None, nodes: 1 })?;
     }
     Ok(())
 }

@@ -39,7 +39,7 @@ pub fn run(args: &RefuseArgs) -> anyhow::Result<()> {
     };
     let requests = (0..args.compare.clients).map(request).collect::<anyhow::Result<_>>()?;
     let varied = Some(Varied::number());
-    bench.compare(&Subject { name: "refusal", status: 409, content_type: "application/problem+json", requests, varied, nodes: 1 })
+    bench.compare(&Subject { name: "refusal", status: 409, requests, varied, nodes: 1 })
 }
 
 /// Sells the only seat of an event. Returns the event and its sale round.

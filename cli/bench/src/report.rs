@@ -166,7 +166,8 @@ impl Run {
             let at = |quantile: f64| histogram.value_at_quantile(quantile) as f64 / 1000.0;
             line(&format!("{name} p50 / p99 / p99.9"), format!("{:.2} / {:.2} / {:.2} ms", at(0.5), at(0.99), at(0.999)));
         }
-        line("ticket / order listed within", format!("{} / {} ms", self.delays.ticket.as_millis(), self.delays.order.as_millis()));
+        let Delays { ticket, order, samples } = self.delays;
+        line("ticket / order listed within", format!("{} / {} ms, {samples} buyers measured", ticket.as_millis(), order.as_millis()));
         line("server CPU per 10,000 sold", format!("{:.2} s over all nodes", self.per_sold(self.cost.cpu_us) / 100.0));
         line("generator CPU per 10,000 sold", format!("{:.2} s", self.per_sold(self.own_cpu_us) / 100.0));
         line("log bytes per sold seat", format!("{:.0} over all nodes", self.per_sold(self.cost.log_bytes)));

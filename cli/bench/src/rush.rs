@@ -93,9 +93,9 @@ pub struct RushArgs {
     /// A program that kills and starts nodes, for faults without --own. It is called with `kill` or `start`, and the number of the node.
     #[arg(long, value_name = "PROGRAM")]
     on_fault: Option<PathBuf>,
-    /// Concurrent connections of people who join or wait.
-    #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u64).range(1..=50_000))]
-    connections: u64,
+    /// Concurrent connections of people who join or wait. Default: 1,000 to 3,000, by the number of people.
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=50_000))]
+    connections: Option<u64>,
     /// Write a report with plots to this file, as HTML.
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
@@ -145,7 +145,7 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     let late = (f64::from(args.people) * args.late) as u32;
     let kills = args.fault.iter().filter(|fault| fault.during == During::Join).count() as u32;
     let sale = Sale { people: args.people, early: args.people - late, seats: args.seats, speed: args.speed, kills };
-    let connections = args.connections as usize;
+    let connections = args.connections.unwrap_or((args.people / 100).clamp(1_000, 3_000).into()) as usize;
     timeline.mark("some people join another queue, to measure how fast that is");
     let rate = preparation::rehearse(cluster, &mut staff, &sale, connections).await?;
     let event = preparation::put_on_sale(&mut staff, &sale).await?;

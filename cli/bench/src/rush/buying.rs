@@ -22,6 +22,8 @@ const BASKETS: [u64; 5] = [51, 27, 14, 5, 3];
 const ABANDONED: u64 = 22;
 /// The longest time until a page notices that its turn has come.
 const NOTICE: Duration = Duration::from_secs(5);
+/// The threshold rises once a second at any speed. With a shorter time, everyone of that second would come at once.
+const NOTICE_MIN: Duration = Duration::from_secs(1);
 /// The mean times to choose seats, and to pay or change one's mind.
 const CHOOSE: Duration = Duration::from_secs(45);
 const PAY: Duration = Duration::from_secs(100);
@@ -71,7 +73,7 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
 }
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
-    sleep(NOTICE.div_f64(crowd.speed).mul_f64(crowd.chance.share())).await;
+    sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(crowd.chance.share())).await;
     let token = crowd.cluster.buyer(Role::Customer)?.token;
     let mut buyer = Buyer { headers: format!("Host: boxoffice\r\nAuthorization: Bearer {token}\r\n"), crowd, person, requests: 0 };
     if let Some(pass) = buyer.enter().await {

@@ -16,8 +16,8 @@ use crate::setup::{self, Cluster};
 /// The price of a seat, in cents.
 pub const PRICE: u64 = 5_000;
 
-/// How long people join another queue first, and how many at most.
-const REHEARSAL: Duration = Duration::from_secs(2);
+/// People join another queue first, for a second per million people, within these bounds. At most this many of them do.
+const REHEARSAL_S: (u32, u32) = (2, 15);
 const REHEARSAL_PEOPLE: u32 = 1_000_000;
 /// Early joining lasts this much longer than expected. Whoever is too late follows the draw.
 const MARGIN: f64 = 1.25;
@@ -28,6 +28,8 @@ const FAILOVER: Duration = Duration::from_secs(5);
 /// How long real buyers can hold seats and choose them, and the least that the API allows, in seconds.
 const HOLD_S: (f64, f64) = (480.0, 120.0);
 const SESSION_S: (f64, f64) = (600.0, 30.0);
+/// The nodes answer at least this many polls in the time of one join.
+const POLLS_PER_JOIN: f64 = 1.5;
 /// The longest time in which everyone looks once, in seconds.
 const SPREAD_S_MAX: f64 = 600.0;
 
@@ -58,10 +60,10 @@ impl Sale {
             "closes_at": (jiff::Timestamp::now() + self.joining(rate)).to_string(),
             "identities": ["partner"],
             "active_max": active_max,
-            // Free seats and the people inside decide how many enter. This limit matters only while the system is slow.
-            "rate_max": active_max * 10,
+            // While the system is slow, admission falls to a hundredth of this rate. A small machine must be able to serve that.
+            "rate_max": (active_max * 10).min(5_000),
             "session_s": seconds(SESSION_S),
-            "spread_s": (f64::from(self.people) / rate).min(SPREAD_S_MAX).ceil() as u64,
+            "spread_s": (f64::from(self.people) / (rate * POLLS_PER_JOIN)).min(SPREAD_S_MAX).ceil() as u64,
         })
     }
 }
@@ -71,12 +73,13 @@ impl Sale {
 /// # Errors
 /// When a call fails.
 pub async fn rehearse(cluster: &Rc<Cluster>, staff: &mut Client, sale: &Sale, connections: usize) -> anyhow::Result<f64> {
+    let length = Duration::from_secs((sale.people / 1_000_000).clamp(REHEARSAL_S.0, REHEARSAL_S.1).into());
     let sale = Sale { seats: 1, people: sale.people.min(REHEARSAL_PEOPLE), ..*sale };
     let event = put_on_sale(staff, &sale).await?;
     // Slow enough that nobody is too late.
     open_queue(staff, event, &Sale { kills: 100, ..sale }, f64::from(sale.people)).await?;
     let crowd = Rc::new(Crowd::new(cluster, event, sale.people, sale.speed, 0));
-    crowd::join(&crowd, 0..sale.people, connections, Some(Instant::now() + REHEARSAL)).await?;
+    crowd::join(&crowd, 0..sale.people, connections, Some(Instant::now() + length)).await?;
     Ok((crowd.tally.count(Kind::Join) as f64 / crowd.elapsed().as_secs_f64()).max(1.0))
 }
 
@@ -112,7 +115,7 @@ mod tests {
         assert_eq!(sale.joining(66_000.0), Duration::from_secs_f64(194.5));
         let terms = sale.terms(66_000.0);
         let numbers = ["active_max", "rate_max", "session_s", "spread_s"].map(|name| terms[name].as_u64().unwrap());
-        assert_eq!(numbers, [5_000, 50_000, 30, 152]);
+        assert_eq!(numbers, [5_000, 5_000, 30, 102]);
         let real = Sale { people: 20_000, early: 0, seats: 900, speed: 1.0, kills: 0 }.terms(1.0);
         assert_eq!([&real["active_max"], &real["session_s"], &real["spread_s"]], [200, 600, 600]);
     }
