@@ -5,7 +5,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::states::{HoldState, OrderState, RefundState, SeatState};
 
 /// Every type of change.
-pub const KINDS: [&str; 34] = [
+pub const KINDS: [&str; 35] = [
     "event.created",
     "event.published",
     "event.updated",
@@ -36,6 +36,7 @@ pub const KINDS: [&str; 34] = [
     "ticket.issued",
     "ticket.offered",
     "ticket.offer_withdrawn",
+    "ticket.reissued",
     "ticket.transferred",
     "ticket.void",
     "ticket.checked_in",
@@ -77,6 +78,7 @@ pub fn kind(change: &Change) -> Option<&'static str> {
             TicketChange::Issued => "ticket.issued",
             TicketChange::Offered => "ticket.offered",
             TicketChange::Withdrawn => "ticket.offer_withdrawn",
+            TicketChange::Reissued => "ticket.reissued",
             TicketChange::Transferred => "ticket.transferred",
             TicketChange::Void => "ticket.void",
             TicketChange::CheckedIn => "ticket.checked_in",
@@ -147,6 +149,7 @@ mod tests {
             TicketChange::Issued,
             TicketChange::Offered,
             TicketChange::Withdrawn,
+            TicketChange::Reissued,
             TicketChange::Transferred,
             TicketChange::Void,
             TicketChange::CheckedIn,

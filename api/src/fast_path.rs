@@ -19,7 +19,6 @@ use crate::call::MIN_REVISION;
 use crate::edge::Edge;
 use crate::endpoint::{Class, Verb};
 use crate::exchange::Exchange;
-use crate::pass::Pass;
 use crate::route::queue;
 
 /// The answer to a request; `None` if it needs the router. The future does not keep the request, so the connection can reuse its buffer.
@@ -38,7 +37,7 @@ pub fn answer(edge: &Arc<Edge>, request: &Request, from: IpAddr) -> Option<BoxFu
             Some(Box::pin(std::future::ready(exchange.end(edge, &uri.path(), outcome))))
         }
         Method::POST => {
-            let (Pass::Email(person) | Pass::Other(person)) = queue::pass_of(edge, headers, event)? else { return None };
+            let person = queue::pass_of(edge, headers, event)?.person()?;
             let (exchange, edge) = (Exchange::begin(edge, Verb::Post, Class::Normal, headers), Arc::clone(edge));
             Some(Box::pin(async move {
                 let joining = async {

@@ -124,7 +124,11 @@ impl fmt::Display for Code {
 
 #[must_use]
 pub fn money(amount: u64, currency: Currency) -> MoneyOut {
-    MoneyOut { amount, currency: Text(Code(currency)), decimals: currency.decimals().unwrap_or(2) }
+    MoneyOut { amount, currency: Text(Code(currency)), decimals: decimals(currency) }
+}
+
+fn decimals(currency: Currency) -> u32 {
+    currency.decimals().unwrap_or(2)
 }
 
 /// An amount with its currency, as a JSON value.

@@ -45,12 +45,25 @@ pub struct Work {
 /// The content of a pass.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pass {
-    /// The person with a certain e-mail address. Only an account with this address can enter for them.
+    /// The person with a certain e-mail address. Only an account or a guest with this address can enter for them.
     Email(PersonId),
+    /// The same, proved by a session. Guests cannot use it, so it is worthless to a thief once the owner has ended that session.
+    Account(PersonId),
     /// A person who was identified in another way.
     Other(PersonId),
     /// An account that has entered, and can send holds.
     Session(UserId),
+}
+
+impl Pass {
+    /// The holder of an identity pass.
+    #[must_use]
+    pub fn person(self) -> Option<PersonId> {
+        match self {
+            Self::Email(person) | Self::Account(person) | Self::Other(person) => Some(person),
+            Self::Session(_) => None,
+        }
+    }
 }
 
 /// Issues and reads passes.
@@ -85,6 +98,7 @@ impl Passes {
             Pass::Email(person) => (0, person.0),
             Pass::Other(person) => (1, person.0),
             Pass::Session(user) => (2, user.0),
+            Pass::Account(person) => (3, person.0),
         };
         let mut bytes = [0; 49];
         bytes[0] = kind;
@@ -143,10 +157,7 @@ impl Passes {
 /// The holder of an identity pass. Only a node can tell whether the pass is valid.
 #[must_use]
 pub fn holder(text: &str) -> Option<PersonId> {
-    match decoded(text)?.1 {
-        Pass::Email(person) | Pass::Other(person) => Some(person),
-        Pass::Session(_) => None,
-    }
+    decoded(text)?.1.person()
 }
 
 /// The bytes of a pass, and its content.
@@ -158,6 +169,7 @@ fn decoded(text: &str) -> Option<([u8; 49], Pass)> {
         0 => Pass::Email(PersonId(id)),
         1 => Pass::Other(PersonId(id)),
         2 => Pass::Session(UserId(id)),
+        3 => Pass::Account(PersonId(id)),
         _ => return None,
     };
     Some((bytes, pass))
@@ -203,7 +215,7 @@ mod tests {
     #[test]
     fn a_pass_is_valid_on_every_node_for_its_event_only() {
         let (one, node, stranger) = (Passes::new(&[1; 32]), Passes::new(&[1; 32]), Passes::new(&[2; 32]));
-        for pass in [Pass::Email(PersonId(5)), Pass::Other(PersonId(5)), Pass::Session(UserId(5))] {
+        for pass in [Pass::Email(PersonId(5)), Pass::Account(PersonId(5)), Pass::Other(PersonId(5)), Pass::Session(UserId(5))] {
             let text = one.issue(EVENT, pass);
             assert_eq!((text.len(), node.read(EVENT, &text)), (66, Some(pass)));
             assert_eq!(holder(&text), (!matches!(pass, Pass::Session(_))).then_some(PersonId(5)));

@@ -215,7 +215,7 @@ fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {
         ScanReason::WrongEvent => "This ticket is for another event.",
         ScanReason::UnknownTicket => "This ticket does not exist.",
         ScanReason::Void => "This ticket was refunded or cancelled.",
-        ScanReason::Transferred => "This code is outdated: the ticket was transferred, or is offered to another person.",
+        ScanReason::Transferred => "This code is outdated: the ticket has a new code, was transferred, or is offered to someone.",
         ScanReason::OutsideDoors => "The doors are closed.",
         ScanReason::AlreadyUsed => "This ticket was already used.",
         ScanReason::NoReentry => "The ticket holder has left, and this event does not allow re-entry.",

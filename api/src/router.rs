@@ -208,6 +208,7 @@ pub static ROUTES: &[Route] = &[
     get("/user/ticket", GUEST, TICKETS, &["limit", "cursor", "expand", "when", "event"], |edge, call| Box::pin(ticket::list(edge, call))),
     get("/user/ticket/{id}", GUEST, TICKETS, &["expand"], |edge, call| Box::pin(ticket::show(edge, call))),
     post("/user/ticket/{id}/transfer", USER, NO_SCOPE, |edge, call| Box::pin(ticket::offer(edge, call))),
+    post("/user/ticket/{id}/reissue", GUEST, NO_SCOPE, |edge, call| Box::pin(ticket::reissue(edge, call))),
     write(Verb::Delete, "/user/ticket/{id}/transfer", USER, NO_SCOPE, Key::Optional, |edge, call| Box::pin(ticket::withdraw(edge, call))),
     get("/user/transfer", USER, TICKETS, &[], |edge, call| Box::pin(ticket::offers(edge, call))),
     post("/user/transfer/{id}/accept", USER, NO_SCOPE, |edge, call| Box::pin(ticket::accept(edge, call))),

@@ -212,6 +212,9 @@ pub enum TicketChange {
     /// Its holder left.
     #[n(6)]
     CheckedOut,
+    /// It has a new code.
+    #[n(7)]
+    Reissued,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]

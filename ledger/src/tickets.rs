@@ -203,6 +203,14 @@ pub enum TicketAction {
         #[n(2)]
         email: String,
     },
+    /// Give an unused ticket a new code. The old one becomes invalid at once.
+    #[n(6)]
+    Reissue {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        user: UserId,
+    },
 }
 
 /// Why a scan is refused, in order of precedence: the ticket's validity is checked before its use.

@@ -200,7 +200,11 @@ pub mod letters {
         };
         let ended = list("No longer active:", ended);
         let stays = list("Still active. Remove anything that you do not recognise:", stays);
-        let text = format!("{}.\n\n{ended}{stays}If it was not you, choose \"Forgot your password?\" now and set a new one.\n", why.0);
+        let text = format!(
+            "{}.\n\n{ended}{stays}If it was not you, choose \"Forgot your password?\" now and set a new one.\n\n\
+             If somebody else may have seen your tickets, choose \"New code\" for each of them. Copies then no longer work.\n",
+            why.0
+        );
         Email { to, subject: why.0.into(), text }
     }
 }

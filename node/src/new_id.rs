@@ -2,7 +2,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use boxoffice_ledger::ids::Slot;
+use boxoffice_ledger::ids::{Request, RequestId, Slot};
 
 /// Milliseconds since the Unix epoch by this machine's clock. Only for ids, which sort by it. Decisions use `Service::clock`.
 pub fn now_ms() -> u64 {
@@ -44,6 +44,15 @@ pub fn random_slot() -> Slot {
 pub fn slot_of_email(email: &str) -> Slot {
     let hash = blake3::hash(email.as_bytes());
     Slot::new(u16::from_le_bytes([hash.as_bytes()[0], hash.as_bytes()[1]]))
+}
+
+/// A request that is the same for the same change of an object, so that a repeat has no second effect.
+pub fn request(purpose: &[u8], object: u128, change: &[u8]) -> Request {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(purpose).update(&object.to_le_bytes()).update(change);
+    let mut id = [0; 16];
+    id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
+    Request { id: RequestId(u128::from_le_bytes(id)), fingerprint: 0 }
 }
 
 #[cfg(test)]

@@ -142,6 +142,12 @@ async function walk() {
     await buyer.waitForFunction(() => (document.querySelector(".papers .code img")?.naturalWidth ?? 0) > 0);
     await shoot(buyer, "code");
   });
+  await step("a ticket gets a new code", async () => {
+    const old = await buyer.getAttribute(".papers .code img", "src");
+    buyer.once("dialog", (dialog) => dialog.accept());
+    await buyer.click(".stub.valid >> nth=0 >> text=New code");
+    await buyer.waitForFunction((old) => (document.querySelector(".papers .code img")?.getAttribute("src") ?? old) !== old, old);
+  });
   await step("the account page lists the sessions", async () => {
     await buyer.click('a[href="#/account"]');
     await buyer.waitForSelector(".sessions li.current");

@@ -353,3 +353,23 @@ async fn tickets_are_listed_by_time_and_for_the_coordinator() {
     let _ = somebody.get(&format!("/event/{coming}/ticket")).await.problem(403, "forbidden");
     let _ = coordinator().get(&format!("/event/{coming}/ticket")).await.problem(404, "not_found");
 }
+
+#[tokio::test]
+async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
+    let (staff, visitor) = (coordinator(), cluster().anyone(2));
+    let event = shop::put_on_sale(&staff, &tonight(1)).await;
+    // Waits for the feature level.
+    let _ = shop::sale_round(&visitor, &event).await;
+    let guest = people::as_person(&visitor, &visitor.post("/user/guest", &json!({"email": people::new_email("gsu")})).await.expect(201));
+    let ticket = bought(&guest, &event, 0).await;
+    let mailed = code(&guest, &ticket).await;
+    let guest = people::as_person(&visitor, &guest.post("/user/email", &json!({"email": people::new_email("gus")})).await.expect(200));
+    refused(scan(&staff, &event, "North", "n1", &mailed).await, "transferred");
+
+    let (copied, path) = (code(&guest, &ticket).await, format!("/user/ticket/{ticket}/reissue"));
+    let _ = buyer(1).post(&path, &json!({})).await.problem(404, "not_found");
+    let _ = guest.post(&path, &json!({})).await.expect(204);
+    refused(scan(&staff, &event, "North", "n2", &copied).await, "transferred");
+    let _ = scan(&staff, &event, "North", "n3", &code(&guest, &ticket).await).await.expect(200);
+    let _ = guest.post(&path, &json!({})).await.problem(409, "wrong_state");
+}

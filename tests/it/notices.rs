@@ -233,3 +233,15 @@ async fn a_guest_corrects_a_mistyped_address_and_gets_the_tickets() {
     // The link that was sent to the wrong address no longer works.
     assert_eq!(visitor.post("/user/guest/open", &json!({"token": link})).await.status, 410);
 }
+
+#[tokio::test]
+async fn a_second_new_date_is_mailed_without_a_long_delay() {
+    let (staff, visitor, email) = (coordinator(), cluster().anyone(2), new_email("gus"));
+    let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
+    shop::buy(&as_person(&visitor, &visitor.post("/user/guest", &json!({"email": email})).await.expect(201)), &event, 0).await;
+    cluster().letter_with(&email, "1 May 2031").await.expect("the tickets");
+    for (start, day) in [("2031-06-12T19:30:00Z", "12 June 2031"), ("2031-07-13T19:30:00Z", "13 July 2031")] {
+        let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": start})).await.expect(200);
+        cluster().letter_with(&email, day).await.expect("an e-mail with the new date");
+    }
+}

@@ -123,3 +123,17 @@ async fn amounts_include_their_number_of_decimals() {
     let unknown = create(&staff, json!({"currency": "ABC"})).await.problem(422, "validation_failed");
     assert_eq!(unknown["errors"][0]["pointer"], "/currency");
 }
+
+#[tokio::test]
+async fn a_sale_ends_after_it_opens_and_before_the_doors_close() {
+    let staff = coordinator();
+    let late = json!({"starts_at": at_second(3600), "sales_end_at": at_second(100 * 3600)});
+    assert_eq!(create(&staff, late).await.problem(422, "validation_failed")["errors"][0]["code"], "too_late");
+    let more = json!({"starts_at": at_second(3600), "on_sale_at": at_second(1800)});
+    let path = format!("/event/{}", shop::id(&create(&staff, more).await.body));
+    for (end, code) in [(99, "too_early"), (100 * 3600, "too_late")] {
+        let tag = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].to_string();
+        let patch = staff.request("PATCH", &path).header("If-Match", format!("\"{tag}\"")).json(&json!({"sales_end_at": at_second(end)}));
+        assert_eq!(staff.send(patch).await.expect("an answer").problem(422, "validation_failed")["errors"][0]["code"], code);
+    }
+}

@@ -5,6 +5,7 @@ use boxoffice_tests::people::{self, PASSWORD, as_person};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
+use crate::gate::at_second;
 use crate::shared::{buyer, cluster, coordinator};
 
 /// Creates an account and logs in at a node. Returns the client and the e-mail address.
@@ -48,4 +49,21 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
 
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
     let _ = ben.get(&format!("{path}?consistency=linearizable")).await.problem(404, "not_found");
+}
+
+#[tokio::test]
+async fn an_offer_ends_with_the_sale_and_its_revocation_is_mailed() {
+    let (staff, first, (ada, email)) = (coordinator(), buyer(1), account(2, "ada").await);
+    let more = json!({"starts_at": at_second(900)});
+    let event = shop::put_on_sale(&staff, &Terms { name: "Otello".into(), more, ..Terms::free(1) }).await;
+    let path = format!("/event/{event}/waitlist");
+    let _ = shop::sale_round(&ada, &event).await;
+    let order = shop::buy(&first, &event, 0).await;
+    let _ = ada.post(&path, &json!({"quantity": 1})).await.expect(200);
+    let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &json!({"reason": "The buyer is ill."})).await.expect(201);
+    let entry = ada.get(&format!("{path}?consistency=linearizable")).await.expect(200);
+    assert!(entry["offer"]["expires_at"].as_str().is_some_and(|end| end < at_second(910).as_str()), "{entry}");
+    let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
+    let letter = cluster().letter_with(&email, "Seats for Otello are no longer held").await.expect("an e-mail");
+    assert!(letter.contains("The event is cancelled."), "{letter}");
 }

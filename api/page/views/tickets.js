@@ -156,8 +156,17 @@ function papers(app, ticket) {
       h("a", { href: url, download: `${ticket.id}.pdf` }).click();
       setTimeout(() => URL.revokeObjectURL(url), 60_000);
     });
+  const reissue = () =>
+    tried(async () => {
+      if (!confirm("Replace the QR code of this ticket? Printouts and screenshots of the old code will no longer work.")) return;
+      await app.api.request("POST", `/user/ticket/${ticket.id}/reissue`, { key: newKey() });
+      place.replaceChildren();
+      place.hidden = true;
+      await show();
+    });
+  const button = (/** @type {string} */ text, /** @type {() => void} */ onclick) => h("button", { type: "button", class: "button quiet", onclick }, text);
   const toggle = h("button", { type: "button", class: "button quiet", "aria-expanded": "false", onclick: show }, "Show QR code");
-  return h("div", { class: "papers" }, toggle, h("button", { type: "button", class: "button quiet", onclick: save }, "Download PDF"), said, place);
+  return h("div", { class: "papers" }, toggle, button("Download PDF", save), !ticket.state?.startsWith("checked") && button("New code", reissue), said, place);
 }
 
 /** @param {import("../app.js").App} app @param {any} ticket */

@@ -41,6 +41,8 @@ pub trait Transfers: Send + Sync + 'static {
         to: String,
         letter: bool,
     ) -> Answer<Written<Transfer>>;
+    /// Gives an unused ticket of the caller a new code, so that copies of the old one no longer admit.
+    async fn reissue_ticket(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>>;
     /// Withdraws an offer of the caller.
     async fn withdraw_offer(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>>;
     /// Tickets that other users offer to the caller.

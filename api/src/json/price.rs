@@ -238,6 +238,8 @@ pub struct PricesOut<'a> {
     sale: &'static str,
     /// Currency of all amounts, including those in policies.
     currency: Text<Code>,
+    /// Decimal places of the currency.
+    decimals: u32,
     levels: Vec<LevelPriceOut<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
@@ -297,8 +299,8 @@ impl<'a> PricesOut<'a> {
             next_step_at: level.next_step_at.map(Rfc3339),
             history_from: trail(&level.root),
         });
-        let (event, currency) = (Text(view.event), Text(Code(view.currency)));
-        Self { object: "prices", event, sale: sale_stage(view.stage), currency, levels: levels.collect(), revision: None }
+        let (event, currency, decimals) = (Text(view.event), Text(Code(view.currency)), super::decimals(view.currency));
+        Self { object: "prices", event, sale: sale_stage(view.stage), currency, decimals, levels: levels.collect(), revision: None }
     }
 
     /// Adds the revision that wrote the prices.
@@ -328,6 +330,8 @@ pub struct PriceChangeOut {
     at: Rfc3339,
     /// Currency of all amounts, including those in the policy.
     currency: Text<Code>,
+    /// Decimal places of the currency.
+    decimals: u32,
     from: u64,
     to: u64,
     #[schemars(extend("enum" = ["demand", "tier_exhausted", "tier_reopened", "policy"]))]
@@ -374,6 +378,7 @@ impl PriceChangeOut {
             version: change.version,
             at: Rfc3339(change.at),
             currency: Text(Code(currency)),
+            decimals: super::decimals(currency),
             from: change.from,
             to: change.to,
             cause: price_cause(&change.cause),
@@ -415,6 +420,8 @@ pub struct PricePreviewOut {
     level: u16,
     /// Currency of all amounts, including those in the policy.
     currency: Text<Code>,
+    /// Decimal places of the currency.
+    decimals: u32,
     policy: PricePolicyOut,
     /// The price at the start, and each change.
     prices: Vec<SimulatedOut>,
@@ -440,6 +447,7 @@ impl PricePreviewOut {
             object: "price_preview",
             level: level.0,
             currency: Text(Code(currency)),
+            decimals: super::decimals(currency),
             policy: PricePolicyOut::new(policy),
             prices: prices.collect(),
             revenue: money(simulation.revenue, currency),

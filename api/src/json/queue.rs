@@ -171,6 +171,8 @@ struct RangeOut {
     min: u64,
     max: u64,
     currency: Text<Code>,
+    /// Decimal places of the currency.
+    decimals: u32,
 }
 
 impl QueueOut {
@@ -188,7 +190,7 @@ impl QueueOut {
             beacon_late: queue.beacon_late,
             per_minute: queue.per_minute,
             free: queue.free,
-            price: RangeOut { min, max, currency: Text(Code(queue.currency)) },
+            price: RangeOut { min, max, currency: Text(Code(queue.currency)), decimals: super::decimals(queue.currency) },
             sale_round: queue.round.map(Text),
             incarnation: queue.incarnation,
             kept: queue.kept,

@@ -72,7 +72,7 @@ pub async fn prove(edge: &Edge, call: &Call, event: EventId, body: &QueuePassBod
     let other = |person| (person, Pass::Other(person));
     Ok(match proof_of(body)? {
         Identity::Mail => mail(edge, call, event, &draw, body)?.map(owner),
-        Identity::Account => Some(owner(account(edge, call, event, &draw).await?)),
+        Identity::Account => Some(account(edge, call, event, &draw).await?).map(|person| (person, Pass::Account(person))),
         Identity::Work => Some(other(work(edge, event, &draw, body)?)),
         Identity::Partner => Some(other(partner(edge, event, &draw, body)?)),
     })
@@ -171,7 +171,10 @@ fn invalid_pass() -> HttpProblem {
 pub async fn person_of(edge: &Edge, call: &Call, event: EventId) -> Result<PersonId, HttpProblem> {
     match pass_of(edge, &call.parts.headers, event) {
         Some(Pass::Other(person)) => Ok(person),
-        Some(Pass::Email(person)) => {
+        Some(Pass::Account(_)) if call.user()?.role == Role::Guest => {
+            Err(HttpProblem::field("Boxoffice-Pass", "other_person", "belongs to an account: log in to use it"))
+        }
+        Some(Pass::Email(person) | Pass::Account(person)) => {
             // Otherwise, a place in the queue could be sold.
             let account = edge.backend.account(call.context(), call.user()?.user).await?.value;
             if edge.passes.person(event, Subject::Email(&account.email)) != person {
@@ -187,7 +190,7 @@ pub async fn person_of(edge: &Edge, call: &Call, event: EventId) -> Result<Perso
 /// `POST /event/{id}/queue`: adds the holder of a pass to the join list, or returns their place in it.
 pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
-    let Some(Pass::Email(person) | Pass::Other(person)) = pass_of(&edge, &call.parts.headers, event) else { return Err(invalid_pass()) };
+    let person = pass_of(&edge, &call.parts.headers, event).and_then(Pass::person).ok_or_else(invalid_pass)?;
     let place = edge.backend.join_queue(call.context(), event, person).await?;
     Ok(joined(person, &place))
 }

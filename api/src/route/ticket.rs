@@ -122,6 +122,12 @@ pub async fn withdraw(edge: Arc<Edge>, call: Call) -> Outcome {
     Ok(response)
 }
 
+/// `POST /user/ticket/{id}/reissue`
+pub async fn reissue(edge: Arc<Edge>, call: Call) -> Outcome {
+    let ticket: TicketId = call.id("id", "ticket")?;
+    Ok(json::done(&edge.backend.reissue_ticket(call.context(), call.user()?, call.write()?, ticket).await?))
+}
+
 /// `GET /user/transfer`
 pub async fn offers(edge: Arc<Edge>, call: Call) -> Outcome {
     let found = edge.backend.offers(call.fresh(Freshness::Linearizable), call.user()?).await?;

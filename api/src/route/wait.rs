@@ -23,7 +23,6 @@ use crate::edge::Edge;
 use crate::error::{Code, HttpProblem};
 use crate::json::QueuePassBody;
 use crate::page_cache::Variants;
-use crate::pass::Pass;
 use crate::poster::escaped;
 
 /// After an upgrade, caches serve the previous document for some minutes.
@@ -165,7 +164,7 @@ async fn add(edge: &Edge, call: &Call, event: EventId, proof: &QueuePassBody) ->
 
 fn place_in(edge: &Edge, event: EventId, text: &str) -> Option<Place> {
     let mut parts = text.split('.');
-    let (Pass::Email(person) | Pass::Other(person)) = edge.passes.read(event, parts.next()?)? else { return None };
+    let person = edge.passes.read(event, parts.next()?)?.person()?;
     Some(Place { person, number: call::number(parts.next()?)?, incarnation: call::number(parts.next()?)? })
 }
 

@@ -29,6 +29,7 @@ async fn the_state_is_signed_and_the_same_for_everyone() {
     let edge = Edge::with(ApiConfig { clock: Arc::new(|| EXPIRES.0), ..config() });
     let first = edge.get(&path("")).await;
     assert_eq!((first.status.as_u16(), &first.json["threshold"]), (200, &json!("00a1f3c25b7e9d04")), "{}", first.text);
+    assert_eq!(first.json["price"]["decimals"], 2);
     assert!(first.text.len() < 600, "{} bytes", first.text.len());
     assert_eq!(first.header("cache-control"), "public, max-age=2, stale-while-revalidate=10");
     edge.fake.inner.lock().index += 1;
@@ -117,6 +118,12 @@ async fn a_person_joins_enters_and_holds() {
     assert_eq!((early.status.as_u16(), early.code(), &early.json["reason"]), (409, "not_your_turn", &json!("wait")));
     let bob = passes.person(event_id(), Subject::Email("bob@example.org"));
     assert_eq!(enter(Pass::Email(bob)).await.json["errors"][0]["code"], "other_person");
+    // Anyone can open a guest with any address. A pass from a stolen session must not work that way.
+    let guest = format!("authorization: Bearer {}", edge.token(Role::Guest, 1));
+    for (pass, is_refused) in [(Pass::Account(ada), true), (Pass::Email(ada), false)] {
+        let reply = edge.send("POST", &path("/enter"), &[&guest, &header(pass)], "").await;
+        assert_eq!(reply.text.contains("log in to use it"), is_refused, "{}", reply.text);
+    }
 
     let hold = format!("/event/{}/hold", event_id());
     let pass = format!("boxoffice-pass: {}", entered.json["pass"].as_str().unwrap());

@@ -61,7 +61,7 @@ fn expected(route: &Route) -> Option<Role> {
         (Verb::Post, "/user/guest/hand-over") => Some(Role::Customer),
         // Guests can see what they bought and request refunds.
         (Verb::Get, "/user" | "/user/ticket" | "/user/ticket/{id}" | "/user/order" | "/order/{id}" | "/session") => Some(Role::Guest),
-        (Verb::Post, "/user/ticket/{id}/refund" | "/order/{id}/refund" | "/user/email") => Some(Role::Guest),
+        (Verb::Post, "/user/ticket/{id}/refund" | "/user/ticket/{id}/reissue" | "/order/{id}/refund" | "/user/email") => Some(Role::Guest),
         (Verb::Delete, "/session/{id}") => Some(Role::Guest),
         (
             Verb::Get,

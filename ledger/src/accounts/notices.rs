@@ -117,6 +117,9 @@ pub enum News {
     /// Seats are held for the user, who was on the event's waiting list.
     #[n(15)]
     SeatsHeld(#[n(0)] HoldId),
+    /// These seats are no longer held, because staff took them or cancelled the event.
+    #[n(16)]
+    SeatsRevoked(#[n(0)] HoldId),
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -224,7 +227,9 @@ impl AccountLedger {
                 let is_buyer = self.order(ticket.user, ticket.order).is_some();
                 (ticket.user, ticket.event, of_ticket(self.ticket(ticket.user, ticket.id), ticket, is_buyer))
             }
-            Delivery::SeatsHeld { user, event, hold } => return self.notice_of_seats(*user, *event, *hold),
+            Delivery::SeatsHeld { user, event, hold, is_revoked } => {
+                return self.notice_of_seats(*user, *event, *hold, is_revoked.is_some());
+            }
         };
         if let Some(news) = news {
             self.notices.push(Notice { user, event: Some(event), news, to: None });
@@ -234,11 +239,12 @@ impl AccountLedger {
         }
     }
 
-    /// Queues a notice about seats that are held for a user, once for each hold.
-    fn notice_of_seats(&mut self, user: UserId, event: EventId, hold: HoldId) {
-        let request = Request { id: RequestId(hold.0), fingerprint: 0 };
+    /// Queues a notice about seats that are held for a user, or no longer are, once for each hold.
+    fn notice_of_seats(&mut self, user: UserId, event: EventId, hold: HoldId, is_revoked: bool) {
+        let (id, news) = if is_revoked { (!hold.0, News::SeatsRevoked(hold)) } else { (hold.0, News::SeatsHeld(hold)) };
+        let request = Request { id: RequestId(id), fingerprint: 0 };
         self.once(request.changes(user.slot()), Ok(()), |ledger| {
-            ledger.notices.push(Notice { user, event: Some(event), news: News::SeatsHeld(hold), to: None });
+            ledger.notices.push(Notice { user, event: Some(event), news, to: None });
             Ok(AccountOutcome::Done)
         });
     }

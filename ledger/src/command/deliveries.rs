@@ -60,6 +60,9 @@ pub enum Delivery {
         event: EventId,
         #[n(2)]
         hold: HoldId,
+        /// `Some(true)` if staff or a cancellation ended the hold instead.
+        #[n(3)]
+        is_revoked: Option<bool>,
     },
 }
 

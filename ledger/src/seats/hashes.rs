@@ -229,7 +229,10 @@ fn money(hasher: RecordHasher, order: &Order) -> RecordHasher {
 pub(crate) fn delivery(record: &Delivery) -> u128 {
     match record {
         Delivery::Ticket(ticket) => ticket_record(ticket),
-        Delivery::SeatsHeld { user, event, hold } => RecordHasher::new(SEATS_HELD).u128(user.0).u128(event.0).u128(hold.0).finish(),
+        Delivery::SeatsHeld { user, event, hold, is_revoked } => {
+            let hasher = RecordHasher::new(SEATS_HELD).u128(user.0).u128(event.0).u128(hold.0);
+            is_revoked.map_or(hasher, |is_revoked| hasher.u64(is_revoked.into())).finish()
+        }
         Delivery::Order(order) => {
             let hasher = RecordHasher::new(ORDER_RECORD)
                 .u128(order.id.0)

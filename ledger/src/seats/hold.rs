@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::best_available::{SeatQuery, best};
 use super::promo_codes::Usable;
 use super::promos::kept_for;
-use super::records::{Cell, Hold, Item, Items, OFFER_TIME, UserCount};
+use super::records::{Cell, Hold, Item, Items, UserCount};
 use super::rules::{alternatives, deserted, orphans};
 use super::transaction::Transaction;
 use crate::command::{Choice, HoldBounds};
@@ -62,7 +62,7 @@ impl Transaction<'_> {
         self.within_limit(has, count)?;
         self.within_origin_limit(&bounds, has, count, is_offer)?;
         let promo = usable.map(|usable| self.applied(usable, items.total(), &bounds)).transpose()?;
-        let ttl = if is_offer { OFFER_TIME } else { self.sale.terms.hold_ttl };
+        let ttl = if is_offer { self.offer_time() } else { self.sale.terms.hold_ttl };
         let hold = Hold {
             id,
             user,

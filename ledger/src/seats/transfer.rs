@@ -28,6 +28,7 @@ impl Transaction<'_> {
             TicketAction::SetGate { gate, users, is_closed } => self.set_gate(gate, users, *is_closed),
             TicketAction::Offer { ticket, user, to, is_silent } => self.offer(*ticket, *user, to, *is_silent),
             TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
+            TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),
             TicketAction::Claim { ticket, user, email } => self.claim(*ticket, *user, email),
             TicketAction::HandOver { ticket, user, to } => self.hand_over(*ticket, *user, *to),
         };
@@ -48,6 +49,18 @@ impl Transaction<'_> {
         self.own(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_none() {
             return Err(wrong("the ticket is not offered to anyone"));
+        }
+        self.move_ticket(ticket, user, None)
+    }
+
+    /// The owner stays the same, so the event's transfer policy does not apply.
+    fn reissue(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
+        self.own(ticket, user)?;
+        if self.sale.live_offer(ticket, self.now.at).is_some() {
+            return Err(wrong("the ticket is offered to someone: withdraw the offer to get a new code"));
+        }
+        if self.sale.book.entries.contains(&ticket) {
+            return Err(wrong("the ticket was used"));
         }
         self.move_ticket(ticket, user, None)
     }
@@ -105,7 +118,8 @@ impl Transaction<'_> {
         let what = match (before == user, until) {
             (false, _) => TicketChange::Transferred,
             (true, Some(_)) => TicketChange::Offered,
-            (true, None) => TicketChange::Withdrawn,
+            (true, None) if self.sale.live_offer(ticket, self.now.at).is_some() => TicketChange::Withdrawn,
+            (true, None) => TicketChange::Reissued,
         };
         self.change_order(id, |order| {
             let mut changed = order.tickets.to_vec();

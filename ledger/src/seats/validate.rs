@@ -182,7 +182,7 @@ fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> 
             }
             return Ok(());
         }
-        TicketAction::Withdraw { ticket, .. } | TicketAction::HandOver { ticket, .. } => ticket,
+        TicketAction::Withdraw { ticket, .. } | TicketAction::Reissue { ticket, .. } | TicketAction::HandOver { ticket, .. } => ticket,
     };
     if event.slot() == ticket.slot() { Ok(()) } else { Err(malformed("/ticket", "a ticket's id must carry the slot of its event")) }
 }

@@ -15,17 +15,19 @@ use super::hold::{Buyer, Picked};
 use super::lifecycle::not_found;
 use super::pay::{Told, wrong};
 use super::queue::Queue;
+use super::records::OFFER_TIME;
 use super::transaction::Transaction;
 use crate::codec;
 use crate::command::{Choice, Delivery, HoldBounds};
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, HoldId, UserId};
+use crate::level::ENDED_OFFERS;
 use crate::orders::Actor;
 use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
 use crate::plan::LevelIndex;
 use crate::states::HoldState;
-use crate::time::{Now, Steady, Timestamp};
+use crate::time::{Millis, Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
 /// The most buyers on a list. Unit tests have a smaller limit.
@@ -315,8 +317,14 @@ impl Transaction<'_> {
         let hold = HoldId::new(self.now.at.as_millis(), event.slot(), hash);
         self.reserve(&Buyer { hold, user, expect_total: None, bounds: entry.bounds, is_offer: true }, picked, None)?;
         self.set_waitlist_entry(user, Some(WaitlistEntry { offer: Some(hold), ..entry }));
-        self.deliver(user, [Delivery::SeatsHeld { user, event, hold }]);
+        self.deliver(user, [Delivery::SeatsHeld { user, event, hold, is_revoked: None }]);
         Ok(())
+    }
+
+    /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any other hold.
+    pub(crate) fn offer_time(&self) -> Millis {
+        let end = self.sale.waitlist.sales_end.filter(|_| self.level >= ENDED_OFFERS);
+        end.map_or(OFFER_TIME, |end| end.since(self.now.clock).max(self.sale.terms.hold_ttl).min(OFFER_TIME))
     }
 
     /// The best free seats for a party, or places of an area if no seats fit.
@@ -330,7 +338,12 @@ impl Transaction<'_> {
         let entry = self.sale.waitlist.buyers.get(&user).copied();
         match state {
             HoldState::Active | HoldState::Paying => {}
-            HoldState::Revoked => self.set_waitlist_entry(user, entry.map(|entry| WaitlistEntry { offer: None, ..entry })),
+            HoldState::Revoked => {
+                self.set_waitlist_entry(user, entry.map(|entry| WaitlistEntry { offer: None, ..entry }));
+                if let Some(hold) = entry.and_then(|entry| entry.offer).filter(|_| self.level >= ENDED_OFFERS) {
+                    self.deliver(user, [Delivery::SeatsHeld { user, event: self.sale.id, hold, is_revoked: Some(true) }]);
+                }
+            }
             HoldState::Converted | HoldState::Released | HoldState::Expired => {
                 self.use_up_place(entry.map_or(NO_PLACE, |entry| entry.waiting.position));
                 self.set_waitlist_entry(user, None);

@@ -226,6 +226,7 @@ fn ticket_word(what: TicketChange) -> &'static str {
     match what {
         TicketChange::Issued => "issued",
         TicketChange::Offered => "offered",
+        TicketChange::Reissued => "reissued",
         TicketChange::Withdrawn => "withdrawn",
         TicketChange::Transferred => "transferred",
         TicketChange::Void => "void",
@@ -285,6 +286,7 @@ pub fn delivery(record: &Delivery) -> String {
             order.receipt,
             order.tickets
         ),
+        Delivery::SeatsHeld { user, is_revoked: Some(_), .. } => format!("seats revoked for {}", user_name(*user)),
         Delivery::SeatsHeld { user, .. } => format!("seats held for {}", user_name(*user)),
     }
 }

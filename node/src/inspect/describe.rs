@@ -164,7 +164,10 @@ fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Ab
     match action {
         TicketAction::SetGate { gate, .. } => about.push(("gate", gate.clone())),
         TicketAction::Scan(scan) => about.extend(scan.claim.map(|claim| ("ticket", claim.ticket.to_string()))),
-        TicketAction::Offer { ticket, user, .. } | TicketAction::Withdraw { ticket, user } | TicketAction::Claim { ticket, user, .. } => {
+        TicketAction::Offer { ticket, user, .. }
+        | TicketAction::Withdraw { ticket, user }
+        | TicketAction::Reissue { ticket, user }
+        | TicketAction::Claim { ticket, user, .. } => {
             about.extend([("ticket", ticket.to_string()), ("user", user.to_string())]);
         }
         TicketAction::HandOver { ticket, user, to } => {

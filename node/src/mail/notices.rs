@@ -97,6 +97,14 @@ pub fn seats_held(to: String, event: &EventView, hold: &HoldInfo, link: &str) ->
     Email { to, subject: format!("Seats for {} are held for you", event.event.name), text }
 }
 
+/// The e-mail to a person on a waiting list whose offer was revoked.
+pub fn seats_revoked(to: String, event: &EventView) -> Email {
+    let why =
+        if is_cancelled(event) { "The event is cancelled." } else { "The organiser took them off sale. You keep your place on the list." };
+    let text = format!("The seats that were held for you are no longer available.\n{why}\n\n{}", facts(event));
+    Email { to, subject: format!("Seats for {} are no longer held for you", event.event.name), text }
+}
+
 /// The sale is cancelled first. If the node crashes then, the catalog shows the event as cancelled only after another request.
 fn is_cancelled(event: &EventView) -> bool {
     event.event.status == EventStatus::Cancelled || event.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::Cancelled)

@@ -84,6 +84,7 @@ impl Events for Service {
             images: new.images,
             duration,
         };
+        check_sale_times(&event, "/sales_end_at")?;
         let command = CatalogCommand::Audited(asked(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = match &applied.outcome {
@@ -127,9 +128,12 @@ impl Events for Service {
             self.check_images(&images).await?;
             event.images = images;
         }
-        if patch.starts_at.is_some()
-            && let Err(refusal) = self.must_be_sellable(&event)
-        {
+        let checked = match (patch.starts_at, patch.sales_end) {
+            (Some(_), _) => self.must_be_sellable(&event),
+            (None, Some(_)) => check_sale_times(&event, "/sales_end_at"),
+            (None, None) => Ok(()),
+        };
+        if let Err(refusal) = checked {
             self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
         }
         self.put_event(cx, caller, request, event).await
@@ -321,10 +325,7 @@ impl Service {
         if event.status != EventStatus::Cancelled && end <= self.clock() {
             return Err(invalid("/sales_end_at", "in_the_past", "the sale would end in the past: change sales_end_at, too"));
         }
-        if event.terms.opens_at.is_some_and(|opens_at| opens_at >= end) {
-            return Err(invalid("/starts_at", "too_early", "the sale would end before it opens"));
-        }
-        Ok(())
+        check_sale_times(event, "/starts_at")
     }
 
     /// An event that the caller may manage: one of their own, or any event for operators.
@@ -345,6 +346,18 @@ impl Service {
         let view = self.event_view(id).ok_or(Failure::Unknown)?;
         Ok(applied.written(view))
     }
+}
+
+/// Refuses a sale that ends before it opens, or goes on when tickets no longer admit. `changed` points to the field that was set.
+fn check_sale_times(event: &Event, changed: &str) -> Answer<()> {
+    let end = event.sales_end();
+    if event.terms.opens_at.is_some_and(|opens_at| opens_at >= end) {
+        return Err(invalid(changed, "too_early", "the sale would end before it opens"));
+    }
+    if end > event.terms.entry.doors(event.starts_at).1 {
+        return Err(invalid("/sales_end_at", "too_late", "must not be after the doors close: see entry.doors_after_s"));
+    }
+    Ok(())
 }
 
 /// Whether the caller may manage an event: one of their own, or any event for operators.

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use boxoffice_api::backend::{Answer, Caller, Context, Failure, Freshness, Guests, Opened, Visitor, Written};
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
-use boxoffice_ledger::ids::{EventId, Request, RequestId, SessionId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::tickets::TicketAction;
 use boxoffice_ledger::time::Millis;
@@ -48,7 +48,14 @@ impl Guests for Service {
             }
             other => other?,
         }
-        self.account_now(cx, caller.user).await?.map(|account| shown(&account)).ok_or(Failure::NotFound("user"))
+        let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
+        // The address is corrected in any case, and the guest needs the new session. They can also replace each code themselves.
+        if account.email_changes > 0
+            && let Err(failure) = self.reissue_all(cx, &account).await
+        {
+            tracing::warn!(user = %account.id, ?failure, "failed to replace the ticket codes of a guest who corrected their address");
+        }
+        Ok(shown(&account))
     }
 
     async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> Answer<Opened> {
@@ -216,9 +223,20 @@ impl Service {
         Ok(found)
     }
 
+    /// Replaces the codes that were mailed to a guest's previous address, once for each correction.
+    async fn reissue_all(&self, cx: Context, guest: &Account) -> Answer<()> {
+        let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(event, ticket)| {
+            let request = new_id::request(b"boxoffice 2026 guest reissue", ticket.0, &guest.email_changes.to_le_bytes());
+            self.ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: guest.id })
+        });
+        let mut failures = futures::future::join_all(writes).await.into_iter().filter_map(Result::err).map(Failure::first);
+        // Used tickets keep their codes.
+        failures.find(|failure| !matches!(failure, Failure::Rejected(..))).map_or(Ok(()), Err)
+    }
+
     /// Moves one ticket. Returns false for one that is void or was moved before.
     async fn hand_over(&self, cx: Context, event: EventId, ticket: TicketId, user: UserId, to: UserId) -> Answer<bool> {
-        let request = hand_over_request(ticket, to);
+        let request = new_id::request(b"boxoffice 2026 guest hand-over", ticket.0, &to.0.to_le_bytes());
         let action = TicketAction::HandOver { ticket, user, to };
         match self.ticket_write(cx, event, request, action).await.map_err(Failure::first) {
             Ok(applied) => Ok(!applied.replayed),
@@ -232,15 +250,6 @@ impl Service {
 fn newest<T>(newest_first: Vec<T>, known: usize) -> impl Iterator<Item = T> {
     let new = newest_first.len().saturating_sub(known);
     newest_first.into_iter().take(new.min(ORDERS_MAX))
-}
-
-/// The request that moves a ticket to an account. It is always the same, so that the ticket moves only once.
-fn hand_over_request(ticket: TicketId, to: UserId) -> Request {
-    let mut hasher = blake3::Hasher::new();
-    hasher.update(b"boxoffice 2026 guest hand-over").update(&ticket.0.to_le_bytes()).update(&to.0.to_le_bytes());
-    let mut id = [0; 16];
-    id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
-    Request { id: RequestId(u128::from_le_bytes(id)), fingerprint: 0 }
 }
 
 #[cfg(test)]

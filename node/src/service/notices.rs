@@ -66,6 +66,7 @@ impl Service {
                 let link = format!("{}/#/tickets", self.links);
                 Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
             }
+            News::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
             News::OfferWithdrawn(_) => Ok(Some(letters::offer_withdrawn(to, &notices::facts(event)))),
             News::OfferExpired(ticket) => self.offer_expired(notice, ticket, to, event),
             _ => {

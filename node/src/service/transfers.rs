@@ -58,6 +58,11 @@ impl Transfers for Service {
         Ok(self.ticket_write(cx, event, request, action).await?.written(()))
     }
 
+    async fn reissue_ticket(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>> {
+        let event = self.event_of_ticket(cx, ticket).await?;
+        Ok(self.ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: caller.user }).await?.written(()))
+    }
+
     async fn offers(&self, cx: Context, caller: Caller) -> Answer<Read<TicketPage>> {
         let email = self.confirmed_email(cx, caller).await?;
         let (revision, age_ms) = self.fresh(cx, self.user_group(caller.user)).await?;

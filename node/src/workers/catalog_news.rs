@@ -10,17 +10,20 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Event};
-use boxoffice_ledger::ids::{EventId, Request, RequestId};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_ledger::webhooks::{Webhook, WebhookCommand};
 
 use super::{PAUSE, context, leads_catalog, wake, write};
+use crate::new_id::request;
 use crate::service::Service;
 
 /// Minimum time between two notices about the same event, so that a coordinator who edits it several times causes few e-mails.
 const QUIET: Duration = Duration::from_secs(600);
+/// The same before a notice of a new date, which people must know before they set out.
+const QUIET_FOR_DATES: Duration = Duration::from_secs(10);
 
 pub async fn run(service: Arc<Service>) {
     let mut told = BTreeMap::<EventId, Instant>::new();
@@ -30,7 +33,10 @@ pub async fn run(service: Arc<Service>) {
         let changed: Vec<Event> = if leads_catalog(&service) { service.catalog.read().untold().cloned().collect() } else { Vec::new() };
         told.retain(|_, at| at.elapsed() < QUIET);
         for event in changed {
-            let Some(known_start) = event.known_start.filter(|_| !told.contains_key(&event.id)) else { continue };
+            let Some(known_start) = event.known_start else { continue };
+            if told.get(&event.id).is_some_and(|at| known_start == event.starts_at || at.elapsed() < QUIET_FOR_DATES) {
+                continue;
+            }
             if tell(&service, &event, known_start).await.is_none() {
                 tracing::warn!(event = %event.id, "some ticket holders cannot be notified of a change yet, retrying");
             } else {
@@ -86,13 +92,4 @@ async fn wait_for_deliveries(service: &Service, event: EventId) -> Option<()> {
         tokio::time::sleep(PAUSE).await;
     }
     Some(())
-}
-
-/// The same request for the same change, so that a repeat sends no second e-mail.
-fn request(purpose: &[u8], object: u128, change: &[u8]) -> Request {
-    let mut hasher = blake3::Hasher::new();
-    hasher.update(purpose).update(&object.to_le_bytes()).update(change);
-    let mut id = [0; 16];
-    id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
-    Request { id: RequestId(u128::from_le_bytes(id)), fingerprint: 0 }
 }

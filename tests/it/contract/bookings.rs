@@ -138,6 +138,7 @@ impl Script<'_, '_> {
         for ending in ["", ".svg", ".pdf"] {
             self.call(&ada, "getTicket", &[("id", &format!("{ticket}{ending}"))], Value::Null).await;
         }
+        self.call(&ada, "reissueTicket", &path, Value::Null).await;
         self.call(&ada, "offerTicket", &path, json!({"to": email})).await;
         self.call(&ada, "getTicket", &path, Value::Null).await;
         self.call(&ada, "withdrawOffer", &path, Value::Null).await;

@@ -33,6 +33,11 @@ pub fn operations() -> Vec<Operation> {
             .written()
             .located()
             .refused(&[WrongState, TooOften, TooSoon]),
+        post("/user/ticket/{id}/reissue", "reissueTicket", "Replace the code of a ticket")
+            .says("Use it if somebody else may have a copy of the code. Printouts and screenshots of the old code no longer admit.")
+            .answers(204, "The ticket has a new code.")
+            .written()
+            .refused(&[WrongState]),
         delete("/user/ticket/{id}/transfer", "withdrawOffer", "Withdraw the offer of a ticket")
             .answers(204, "The ticket admits again.")
             .with("Boxoffice-Revision", true)

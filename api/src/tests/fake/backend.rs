@@ -360,6 +360,11 @@ impl Transfers for Fake {
         self.written(Transfer { ticket, to, until: EXPIRES })
     }
 
+    async fn reissue_ticket(&self, _: Context, _: Caller, _: Request, _: TicketId) -> Answer<Written<()>> {
+        self.enter("reissue_ticket")?;
+        self.written(())
+    }
+
     async fn withdraw_offer(&self, _: Context, caller: Caller, _: Request, ticket: TicketId) -> Answer<Written<()>> {
         self.enter("withdraw_offer")?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);

@@ -52,7 +52,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
 #[test]
 fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
     let mut ledger = AccountLedger::default();
-    let held = |hold| Delivery::SeatsHeld { user: UserId(ADA.into()), event: EventId(900), hold: HoldId(hold) };
+    let held = |hold| Delivery::SeatsHeld { user: UserId(ADA.into()), event: EventId(900), hold: HoldId(hold), is_revoked: None };
     assert_eq!(deliver(&mut ledger, vec![held(7)]), [(ADA, News::SeatsHeld(HoldId(7)))]);
     assert_eq!(deliver(&mut ledger, vec![held(7), held(8)]), [(ADA, News::SeatsHeld(HoldId(8)))]);
     ledger.check_invariants().unwrap();
