@@ -100,7 +100,9 @@ impl State {
         let unloaded = self.unloaded.filter(|_| is_busy).map_or(window.fastest, |known| known.min(window.fastest));
         let target = TARGET_MIN.max(unloaded * TARGET_FACTOR);
         self.unloaded = Some(unloaded);
-        self.limit = LIMIT_MIN.max((target * window.count).div_duration_f64(length) as u32);
+        // If even the fastest hold was slow, the group itself may have become slower. The lowest limit shows its latency without load.
+        let fitting = if window.fastest > target { 0 } else { (target * window.count).div_duration_f64(length) as u32 };
+        self.limit = fitting.max(LIMIT_MIN);
         // A long window contains a pause between two bursts, or a failover.
         let is_slow = window.in_flight_max > BACKLOG_MIN && length < RECOVERY && window.total / window.count > target;
         self.slow_windows = if is_slow { self.slow_windows.saturating_add(1) } else { 0 };
