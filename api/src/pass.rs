@@ -47,7 +47,7 @@ pub struct Work {
 pub enum Pass {
     /// The person with a certain e-mail address. Only an account or a guest with this address can enter for them.
     Email(PersonId),
-    /// The same, proved by a session. Guests cannot use it, so it is worthless to a thief once the owner has ended that session.
+    /// The same, proved by a session. It needs an account that has confirmed the address, so a thief loses it with the session.
     Account(PersonId),
     /// A person who was identified in another way.
     Other(PersonId),

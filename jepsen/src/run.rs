@@ -156,7 +156,10 @@ fn options(plan: &Plan, disks: &[Disk]) -> Options {
         crashes: wants(|fault| *fault == Fault::CrashPoint) && is_test_build(&plan.binary),
         net: plan.net,
         // With the default, a minute of this load does not create a snapshot. Nodes that get one while people join must fetch join lists.
-        snapshot_entries: if wants(|fault| *fault == Fault::FlipSnapshot) || plan.workload == Workload::Queue {
+        snapshot_entries: if wants(|fault| *fault == Fault::FlipSnapshot) {
+            // The first fault needs a snapshot after a few seconds.
+            20
+        } else if plan.workload == Workload::Queue {
             100
         } else {
             Options::SNAPSHOT_ENTRIES

@@ -34,7 +34,7 @@ pub const HISTORY: &[Step] = &[
     Step { version: "0.1.0", brought: "the initial feature set" },
     Step { version: "0.1.0", brought: "sale rounds: refused holds without a log entry" },
     Step { version: "0.1.0", brought: "queues and waiting lists, the end of an event, e-mails about expired offers" },
-    Step { version: "0.1.0", brought: "new codes for tickets, shorter offers at the end of a sale, e-mails about revoked offers" },
+    Step { version: "0.1.0", brought: "new codes for tickets, queue passes of accounts, offers that end with the sale or are revoked" },
 ];
 
 /// The level that added sale rounds.
@@ -51,6 +51,9 @@ pub const EXPIRED_OFFERS: Level = Level(3);
 
 /// The level that added new codes for tickets.
 pub const REISSUES: Level = Level(4);
+
+/// The level that added queue passes that are bound to an account.
+pub const ACCOUNT_PASSES: Level = Level(4);
 
 /// The level from which offers of waiting lists end with the sale, and people are told if theirs is revoked.
 pub const ENDED_OFFERS: Level = Level(4);

@@ -373,3 +373,11 @@ async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
     let _ = scan(&staff, &event, "North", "n3", &code(&guest, &ticket).await).await.expect(200);
     let _ = guest.post(&path, &json!({})).await.problem(409, "wrong_state");
 }
+
+#[tokio::test]
+async fn without_transfers_codes_are_final_once_the_doors_open() {
+    let (owner, more) = (buyer(1), json!({"starts_at": at_second(SOON), "entry": {"transfer": false}}));
+    let event = shop::put_on_sale(&coordinator(), &Terms { more, ..Terms::free(1) }).await;
+    let path = format!("/user/ticket/{}/reissue", bought(&owner, &event, 0).await);
+    let _ = owner.post(&path, &json!({})).await.problem(409, "wrong_state");
+}

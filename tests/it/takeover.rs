@@ -3,7 +3,7 @@
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, PATIENCE};
-use boxoffice_tests::people::{PASSWORD, as_person, link, log_in, new_email, organiser, refresh, register};
+use boxoffice_tests::people::{PASSWORD, as_person, confirm, link, log_in, new_email, organiser, refresh, register};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -202,4 +202,30 @@ async fn open_change_feeds_end_too() {
         }
         assert!(!heard.contains("hold"), "{heard}");
     }
+}
+
+#[tokio::test]
+async fn a_queue_pass_of_an_account_is_useless_without_a_session_of_it() {
+    let (staff, ada) = (cluster().client(1, Role::Coordinator), register(&at(1), "ada").await);
+    let owner = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
+    confirm(cluster(), &owner, &ada.email).await;
+    let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
+    // Waits for the feature level.
+    let _ = shop::sale_round(&staff, &event).await;
+    let (queue, terms) =
+        (format!("/event/{event}/queue"), json!({"closes_at": crate::gate::at_second(3600), "active_max": 1, "rate_max": 1}));
+    let _ = staff.post(&format!("{queue}/create"), &terms).await.expect(201);
+    let pass = owner.post(&format!("{queue}/pass"), &json!({})).await.expect(200);
+    let enter = async |client: &Client| {
+        let request = client.request("POST", &format!("{queue}/enter")).header("Boxoffice-Pass", pass["pass"].as_str().expect("a pass"));
+        client.send(request).await.expect("an answer")
+    };
+    let similar = ada.email.replace('@', "+thief@");
+    let _ = at(1).post("/user", &json!({"email": similar, "name": "Eve", "password": PASSWORD})).await.expect(201);
+    for session in [log_in(&at(1), &similar, PASSWORD).await, at(1).post("/user/guest", &json!({"email": ada.email})).await] {
+        let problem = enter(&as_person(&at(1), &session.expect(201))).await.problem(422, "validation_failed");
+        assert_eq!(problem["errors"][0]["code"], "other_person");
+    }
+    // The owner's pass is accepted. They have not joined yet.
+    let _ = enter(&owner).await.problem(409, "join_again");
 }

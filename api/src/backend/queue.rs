@@ -128,6 +128,8 @@ pub trait Queues: Send + Sync + 'static {
     /// The e-mail address of the caller's account, if the account proves that they are one person: its address is confirmed, and it has had
     /// this address since before this time.
     async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> Answer<String>;
+    /// Whether all nodes can read passes that are bound to an account.
+    fn has_account_passes(&self, event: EventId) -> bool;
     /// Mails the code that proves access to a mailbox. Returns before it is sent.
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> Answer<()>;
     /// Adds a person to the join list, unless they are in it.

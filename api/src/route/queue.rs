@@ -10,7 +10,7 @@ use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::queue::Identity;
 
 use super::{Outcome, cacheable, linked};
-use crate::backend::{DrawView, Freshness, QueuePlace};
+use crate::backend::{DrawView, Failure, Freshness, QueuePlace};
 use crate::call::{self, Call};
 use crate::check::{Check, mailbox};
 use crate::edge::Edge;
@@ -72,7 +72,10 @@ pub async fn prove(edge: &Edge, call: &Call, event: EventId, body: &QueuePassBod
     let other = |person| (person, Pass::Other(person));
     Ok(match proof_of(body)? {
         Identity::Mail => mail(edge, call, event, &draw, body)?.map(owner),
-        Identity::Account => Some(account(edge, call, event, &draw).await?).map(|person| (person, Pass::Account(person))),
+        Identity::Account => {
+            let person = account(edge, call, event, &draw).await?;
+            Some(if edge.backend.has_account_passes(event) { (person, Pass::Account(person)) } else { owner(person) })
+        }
         Identity::Work => Some(other(work(edge, event, &draw, body)?)),
         Identity::Partner => Some(other(partner(edge, event, &draw, body)?)),
     })
@@ -171,10 +174,11 @@ fn invalid_pass() -> HttpProblem {
 pub async fn person_of(edge: &Edge, call: &Call, event: EventId) -> Result<PersonId, HttpProblem> {
     match pass_of(edge, &call.parts.headers, event) {
         Some(Pass::Other(person)) => Ok(person),
-        Some(Pass::Account(_)) if call.user()?.role == Role::Guest => {
-            Err(HttpProblem::field("Boxoffice-Pass", "other_person", "belongs to an account: log in to use it"))
-        }
-        Some(Pass::Email(person) | Pass::Account(person)) => {
+        Some(pass @ (Pass::Email(person) | Pass::Account(person))) => {
+            // Anyone can register with an address that leads to the same mailbox, but only its owner can confirm it.
+            if matches!(pass, Pass::Account(_)) && !is_confirmed(edge, call).await? {
+                return Err(HttpProblem::field("Boxoffice-Pass", "other_person", "belongs to an account: log in to use it"));
+            }
             // Otherwise, a place in the queue could be sold.
             let account = edge.backend.account(call.context(), call.user()?.user).await?.value;
             if edge.passes.person(event, Subject::Email(&account.email)) != person {
@@ -184,6 +188,16 @@ pub async fn person_of(edge: &Edge, call: &Call, event: EventId) -> Result<Perso
             Ok(person)
         }
         Some(Pass::Session(_)) | None => Err(invalid_pass()),
+    }
+}
+
+/// Whether the caller has an account with a confirmed e-mail address.
+async fn is_confirmed(edge: &Edge, call: &Call) -> Result<bool, HttpProblem> {
+    let caller = call.user()?;
+    match edge.backend.queue_email(call.context(), caller, None).await {
+        Ok(_) => Ok(caller.role >= Role::Customer),
+        Err(Failure::EmailUnconfirmed) => Ok(false),
+        Err(failure) => Err(failure.into()),
     }
 }
 

@@ -125,6 +125,8 @@ pub async fn withdraw(edge: Arc<Edge>, call: Call) -> Outcome {
 /// `POST /user/ticket/{id}/reissue`
 pub async fn reissue(edge: Arc<Edge>, call: Call) -> Outcome {
     let ticket: TicketId = call.id("id", "ticket")?;
+    // As few as e-mails: concurrent requests must not get far beyond the limit on codes per ticket.
+    edge.limits.mail(&format!("reissue {ticket} {}", call.user()?.user))?;
     Ok(json::done(&edge.backend.reissue_ticket(call.context(), call.user()?, call.write()?, ticket).await?))
 }
 

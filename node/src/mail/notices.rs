@@ -99,8 +99,7 @@ pub fn seats_held(to: String, event: &EventView, hold: &HoldInfo, link: &str) ->
 
 /// The e-mail to a person on a waiting list whose offer was revoked.
 pub fn seats_revoked(to: String, event: &EventView) -> Email {
-    let why =
-        if is_cancelled(event) { "The event is cancelled." } else { "The organiser took them off sale. You keep your place on the list." };
+    let why = if is_cancelled(event) { "The event is cancelled." } else { "The organiser took them off sale." };
     let text = format!("The seats that were held for you are no longer available.\n{why}\n\n{}", facts(event));
     Email { to, subject: format!("Seats for {} are no longer held for you", event.event.name), text }
 }

@@ -306,7 +306,7 @@ impl Service {
     }
 
     /// Refuses a request unless it is a retry. A retry gets its first answer, even if the request would be invalid by now.
-    async fn refuse_if_new<M: Machine>(
+    pub(super) async fn refuse_if_new<M: Machine>(
         &self,
         cx: Context,
         replica: &Replica<M>,

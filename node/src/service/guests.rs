@@ -2,7 +2,7 @@
 //! groups about tickets. Opening the link again continues a hand-over that was interrupted.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, Freshness, Guests, Opened, Visitor, Written};
+use boxoffice_api::backend::{Answer, Caller, Context, Failure, Freshness, Grant, Guests, Opened, Transfers, Visitor, Written};
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{EventId, Request, SessionId, TicketId, UserId};
@@ -225,12 +225,13 @@ impl Service {
 
     /// Replaces the codes that were mailed to a guest's previous address, once for each correction.
     async fn reissue_all(&self, cx: Context, guest: &Account) -> Answer<()> {
-        let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(event, ticket)| {
+        let cx = Context { grant: cx.grant.map(|grant| Grant { version: Some(guest.version), ..grant }), ..cx };
+        let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(_, ticket)| {
             let request = new_id::request(b"boxoffice 2026 guest reissue", ticket.0, &guest.email_changes.to_le_bytes());
-            self.ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: guest.id })
+            self.reissue_ticket(cx, Caller { user: guest.id, role: guest.role }, request, ticket)
         });
         let mut failures = futures::future::join_all(writes).await.into_iter().filter_map(Result::err).map(Failure::first);
-        // Used tickets keep their codes.
+        // Some tickets keep their codes, such as those that were used.
         failures.find(|failure| !matches!(failure, Failure::Rejected(..))).map_or(Ok(()), Err)
     }
 

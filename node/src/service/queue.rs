@@ -14,6 +14,7 @@ use boxoffice_api::backend::{
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, Request, UserId};
+use boxoffice_ledger::level::ACCOUNT_PASSES;
 use boxoffice_ledger::merkle::{Hash, TILE};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::queue::{
@@ -175,6 +176,10 @@ impl Queues for Service {
             return Err(Failure::Forbidden("this account was opened, or got its e-mail address, too late to join the queue"));
         }
         Ok(email)
+    }
+
+    fn has_account_passes(&self, event: EventId) -> bool {
+        self.level(self.event_group(event)) >= ACCOUNT_PASSES
     }
 
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> Answer<()> {

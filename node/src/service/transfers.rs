@@ -7,7 +7,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId};
-use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::tickets::{OFFER_TTL, TicketAction, TicketOutcome, TicketRecord, TicketState};
 
@@ -17,6 +17,10 @@ use crate::new_id;
 
 /// How many of an account's newest tickets are searched for offers.
 const OFFERS_MAX: usize = 1000;
+
+/// How many codes a ticket can have had when its owner asks for another, plus one for each time that they ended all other access. So a
+/// thief cannot quietly reach the epoch from which offers cause no e-mails.
+const CODES_MAX: u32 = 5;
 
 #[async_trait]
 impl Transfers for Service {
@@ -60,6 +64,14 @@ impl Transfers for Service {
 
     async fn reissue_ticket(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>> {
         let event = self.event_of_ticket(cx, ticket).await?;
+        let seats = self.seats(event)?;
+        let found = self.read(Context { freshness: Freshness::Linearizable, ..cx }, seats, |ledger| ledger.ticket(event, ticket)).await?;
+        let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
+        let own = found.value.filter(|record| record.user == caller.user);
+        if let Some(detail) = own.and_then(|record| self.reissue_fault(&record, version)) {
+            let refusal = Failure::Rejected(Rejection::WrongState { detail: detail.into() }, found.revision);
+            self.refuse_if_new(cx, seats, SeatLedger::requests, request, refusal).await?;
+        }
         Ok(self.ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: caller.user }).await?.written(()))
     }
 
@@ -115,6 +127,18 @@ impl Service {
                 tracing::debug!(%ticket, "failed to withdraw an offer from before all access to its owner's account ended");
             }
         }
+    }
+
+    /// Why a ticket cannot get a new code, for an account with this version; `None` if it can.
+    fn reissue_fault(&self, ticket: &TicketRecord, version: u32) -> Option<&'static str> {
+        let (entry, starts_at) = self.catalog.read().event(ticket.event).map(|event| (event.terms.entry, event.starts_at))?;
+        let now = self.clock();
+        // An offline gate may have admitted the old code. Organisers avoid that risk by ending transfers.
+        let is_final = !entry.transfer || entry.transfer_until.is_some_and(|until| now >= until);
+        if is_final && now >= entry.doors(starts_at).0 {
+            return Some("the doors are open, so the code can no longer be replaced");
+        }
+        (ticket.epoch > CODES_MAX.saturating_add(version)).then_some("the code was replaced too often: log out everywhere, then try again")
     }
 
     /// Refuses an offer from before its owner ended all access to their account, because an attacker may have made it.

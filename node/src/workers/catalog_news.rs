@@ -22,25 +22,26 @@ use crate::service::Service;
 
 /// Minimum time between two notices about the same event, so that a coordinator who edits it several times causes few e-mails.
 const QUIET: Duration = Duration::from_secs(600);
-/// The same before a notice of a new date, which people must know before they set out.
+/// The same before a notice of a new date, which people must know before they set out. It doubles with each notice.
 const QUIET_FOR_DATES: Duration = Duration::from_secs(10);
 
 pub async fn run(service: Arc<Service>) {
-    let mut told = BTreeMap::<EventId, Instant>::new();
+    let mut told = BTreeMap::<EventId, (Instant, Duration)>::new();
     loop {
         tokio::time::sleep(PAUSE).await;
         wake(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
         let changed: Vec<Event> = if leads_catalog(&service) { service.catalog.read().untold().cloned().collect() } else { Vec::new() };
-        told.retain(|_, at| at.elapsed() < QUIET);
+        told.retain(|_, (at, _)| at.elapsed() < QUIET);
         for event in changed {
             let Some(known_start) = event.known_start else { continue };
-            if told.get(&event.id).is_some_and(|at| known_start == event.starts_at || at.elapsed() < QUIET_FOR_DATES) {
+            if told.get(&event.id).is_some_and(|(at, quiet)| known_start == event.starts_at || at.elapsed() < *quiet) {
                 continue;
             }
             if tell(&service, &event, known_start).await.is_none() {
                 tracing::warn!(event = %event.id, "some ticket holders cannot be notified of a change yet, retrying");
             } else {
-                told.insert(event.id, Instant::now());
+                let quiet = told.get(&event.id).map_or(QUIET_FOR_DATES, |(_, quiet)| *quiet * 2);
+                told.insert(event.id, (Instant::now(), quiet));
             }
         }
         let disabled: Vec<Arc<Webhook>> =
