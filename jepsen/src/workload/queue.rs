@@ -70,6 +70,8 @@ struct Fan {
 
 /// A client has an account, and uses it for many people, one after the other.
 struct Client {
+    /// The nodes that it calls; `None` = all. At the end of a run, it must not wait for nodes that lost their data.
+    only: Option<Vec<u64>>,
     me: Person,
     /// Sends every write several times.
     buyer: Buyer,
@@ -96,12 +98,12 @@ enum Turn {
 impl Client {
     fn new(shared: &Arc<Shared>, me: &Person, draw: impl Fn(&str) -> Draw, copies: u64) -> Self {
         let tabs = ["tab 1", "tab 2", "tab 3"].map(|tab| Buyer::new(shared, draw(tab), 1)).into();
-        Self { me: me.clone(), buyer: Buyer::new(shared, draw("client"), copies), tabs, waiting: Vec::new(), inside: None }
+        Self { only: None, me: me.clone(), buyer: Buyer::new(shared, draw("client"), copies), tabs, waiting: Vec::new(), inside: None }
     }
 
     /// Up to this many different nodes, in random order.
     fn nodes(&mut self, count: u64) -> Vec<u64> {
-        let mut nodes = self.buyer.shared.cluster.nodes();
+        let mut nodes = self.only.clone().unwrap_or_else(|| self.buyer.shared.cluster.nodes());
         self.buyer.draw.shuffle(&mut nodes);
         nodes.truncate(count as usize);
         nodes
@@ -248,6 +250,7 @@ impl Queues {
 
     /// Proves who a person is, and returns the request that needs the proof. They can do that at any time and get the same pass.
     async fn prove(&self, client: &mut Client, f: &'static str, fan: &Fan) -> Option<Write> {
+        let node = *client.nodes(1).first()?;
         let (queue, token) = (&self.queues[fan.event], &client.me.token);
         let write = |f: &'static str, asked: Value, path: String, body: Value, pass: Option<String>| {
             let (method, token) = (Method::POST, token.clone());
@@ -255,9 +258,7 @@ impl Queues {
         };
         let proof = json!({"partner": {"name": fan.name, "signature": hex(&hmac(&queue.key, fan.name.as_bytes()))}});
         let proof = write("pass", json!({"event": fan.event, "name": fan.name}), format!("{}/pass", queue.path), proof, None);
-        let tab = &mut client.tabs[0];
-        let node = *tab.draw.one(&tab.shared.cluster.nodes());
-        let Outcome::Reply(reply) = tab.once(node, &proof, None, value).await else { return None };
+        let Outcome::Reply(reply) = client.tabs[0].once(node, &proof, None, value).await else { return None };
         let pass = reply.body["pass"].as_str()?.to_owned();
         let asked = json!({"event": fan.event, "person": reply.body["person"], "by": client.me.id});
         let path = if f == "enter" { format!("{}/enter", queue.path) } else { queue.path.clone() };
@@ -403,6 +404,7 @@ impl Work for Queues {
             }
             let last = self.hall.people.last().context("there are no accounts")?;
             let mut client = Client::new(shared, last, |name| Draw::of(0, name, u64::MAX), 1);
+            client.only = Some(nodes.clone());
             let (mut events, mut failed) = (0..self.queues.len(), None);
             while let Some(event) = events.next().filter(|_| failed.is_none()) {
                 failed = self.finish(&mut client, event, &nodes).await?;
