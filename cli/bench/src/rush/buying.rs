@@ -13,6 +13,7 @@ use tokio::time::sleep;
 
 use super::check::{Purchase, Visit};
 use super::crowd::{Crowd, PATIENCE, told};
+use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
 use crate::connection::{Reply, text_field};
 
@@ -60,7 +61,7 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
         let now = Some((threshold, crowd.tally.sold.get(), crowd.tally.inside.get()));
         if now != last {
             (last, since) = (now, Instant::now());
-        } else if since.elapsed() > STALLED {
+        } else if since.elapsed() > patience(threshold) {
             break;
         }
         sleep(LOOK).await;
@@ -70,6 +71,11 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
         ended.context("a buyer panicked")??;
     }
     Ok(())
+}
+
+/// How long nothing may happen at this threshold. Nobody's turn comes before everyone had the time to look once.
+fn patience(threshold: u64) -> Duration {
+    if threshold == 0 { STALLED + Duration::from_secs_f64(SPREAD_S_MAX) } else { STALLED }
 }
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {

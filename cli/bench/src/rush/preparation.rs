@@ -31,7 +31,7 @@ const SESSION_S: (f64, f64) = (600.0, 30.0);
 /// The nodes answer at least this many polls in the time of one join.
 const POLLS_PER_JOIN: f64 = 1.5;
 /// The longest time in which everyone looks once, in seconds.
-const SPREAD_S_MAX: f64 = 600.0;
+pub const SPREAD_S_MAX: f64 = 600.0;
 
 /// The size of the sale.
 #[derive(Clone, Copy, Debug, PartialEq)]
