@@ -156,7 +156,7 @@ impl Bench<'_> {
     }
 }
 
-/// The number of refusals that took at most so many microseconds.
+/// Cumulative counts of refusals, by upper bound in microseconds.
 type Buckets = BTreeMap<u64, u64>;
 
 fn buckets(metrics: &str) -> Buckets {
