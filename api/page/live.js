@@ -57,7 +57,7 @@ export class LiveSeats {
     /** Gaps since the last applied message. After the first one, the client requests a delta, after further ones a snapshot. */
     this.gaps = 0;
     /** Whether to apply the next snapshot regardless of its revision: after a `resync`, or when the client has requested one. */
-    this.anew = false;
+    this.needsSnapshot = false;
     /** The reconnect delay that a draining node requested: minimum and maximum, in milliseconds. @type {[number, number] | null} */
     this.asked = null;
     this.connect();
@@ -78,17 +78,17 @@ export class LiveSeats {
 
   /** @param {number} since 0 requests a snapshot */
   subscribe(since) {
-    this.anew = since === 0;
+    this.needsSnapshot = since === 0;
     this.socket?.send(JSON.stringify(since > 0 ? { type: "subscribe", since } : { type: "subscribe" }));
   }
 
   /** @param {any} message */
   receive(message) {
     const rev = this.handlers.rev();
-    const verdict = this.anew && message.type === "delta" ? "skip" : judge(this.anew ? 0 : rev, message);
+    const verdict = this.needsSnapshot && message.type === "delta" ? "skip" : judge(this.needsSnapshot ? 0 : rev, message);
     this.attempt = 0;
-    if (verdict === "snapshot") this.anew = false;
-    if (verdict === "resync") this.anew = true;
+    if (verdict === "snapshot") this.needsSnapshot = false;
+    if (verdict === "resync") this.needsSnapshot = true;
     if (verdict === "snapshot") this.handlers.snapshot(message);
     if (verdict === "apply") this.handlers.delta(message);
     if (verdict === "ask") this.subscribe(this.gaps++ === 0 ? rev : 0);

@@ -33,7 +33,7 @@ struct Slot {
     /// Address of its client, once that is known.
     address: Arc<OnceLock<IpAddr>>,
     at: Arc<AtomicUsize>,
-    pace: Arc<Pace>,
+    tracker: Arc<IdleTracker>,
     leave: Arc<Notify>,
 }
 
@@ -43,7 +43,7 @@ pub struct Place {
     address: Arc<OnceLock<IpAddr>>,
     at: Arc<AtomicUsize>,
     /// Whether the connection is idle.
-    pub pace: Arc<Pace>,
+    pub tracker: Arc<IdleTracker>,
     /// Notified when the connection must close to make room.
     pub leave: Arc<Notify>,
 }
@@ -67,10 +67,10 @@ impl Connections {
             let at = longest_idle(self.samples(&places))?;
             make_room(&mut places, at);
         }
-        let (at, pace, leave) = (Arc::new(AtomicUsize::new(places.len())), Arc::new(Pace::default()), Arc::new(Notify::new()));
+        let (at, tracker, leave) = (Arc::new(AtomicUsize::new(places.len())), Arc::new(IdleTracker::default()), Arc::new(Notify::new()));
         let address = Arc::new(OnceLock::new());
-        places.push(Slot { address: Arc::clone(&address), at: Arc::clone(&at), pace: Arc::clone(&pace), leave: Arc::clone(&leave) });
-        Some(Place { connections: Arc::clone(self), address, at, pace, leave })
+        places.push(Slot { address: Arc::clone(&address), at: Arc::clone(&at), tracker: Arc::clone(&tracker), leave: Arc::clone(&leave) });
+        Some(Place { connections: Arc::clone(self), address, at, tracker, leave })
     }
 
     /// Counts a connection for its address and network. If one of them is at its limit, its connection that has been idle the longest is
@@ -98,7 +98,7 @@ impl Connections {
     }
 
     /// How long a connection may be idle now. `usual` is the limit while less than half of all slots are in use.
-    pub fn patience(&self, usual: Duration) -> Duration {
+    pub fn idle_timeout(&self, usual: Duration) -> Duration {
         if self.places.lock().len() * 2 >= self.most { usual.min(IDLE_WHEN_BUSY) } else { usual }
     }
 
@@ -113,7 +113,7 @@ impl Connections {
 /// The connection that has been idle the longest, if that is at least [`IDLE_MIN`].
 fn longest_idle<'a>(places: impl Iterator<Item = (usize, &'a Slot)>) -> Option<usize> {
     // Compare points in time, not durations: durations grow while the connections are compared.
-    let (since, at) = places.filter_map(|(at, slot)| Some((slot.pace.idle_since()?, at))).min()?;
+    let (since, at) = places.filter_map(|(at, slot)| Some((slot.tracker.idle_since()?, at))).min()?;
     (since.elapsed() >= IDLE_MIN).then_some(at)
 }
 
@@ -144,7 +144,7 @@ impl Drop for Place {
 }
 
 /// Tracks whether a connection is idle, and since when. With it, a connection needs one timer, not one for every request.
-pub struct Pace {
+pub struct IdleTracker {
     opened: Instant,
     begun: AtomicU64,
     done: AtomicU64,
@@ -152,7 +152,7 @@ pub struct Pace {
     quiet_since_ms: AtomicU64,
 }
 
-impl Default for Pace {
+impl Default for IdleTracker {
     fn default() -> Self {
         Self { opened: Instant::now(), begun: AtomicU64::new(0), done: AtomicU64::new(0), quiet_since_ms: AtomicU64::new(0) }
     }
@@ -163,27 +163,27 @@ impl Default for Pace {
 pub struct Work(Arc<Request>);
 
 struct Request {
-    pace: Arc<Pace>,
+    tracker: Arc<IdleTracker>,
     at_work: OnceLock<AtWork>,
 }
 
 impl Work {
     /// Registers a request whose head has arrived.
-    pub fn of(pace: &Arc<Pace>) -> Self {
-        pace.touch();
-        Self(Arc::new(Request { pace: Arc::clone(pace), at_work: OnceLock::new() }))
+    pub fn of(tracker: &Arc<IdleTracker>) -> Self {
+        tracker.touch();
+        Self(Arc::new(Request { tracker: Arc::clone(tracker), at_work: OnceLock::new() }))
     }
 
     /// Marks the connection as busy, once the whole request has arrived.
     pub fn begin(&self) {
-        self.0.at_work.get_or_init(|| self.0.pace.begin());
+        self.0.at_work.get_or_init(|| self.0.tracker.begin());
     }
 }
 
 /// A request in progress. Dropping it completes the request.
-struct AtWork(Arc<Pace>);
+struct AtWork(Arc<IdleTracker>);
 
-impl Pace {
+impl IdleTracker {
     /// Records activity of the client.
     fn touch(&self) {
         self.quiet_since_ms.store(u64::try_from(self.opened.elapsed().as_millis()).unwrap_or_default(), Ordering::Relaxed);
@@ -201,14 +201,14 @@ impl Pace {
         is_idle.then(|| self.opened + Duration::from_millis(self.quiet_since_ms.load(Ordering::Relaxed)))
     }
 
-    /// Completes when the connection has been idle for `patience`, which is called again after each wait.
-    pub async fn idle(&self, patience: impl Fn() -> Duration) {
+    /// Completes when the connection has been idle for `idle_timeout`, which is called again after each wait.
+    pub async fn idle(&self, idle_timeout: impl Fn() -> Duration) {
         loop {
-            let (idle, patience) = (self.idle_since().map_or(Duration::ZERO, |since| since.elapsed()), patience());
-            if idle >= patience {
+            let (idle, idle_timeout) = (self.idle_since().map_or(Duration::ZERO, |since| since.elapsed()), idle_timeout());
+            if idle >= idle_timeout {
                 return;
             }
-            tokio::time::sleep((patience - idle).min(IDLE_WHEN_BUSY)).await;
+            tokio::time::sleep((idle_timeout - idle).min(IDLE_WHEN_BUSY)).await;
         }
     }
 }
@@ -307,7 +307,7 @@ mod tests {
     async fn an_idle_connection_makes_room_and_a_busy_one_does_not() {
         let connections = Connections::new(2);
         let (idle, busy) = (connections.take().unwrap(), connections.take().unwrap());
-        let at_work = Work::of(&busy.pace);
+        let at_work = Work::of(&busy.tracker);
         at_work.begin();
         assert!(connections.take().is_none(), "nobody has been idle for long");
         tokio::time::sleep(IDLE_MIN).await;
@@ -326,7 +326,7 @@ mod tests {
         let connect = |last| {
             let place = connections.take().unwrap();
             let shares = connections.take_share(&place, address(last))?;
-            let at_work = Work::of(&place.pace);
+            let at_work = Work::of(&place.tracker);
             at_work.begin();
             Some((place, shares, at_work))
         };

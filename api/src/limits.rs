@@ -421,7 +421,7 @@ mod tests {
         let wait = failures.check(address).unwrap_err().more.retry_after_ms.unwrap();
         assert!((50_000..=60_000).contains(&wait), "{wait}");
         failures.add(address);
-        assert!(failures.check(address).unwrap_err().more.retry_after_ms > Some(wait), "whoever tried several at once waits for each");
+        assert!(failures.check(address).unwrap_err().more.retry_after_ms > Some(wait), "each concurrent guess adds to the wait");
         failures.check("192.0.2.2".parse().unwrap()).unwrap();
         failures.tidy();
         assert_eq!(failures.until.lock().len(), 1);

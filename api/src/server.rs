@@ -94,7 +94,7 @@ struct Connection {
 impl Connection {
     /// Performs the TLS handshake, if TLS is configured. `None` if it fails or takes too long. Clients that send plain HTTP are
     /// disconnected.
-    async fn shake_hands(&mut self, stream: TcpStream) -> Option<Stream> {
+    async fn handshake(&mut self, stream: TcpStream) -> Option<Stream> {
         let config = &self.api.edge().config;
         let Some(tls) = &config.tls else { return Some(Stream::Plain(stream)) };
         let accepted = tokio::select! {
@@ -138,10 +138,10 @@ impl Connection {
                 share => share,
             },
         };
-        let Some(stream) = self.shake_hands(stream).await else { return };
-        let (api, pace) = (self.api, Arc::clone(&self.place.pace));
+        let Some(stream) = self.handshake(stream).await else { return };
+        let (api, tracker) = (self.api, Arc::clone(&self.place.tracker));
         let service = service_fn(move |request: Request<Incoming>| {
-            let work = Work::of(&pace);
+            let work = Work::of(&tracker);
             let request = request.map(|body| match body.is_end_stream() {
                 true => {
                     work.begin();
@@ -158,7 +158,7 @@ impl Connection {
         });
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
         let ended = pin!(async move { self.ended.wait_for(|ended| *ended).await.is_ok() });
-        let idle = pin!(self.place.pace.idle(|| self.connections.patience(edge.config.header_timeout)));
+        let idle = pin!(self.place.tracker.idle(|| self.connections.idle_timeout(edge.config.header_timeout)));
         // The set polls them only when they are woken, not whenever the connection is.
         let mut stop = FuturesUnordered::from_iter([select(ended, idle)]);
         let connection = pin!(connection);

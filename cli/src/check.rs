@@ -140,8 +140,8 @@ async fn within<T>(max: Duration, call: impl Future<Output = Result<T, ClientErr
 const REPLICAS: &str = "all replicas of a group have the same digest at the same index";
 
 /// Compares the digests of a group on all nodes, at the last index that all have applied. Returns the reason when that is not possible.
-async fn replicas(nodes: &[(Client, Node)], group: u32) -> Result<Looked, String> {
-    let mut looked = Looked::default();
+async fn replicas(nodes: &[(Client, Node)], group: u32) -> Result<CheckSummary, String> {
+    let mut looked = CheckSummary::default();
     for number in 1..=TRIES {
         let mut index = u64::MAX;
         for (client, _) in nodes {
@@ -172,13 +172,13 @@ async fn replicas(nodes: &[(Client, Node)], group: u32) -> Result<Looked, String
 
 /// The number of checks, and the violations they found.
 #[derive(Default)]
-struct Looked {
+struct CheckSummary {
     checked: u64,
     violated: u64,
     violations: Vec<String>,
 }
 
-impl Looked {
+impl CheckSummary {
     fn look(&mut self, wrong: Option<String>) {
         self.checked += 1;
         self.violated += u64::from(wrong.is_some());
@@ -192,16 +192,16 @@ struct Report {
     cluster: String,
     nodes: Vec<u64>,
     groups: Vec<u32>,
-    lines: Vec<(String, String, Looked)>,
+    lines: Vec<(String, String, CheckSummary)>,
     /// What could not be checked, and why.
     unchecked: Vec<String>,
 }
 
 impl Report {
-    fn add(&mut self, invariant: &str, text: &str, looked: Looked) {
+    fn add(&mut self, invariant: &str, text: &str, looked: CheckSummary) {
         let place = self.lines.iter().position(|line| (line.0.as_str(), line.1.as_str()) == (invariant, text));
         let place = place.unwrap_or_else(|| {
-            self.lines.push((invariant.to_owned(), text.to_owned(), Looked::default()));
+            self.lines.push((invariant.to_owned(), text.to_owned(), CheckSummary::default()));
             self.lines.len() - 1
         });
         let line = &mut self.lines[place].2;
@@ -226,7 +226,7 @@ impl Report {
             self.add(
                 invariant,
                 text,
-                Looked { checked: *checked, violated: *violated, violations: violations.iter().map(&place).collect() },
+                CheckSummary { checked: *checked, violated: *violated, violations: violations.iter().map(&place).collect() },
             );
         }
     }
@@ -235,7 +235,7 @@ impl Report {
         let place = self.seen(found.node, found.group);
         for finding in &found.findings {
             let violations = finding.violations.iter().map(&place).collect();
-            self.add(&finding.invariant, &finding.text, Looked { checked: finding.checked, violated: finding.violated, violations });
+            self.add(&finding.invariant, &finding.text, CheckSummary { checked: finding.checked, violated: finding.violated, violations });
         }
     }
 
@@ -245,7 +245,7 @@ impl Report {
 
     fn json(&self) -> Value {
         let findings = self.lines.iter().map(|(invariant, text, looked)| {
-            let Looked { checked, violated, violations } = looked;
+            let CheckSummary { checked, violated, violations } = looked;
             json!({"invariant": invariant, "text": text, "checked": checked, "violated": violated, "violations": violations})
         });
         json!({
@@ -260,7 +260,7 @@ impl Report {
     }
 
     fn print(&self) {
-        let row = |(invariant, text, looked): &(String, String, Looked)| {
+        let row = |(invariant, text, looked): &(String, String, CheckSummary)| {
             vec![invariant.clone(), looked.checked.to_string(), looked.violated.to_string(), text.clone()]
         };
         let rows: Vec<Vec<String>> = self.lines.iter().map(row).collect();

@@ -149,16 +149,16 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// How far the dates of a file were moved, and the events that are over.
-struct Ahead {
+struct MovedDates {
     shift: Shift,
     over: Vec<Listing>,
 }
 
 /// Moves the dates of all listings into the future, or removes past ones.
-fn in_time(listings: &mut Vec<Listing>, move_dates: bool) -> Ahead {
+fn in_time(listings: &mut Vec<Listing>, move_dates: bool) -> MovedDates {
     let now_us = new_id::now_ms() * 1000;
     let earliest = listings.iter().map(|listing| listing.starts_at_us).min();
-    let mut ahead = Ahead { shift: Shift::default(), over: Vec::new() };
+    let mut ahead = MovedDates { shift: Shift::default(), over: Vec::new() };
     if move_dates {
         ahead.shift = earliest.map_or_else(Shift::default, |earliest| Shift::into_future(earliest, now_us));
         listings.iter_mut().for_each(|listing| listing.starts_at_us = ahead.shift.apply(listing.starts_at_us));

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use super::exit;
 use super::output::{Output, moment, print_fields};
 use boxoffice_node::inspect::check::kind_name;
-use boxoffice_node::inspect::machines::{Stood, counts_of, replay};
+use boxoffice_node::inspect::machines::{LedgerAt, counts_of, replay};
 
 /// Arguments.
 #[derive(Args)]
@@ -89,7 +89,13 @@ pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
     Ok(if same { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
 }
 
-fn told<M: Machine>(kind: GroupKind, group: GroupId, stood: &Stood<M>, at: impl Fn(&M) -> Timestamp, holds: impl Fn(&M) -> Value) -> Value {
+fn told<M: Machine>(
+    kind: GroupKind,
+    group: GroupId,
+    stood: &LedgerAt<M>,
+    at: impl Fn(&M) -> Timestamp,
+    holds: impl Fn(&M) -> Value,
+) -> Value {
     json!({
         "object": "replay",
         "group": group.0,

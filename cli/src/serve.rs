@@ -38,7 +38,7 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     let config = read_config(&args.config)?;
     boxoffice_node::backup::restore::must_be_complete(&config.data_dir)?;
     boxoffice_node::scheduling::favour_throughput();
-    boxoffice_node::files::take_what_is_granted();
+    boxoffice_node::files::raise_limit();
     let until_stdin_closes = args.until_stdin_closes;
     super::runtime(config.threads.on(boxoffice_node::scheduling::cores()).http)?
         .block_on(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes))))?;

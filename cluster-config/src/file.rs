@@ -91,7 +91,8 @@ pub struct Mail {
     /// A file with the password at the mail server.
     pub smtp_password_file: Option<PathBuf>,
     /// E-mails about orders and changes that each user group can send per minute. Other e-mails do not wait for them.
-    pub letters_per_minute: u32,
+    #[serde(alias = "letters_per_minute")]
+    pub emails_per_minute: u32,
     /// The directory for e-mails as `.eml` files if there is no mail server. Default: `mail` in `data_dir`.
     pub dir: Option<PathBuf>,
     /// The sender's address.
@@ -107,7 +108,7 @@ impl Default for Mail {
             smtp: None,
             smtp_user: None,
             smtp_password_file: None,
-            letters_per_minute: 1_000,
+            emails_per_minute: 1_000,
             dir: None,
             from: "boxoffice@localhost".into(),
             links: None,
@@ -317,7 +318,7 @@ impl Config {
         check(smtp, format!("mail.smtp = {:?}: write smtps://host, or smtp://host?tls=required", self.mail.smtp));
         let pair = self.mail.smtp_user.is_some() == self.mail.smtp_password_file.is_some();
         check(pair, "mail: set both smtp_user and smtp_password_file, or neither".into());
-        check(self.mail.letters_per_minute > 0, "mail.letters_per_minute = 0: use at least 1".into());
+        check(self.mail.emails_per_minute > 0, "mail.emails_per_minute = 0: use at least 1".into());
         check(self.mail.from.contains('@') && line(&self.mail.from), format!("mail.from = {:?}: write name@host", self.mail.from));
         let is_site = |text: &str| (text.starts_with("http://") || text.starts_with("https://")) && line(text);
         if let Some(links) = &self.mail.links {

@@ -22,7 +22,7 @@ use crate::net::{Net, Network};
 pub use members::is_test_build;
 
 /// The timeout until a node is ready.
-const READY_PATIENCE: Duration = Duration::from_secs(120);
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
 /// The name of every test cluster.
 const NAME: &str = "jepsen";
 
@@ -291,7 +291,7 @@ impl Cluster {
         self.signal(node, libc::SIGTERM);
         let since = Instant::now();
         while self.is_running(node) {
-            ensure!(since.elapsed() < READY_PATIENCE, "node {node} does not stop");
+            ensure!(since.elapsed() < READY_TIMEOUT, "node {node} does not stop");
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         Ok(())
@@ -332,7 +332,7 @@ impl Cluster {
         for &node in nodes {
             while !self.is_ready(node).await {
                 ensure!(self.is_running(node), "node {node} exited:\n{}", tail(&self.log(node)));
-                ensure!(since.elapsed() < READY_PATIENCE, "node {node} is not ready:\n{}", tail(&self.log(node)));
+                ensure!(since.elapsed() < READY_TIMEOUT, "node {node} is not ready:\n{}", tail(&self.log(node)));
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         }
@@ -388,7 +388,7 @@ impl Cluster {
         let mut child = command.spawn().context("cannot start the payment provider")?;
         let since = Instant::now();
         while std::net::TcpStream::connect(self.provider_at).is_err() {
-            if child.try_wait()?.is_some() || since.elapsed() > READY_PATIENCE {
+            if child.try_wait()?.is_some() || since.elapsed() > READY_TIMEOUT {
                 bail!("the payment provider does not start: see {}", folder.join("log").display());
             }
             std::thread::sleep(Duration::from_millis(5));

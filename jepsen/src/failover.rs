@@ -15,7 +15,7 @@ use crate::load::{Doing, Load, Times, back, gap};
 use crate::net::Net;
 
 /// The timeout of the first booking after a fault.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// Gaps are measured until this long after the first successful booking.
 const AFTER: Duration = Duration::from_secs(2);
 /// How long leaders must stay unchanged before a quiet run starts.
@@ -172,7 +172,7 @@ async fn leader(cluster: &Cluster, group: u64) -> anyhow::Result<u64> {
         if let Some(leader) = cluster.leader(group).await {
             return Ok(leader);
         }
-        ensure!(since.elapsed() < PATIENCE, "group {group} has no leader");
+        ensure!(since.elapsed() < TIMEOUT, "group {group} has no leader");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
@@ -182,7 +182,7 @@ async fn until_back(times: &Times, from: Instant) -> anyhow::Result<Duration> {
         if let Some(took) = back(times, from) {
             return Ok(took);
         }
-        ensure!(from.elapsed() < PATIENCE, "no booking succeeded for {PATIENCE:?}");
+        ensure!(from.elapsed() < TIMEOUT, "no booking succeeded for {TIMEOUT:?}");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }

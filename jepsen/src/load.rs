@@ -18,7 +18,7 @@ use crate::workload::setup::{self, Person};
 /// Number of seats of the event.
 const SEATS: u64 = 900;
 /// How long a client waits for a node before it tries another one.
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 /// The pause before a retry, and between two reads.
 const PAUSE: Duration = Duration::from_millis(10);
 
@@ -149,7 +149,7 @@ impl Client {
     async fn ask(&mut self, method: Method, path: &str, key: &str, body: Option<&Value>) -> Answer {
         let base = self.cluster.url(*self.draw.one(&self.cluster.nodes()));
         let (token, key) = (Some(self.person.token.as_str()), (method != Method::GET).then_some(key));
-        self.http.send(&Request { method, base: &base, path, token, key, body, within: Some(PATIENCE), ..Request::default() }).await
+        self.http.send(&Request { method, base: &base, path, token, key, body, within: Some(TIMEOUT), ..Request::default() }).await
     }
 
     /// Books a seat. The booking succeeds when the hold is acknowledged. The seat is released afterwards.

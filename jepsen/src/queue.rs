@@ -1,4 +1,4 @@
-//! The public formulas of a queue (`docs/queue.md`), written a second time: whoever recomputes a draw must not trust the code that made it.
+//! The public formulas of a queue (`docs/queue.md`), written a second time: a checker must not trust the code that made the draw.
 
 use sha2::{Digest, Sha256};
 

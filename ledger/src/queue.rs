@@ -1,11 +1,11 @@
-//! The queue of an event: a waiting room for more people than there are seats (`docs/queue.md`). Whoever joins before a published time
-//! takes part in a draw; whoever joins later follows in order of arrival. The functions of the draw are pure, so that everyone can
+//! The queue of an event: a waiting room for more people than there are seats (`docs/queue.md`). Anyone who joins before a published time
+//! takes part in a draw; later joiners follow in order of arrival. The functions of the draw are pure, so that everyone can
 //! recompute it. The records and rules are in `seats/queue.rs` and `seats/queue_commands.rs`.
 //!
 //! ```text
 //!  position  0 ................ 2^63 - 1 | 2^63, 2^63 + 1, ...
 //!            people who joined early     | people who joined late
-//!                    ^ threshold: whoever has a lower position may enter
+//!                    ^ threshold: people with a lower position may enter
 //! ```
 
 mod admission;
@@ -121,7 +121,7 @@ impl QueueTerms {
         seconds(self.session)
     }
 
-    /// The seconds that people usually need to choose seats. Whoever holds nothing after that probably left.
+    /// The seconds that people usually need to choose seats. Anyone who holds nothing after that probably left.
     pub(crate) fn choosing_seconds(&self) -> u32 {
         (self.session_seconds() / 5).max(1)
     }

@@ -29,7 +29,7 @@ pub struct Popular {
 #[derive(Default)]
 struct Orders {
     filled: bool,
-    lines: HashMap<EventId, Line>,
+    lines: HashMap<EventId, FilterFields>,
     popular: BTreeSet<Rank>,
     soonest: BTreeSet<Rank>,
     named: BTreeSet<Rank>,
@@ -38,7 +38,7 @@ struct Orders {
 }
 
 /// The fields that filters compare.
-struct Line {
+struct FilterFields {
     popular: Rank,
     soonest: Rank,
     named: Rank,
@@ -56,7 +56,7 @@ struct Line {
     from_price: Option<u64>,
 }
 
-impl Line {
+impl FilterFields {
     /// Whether it starts at this bound or later.
     fn is_from(&self, bound: Bound) -> bool {
         match bound {
@@ -153,7 +153,7 @@ impl Orders {
         let summary = catalog.summary(event.id);
         let lowest = event.terms.prices.iter().min().copied().unwrap_or(0);
         let zone = catalog.venue(event.venue).map_or("", |venue| &venue.time_zone);
-        let line = Line {
+        let line = FilterFields {
             popular: (u64::MAX - catalog.demand(event.id).0, event.starts_at.0, String::new(), event.id),
             soonest: (event.starts_at.0, 0, String::new(), event.id),
             named: (0, 0, name_rank(&event.name), event.id),
@@ -210,7 +210,7 @@ impl<'a> Wanted<'a> {
         Some(Self { filter, now, city: number(&filter.city)?, category: number(&filter.category)? })
     }
 
-    fn fits(&self, line: &Line) -> bool {
+    fn fits(&self, line: &FilterFields) -> bool {
         let filter = self.filter;
         self.city.is_none_or(|city| city == line.city)
             && self.category.is_none_or(|category| category == line.category)

@@ -4,7 +4,7 @@ use rustix::process::{Resource, getrlimit, setrlimit};
 
 /// Raises the soft limit to the hard limit. Each live map needs a socket, and the usual soft limit is too low for that. If the system
 /// refuses, the limit is unchanged.
-pub fn take_what_is_granted() {
+pub fn raise_limit() {
     let mut limit = getrlimit(Resource::Nofile);
     limit.current = limit.maximum;
     if let Err(error) = setrlimit(Resource::Nofile, limit) {

@@ -32,7 +32,7 @@ use tokio::sync::Semaphore;
 
 use index::Index;
 use proofs::Blocks;
-use sending::Sending;
+use sending::TileCache;
 pub use shared::{SharedFiles, tile_name};
 
 /// The size of an id.
@@ -58,7 +58,7 @@ pub struct JoinLists {
     /// Those of queues that people can join.
     open: RwLock<BTreeMap<EventId, Arc<JoinList>>>,
     blocks: Blocks,
-    sending: Sending,
+    sending: TileCache,
     /// Permits for [`JoinLists::tile`] and [`JoinLists::proof`].
     pub reads: Semaphore,
 }
@@ -66,7 +66,7 @@ pub struct JoinLists {
 impl JoinLists {
     /// The lists in a data directory.
     pub fn new(data_dir: &Path) -> Self {
-        let (open, blocks, sending) = (RwLock::default(), Blocks::default(), Sending::default());
+        let (open, blocks, sending) = (RwLock::default(), Blocks::default(), TileCache::default());
         Self { dir: data_dir.join(DIR), open, blocks, sending, reads: Semaphore::new(READS_AT_ONCE) }
     }
 

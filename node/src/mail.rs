@@ -46,11 +46,11 @@ pub trait Mailer: Send + Sync {
     /// # Errors
     /// [`std::io::ErrorKind::InvalidInput`] when the address or a header is invalid, [`std::io::ErrorKind::PermissionDenied`] when the mail
     /// server refuses permanently, and other kinds for failures that may be temporary.
-    async fn send(&self, letter: Email) -> std::io::Result<()>;
+    async fn send(&self, email: Email) -> std::io::Result<()>;
 }
 
 /// The texts of all e-mails except [`notices`].
-pub mod letters {
+pub mod templates {
     use super::Email;
 
     /// A link to set a password.

@@ -32,9 +32,9 @@ use picture::{Fault, KEPT_BYTES_MAX, Picture};
 use store::{Name, Store};
 
 /// How long a peer may take to send a part of an image.
-const PIECE_PATIENCE: Duration = Duration::from_secs(2);
+const PIECE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a peer may take to fetch and store a new image.
-const COPY_PATIENCE: Duration = Duration::from_secs(3);
+const COPY_TIMEOUT: Duration = Duration::from_secs(3);
 /// Uploads and resizes that may wait for a CPU; the next one is refused.
 const WAITING_MAX: usize = 64;
 /// Number of locks: images whose hashes end in the same bits are fetched and resized one at a time.
@@ -115,7 +115,7 @@ impl Library {
     /// Copies a local file to the other nodes. Fails when fewer than a majority have it.
     async fn copy(&self, hash: MediaHash) -> Answer<()> {
         let Some(peers) = &self.peers else { return Ok(()) };
-        let copies = join_all(peers.others().into_iter().map(|peer| peers.keep(peer, hash.0, COPY_PATIENCE))).await;
+        let copies = join_all(peers.others().into_iter().map(|peer| peers.keep(peer, hash.0, COPY_TIMEOUT))).await;
         let kept = 1 + copies.into_iter().filter(|kept| *kept).count();
         if kept < peers.quorum() { Err(Failure::NoQuorum(1_000)) } else { Ok(()) }
     }
@@ -220,7 +220,7 @@ impl Library {
     async fn fetch(&self, peers: &BlobPeers, peer: NodeId, hash: MediaHash) -> Result<Option<Bytes>, Unanswered> {
         let mut whole = Vec::new();
         loop {
-            let Some(piece) = peers.read(peer, hash.0, whole.len() as u64, PIECE_PATIENCE).await? else { return Ok(None) };
+            let Some(piece) = peers.read(peer, hash.0, whole.len() as u64, PIECE_TIMEOUT).await? else { return Ok(None) };
             whole.extend_from_slice(&piece.data);
             if whole.len() as u64 >= piece.total {
                 break;

@@ -10,7 +10,7 @@ use tokio::sync::watch;
 /// means that the index cannot be written, or is being rebuilt.
 pub const LAG_MAX: Duration = Duration::from_secs(30);
 
-pub struct Searching {
+pub struct SearchIndex {
     pub index: Index,
     /// The catalog's log index up to which all changes are searchable. Entries that do not concern searches count, too.
     reflects: watch::Sender<Option<u64>>,
@@ -25,7 +25,7 @@ struct Level {
     was_reached: bool,
 }
 
-impl Searching {
+impl SearchIndex {
     /// For an index that was just opened.
     pub fn new(index: Index) -> Self {
         let reflects = watch::Sender::new(index.position());
@@ -74,7 +74,7 @@ mod tests {
     #[tokio::test]
     async fn waits_until_changes_are_indexed() {
         let dir = tempfile::tempdir().unwrap();
-        let searching = Searching::new(Index::open(dir.path()).unwrap());
+        let searching = SearchIndex::new(Index::open(dir.path()).unwrap());
         assert_eq!(searching.reflects(), None);
         assert!(!searching.wait_for(1, Instant::now()).await);
         searching.caught_up(7, Instant::now());
@@ -88,7 +88,7 @@ mod tests {
     #[test]
     fn searches_mislead_before_the_index_has_caught_up_and_when_it_is_far_behind() {
         let dir = tempfile::tempdir().unwrap();
-        let searching = Searching::new(Index::open(dir.path()).unwrap());
+        let searching = SearchIndex::new(Index::open(dir.path()).unwrap());
         assert!(searching.misleads(5).unwrap().contains("since this node started"));
         searching.caught_up(5, Instant::now());
         assert_eq!((searching.misleads(5), searching.misleads(6)), (None, None));

@@ -28,7 +28,7 @@ use crate::payment::PaymentProvider;
 use crate::payment::pacer::Pacer;
 use crate::replica::Replica;
 use crate::service::Service;
-use crate::start::{Outside, Replicas, assemble};
+use crate::start::{Dependencies, Replicas, assemble};
 use crate::tickets::keys::Keyring;
 use crate::webhooks::WebhookSender;
 use crate::workers;
@@ -82,7 +82,7 @@ impl Node {
         #[cfg(feature = "crash-points")]
         let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
         let raft = Arc::new(RaftNode::open(options, env, machines).await?);
-        let outside = Outside {
+        let outside = Dependencies {
             provider,
             pacer: Arc::new(Pacer::new(None)),
             keyring: Keyring::new(&SECRET, &config.tickets)?,

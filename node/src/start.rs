@@ -39,7 +39,7 @@ use crate::media::Library;
 use crate::overload::HoldLimiter;
 use crate::passwords::Passwords;
 use crate::replica::Replica;
-use crate::search_index::Searching;
+use crate::search_index::SearchIndex;
 use crate::service::identity::Turns;
 use crate::service::{BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service};
 use crate::tickets::keys::Keyring;
@@ -76,7 +76,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     #[cfg(feature = "crash-points")]
     let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
     let raft = start_raft(raft_options(&config, &certificates)?, machines).await?;
-    let outside = Outside {
+    let outside = Dependencies {
         provider,
         pacer,
         keyring,
@@ -117,7 +117,7 @@ async fn reserve(address: &str) -> std::io::Result<TcpSocket> {
 }
 
 /// Parts of the service that have their own threads, keys or connections.
-pub(crate) struct Outside {
+pub(crate) struct Dependencies {
     pub provider: Arc<dyn payment::PaymentProvider>,
     pub pacer: Arc<payment::pacer::Pacer>,
     pub keyring: Keyring,
@@ -161,7 +161,7 @@ impl Replicas {
 pub(crate) fn assemble(
     config: &Config,
     secret: &[u8; 32],
-    outside: Outside,
+    outside: Dependencies,
     replicas: Replicas,
     feed: Arc<Feed>,
     raft: &Arc<RaftNode>,
@@ -188,7 +188,7 @@ pub(crate) fn assemble(
         users: replicas.users,
         feed,
         popular: Popular::default(),
-        search: Searching::new(outside.index),
+        search: SearchIndex::new(outside.index),
         names: parking_lot::Mutex::default(),
         media,
         shared_files,
@@ -203,7 +203,7 @@ pub(crate) fn assemble(
         passwords: outside.passwords,
         credentials: Credentials::new(secret),
         mailer,
-        letters_per_minute: config.mail.letters_per_minute,
+        emails_per_minute: config.mail.emails_per_minute,
         turns: Turns::default(),
         cards: Cache::new(CARDS_MAX),
         links: config.links(),

@@ -504,7 +504,7 @@ pub struct Introduction {
     #[prost(message, repeated, tag = "4")]
     pub groups: ::prost::alloc::vec::Vec<GroupSynced>,
 }
-/// Files that are no part of any group's state, by the hash of their content. Whoever gets one checks the hash.
+/// Files that are no part of any group's state, by the hash of their content. The receiver checks the hash.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReadBlob {
     /// 32 bytes

@@ -18,9 +18,9 @@ use crate::env::Lane;
 use crate::error::ProposeError;
 use crate::peers::CallError;
 use crate::proto::{self, forward_outcome, refused::Reason, reply, request};
-use crate::queue::{BatchMax, Committed, Drained, Flying, Outcome, Pending};
+use crate::queue::{BatchMax, BatchSlot, Committed, Drained, Outcome, Pending};
 use crate::state_machine::Position;
-use crate::types::{Tell, WriteResult};
+use crate::types::{Callback, WriteResult};
 
 /// Pause before a refused command is retried.
 const RETRY: Duration = Duration::from_millis(15);
@@ -64,7 +64,7 @@ async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Step {
     if !matches!(route, Route::Here(_)) {
         core.queue.refuse_forwarded(ProposeError::NoLeader);
     }
-    if matches!(route, Route::Nowhere) || !core.queue.has_free_flight() {
+    if matches!(route, Route::Nowhere) || !core.queue.has_free_slot() {
         return Step::Wait;
     }
     if matches!(route, Route::Here(_)) && !core.time.is_agreed() {
@@ -80,10 +80,10 @@ async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Step {
         Drained::Held(until) => return Step::WaitUntil(until),
         Drained::Commands(commands) => commands,
     };
-    let flying = core.queue.start_flight();
+    let slot = core.queue.take_slot();
     match route {
-        Route::Here(raft) => propose(core, &raft, commands, flying).await,
-        Route::To(leader) => forward(core, leader, commands, flying),
+        Route::Here(raft) => propose(core, &raft, commands, slot).await,
+        Route::To(leader) => forward(core, leader, commands, slot),
         Route::Nowhere => core.queue.put_back(commands, Instant::now() + RETRY),
     }
     Step::Again
@@ -103,7 +103,7 @@ struct InFlight {
     core: Arc<GroupCore>,
     begun: Instant,
     commands: Vec<Pending>,
-    _flying: Flying,
+    _slot: BatchSlot,
 }
 
 impl Drop for InFlight {
@@ -148,7 +148,7 @@ fn put_back(core: &GroupCore, commands: Vec<Pending>) {
     }
 }
 
-async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, flying: Flying) {
+async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, slot: BatchSlot) {
     let now_us = core.time.now_us();
     if commands.iter().any(|pending| pending.resets_time) {
         core.progress.clock.reset(now_us);
@@ -156,16 +156,16 @@ async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, fly
     // Later than everything that these commands can depend on, in any group.
     let stamp = core.progress.clock.next(now_us.max(core.time.observed_us() + 1));
     let batch = encode_batch(stamp, commands.iter().map(|pending| pending.command.clone()).collect());
-    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, _flying: flying };
-    let tell = Tell::new(move |result| flight.complete(result));
+    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, _slot: slot };
+    let callback = Callback::new(move |result| flight.complete(result));
     // If the core has stopped, the responder is dropped with the call and has answered `Unknown`.
-    if let Err(fatal) = raft.client_write_ff(batch, Some(tell)).await {
+    if let Err(fatal) = raft.client_write_ff(batch, Some(callback)).await {
         tracing::debug!(group = %core.id, %fatal, "failed to propose a batch, the group's core has stopped");
     }
 }
 
 /// Sends commands to the leader in one call. This runs in a separate task, so that further batches can follow.
-fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, flying: Flying) {
+fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, slot: BatchSlot) {
     let now = Instant::now();
     let left_ms = |pending: &Pending| u32::try_from(pending.deadline.saturating_duration_since(now).as_millis()).unwrap_or(u32::MAX);
     let forwarded = commands
@@ -182,12 +182,12 @@ fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, flying: F
             }
         })
         .collect();
-    let patience = commands.iter().map(|pending| pending.deadline).max().unwrap_or(now).saturating_duration_since(now);
-    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, _flying: flying };
+    let timeout = commands.iter().map(|pending| pending.deadline).max().unwrap_or(now).saturating_duration_since(now);
+    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, _slot: slot };
     core.runtime.spawn(async move {
         let core = flight.core.clone();
         let body = request::Body::Forward(proto::Forward { commands: forwarded, after_us: core.time.observed_us() });
-        let answer = core.peers.call(leader, core.id.0, Lane::Data, body, patience).await;
+        let answer = core.peers.call(leader, core.id.0, Lane::Data, body, timeout).await;
         complete_forward(flight, answer);
     });
 }

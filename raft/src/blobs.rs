@@ -62,24 +62,24 @@ impl BlobPeers {
     /// Reads a piece of at most [`PIECE_BYTES_MAX`] bytes from a peer. `None` if the peer does not have the file.
     ///
     /// # Errors
-    /// If the peer does not answer within `patience`, or refuses.
-    pub async fn read(&self, peer: NodeId, hash: BlobHash, offset: u64, patience: Duration) -> Result<Option<Piece>, Unanswered> {
+    /// If the peer does not answer within `timeout`, or refuses.
+    pub async fn read(&self, peer: NodeId, hash: BlobHash, offset: u64, timeout: Duration) -> Result<Option<Piece>, Unanswered> {
         let ask = proto::ReadBlob { hash: Bytes::copy_from_slice(&hash), offset, bytes_max: PIECE_BYTES_MAX };
-        match self.call(peer, request::Body::ReadBlob(ask), patience).await {
+        match self.call(peer, request::Body::ReadBlob(ask), timeout).await {
             Ok(reply::Body::BlobPiece(piece)) => Ok(Some(Piece { total: piece.total, data: piece.data })),
             Err(CallError::Refused(Reason::NotFound, _)) => Ok(None),
             _ => Err(Unanswered),
         }
     }
 
-    /// Asks a peer to fetch a file from this node and store it. Returns whether the peer confirmed within `patience` that it has the file.
-    pub async fn keep(&self, peer: NodeId, hash: BlobHash, patience: Duration) -> bool {
+    /// Asks a peer to fetch a file from this node and store it. Returns whether the peer confirmed within `timeout` that it has the file.
+    pub async fn keep(&self, peer: NodeId, hash: BlobHash, timeout: Duration) -> bool {
         let ask = proto::KeepBlob { hash: Bytes::copy_from_slice(&hash) };
-        matches!(self.call(peer, request::Body::KeepBlob(ask), patience).await, Ok(reply::Body::BlobKept(_)))
+        matches!(self.call(peer, request::Body::KeepBlob(ask), timeout).await, Ok(reply::Body::BlobKept(_)))
     }
 
-    async fn call(&self, peer: NodeId, body: request::Body, patience: Duration) -> Result<reply::Body, CallError> {
-        let answer = self.peers.call(peer.0, 0, Lane::Snapshot, body, patience).await;
+    async fn call(&self, peer: NodeId, body: request::Body, timeout: Duration) -> Result<reply::Body, CallError> {
+        let answer = self.peers.call(peer.0, 0, Lane::Snapshot, body, timeout).await;
         if let Err(error) = &answer {
             tracing::debug!(%peer, %error, "file request to a peer failed");
         }

@@ -15,8 +15,8 @@ pub use crate::core::Leadership;
 use crate::entries::{EntriesError, LogEntry, READ_BYTES_MAX, decode};
 use crate::error::{ProposeError, ReadError, SnapshotError, TransferError};
 use crate::history::History;
-use crate::queue::Asked;
 pub use crate::queue::Committed;
+use crate::queue::Proposal;
 use crate::read::{reach, read_point};
 use crate::status::{GroupStatus, of_group};
 
@@ -101,7 +101,7 @@ impl Group {
     /// # Errors
     /// See [`Group::propose`].
     pub async fn propose_for(&self, request: RequestTag, command: Bytes, deadline: Instant) -> Result<Committed, ProposeError> {
-        self.put_through(Asked { command, deadline, request, resets_time: false }).await
+        self.submit(Proposal { command, deadline, request, resets_time: false }).await
     }
 
     /// Sets the group's wall time back to cluster time, if fast clocks have moved it ahead. Otherwise it only adds an entry.
@@ -110,11 +110,11 @@ impl Group {
     /// See [`Group::propose`].
     pub async fn reset_time(&self, request: RequestTag, deadline: Instant) -> Result<Committed, ProposeError> {
         let command = self.core.progress.pulse().ok_or(ProposeError::NoLeader)?;
-        self.put_through(Asked { command, deadline, request, resets_time: true }).await
+        self.submit(Proposal { command, deadline, request, resets_time: true }).await
     }
 
-    async fn put_through(&self, asked: Asked) -> Result<Committed, ProposeError> {
-        let deadline = asked.deadline;
+    async fn submit(&self, proposal: Proposal) -> Result<Committed, ProposeError> {
+        let deadline = proposal.deadline;
         // The queue closes a little after the core has stopped. Until then, it would still send commands to the last known leader.
         if self.core.progress.halted().is_some() {
             return Err(ProposeError::Halted);
@@ -122,19 +122,19 @@ impl Group {
         if self.core.has_lost_quorum() && self.stays_lost().await {
             return Err(ProposeError::NoLeader);
         }
-        let (sequence, outcome) = self.core.queue.push(asked)?;
+        let (sequence, outcome) = self.core.queue.push(proposal)?;
         match timeout_at(deadline, outcome).await {
             // The queue also returns this if it notices the expired deadline before this call does.
-            Ok(Ok(Err(ProposeError::Overloaded))) => Err(self.why_late()),
+            Ok(Ok(Err(ProposeError::Overloaded))) => Err(self.timeout_error()),
             Ok(Ok(outcome)) => outcome,
             Ok(Err(_)) => Err(ProposeError::Unknown),
             Err(_) if !self.core.queue.withdraw(sequence) => Err(ProposeError::Unknown),
-            Err(_) => Err(self.why_late()),
+            Err(_) => Err(self.timeout_error()),
         }
     }
 
     /// Why a command was not sent before its deadline.
-    fn why_late(&self) -> ProposeError {
+    fn timeout_error(&self) -> ProposeError {
         if self.is_out_of_touch() { ProposeError::NoLeader } else { ProposeError::Overloaded }
     }
 

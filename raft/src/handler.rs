@@ -25,7 +25,7 @@ use crate::membership;
 use crate::peer_records::Known;
 use crate::peers::{PeerClient, refusal};
 use crate::proto::{self, appended, refused::Reason, reply, request};
-use crate::queue::{Asked, Collector};
+use crate::queue::{Collector, Proposal};
 use crate::read::{READERS_NAMED_MAX, read_point};
 use crate::time::ClusterTime;
 use crate::types::Config;
@@ -183,7 +183,7 @@ async fn forwarded(core: &GroupCore, from: u64, forward: proto::Forward) -> Answ
             let request = RequestTag::from_halves(one.request_high, one.request_low);
             tracing::debug!(target: LOG_TARGET, group = %core.id, from, request_id = %request, "received a forwarded command");
             let deadline = now + Duration::from_millis(one.deadline_ms.into());
-            Asked { command: one.command, deadline, request, resets_time: one.resets_time }
+            Proposal { command: one.command, deadline, request, resets_time: one.resets_time }
         };
         let commands: Vec<_> = forward.commands.into_iter().map(asked).collect();
         let deadline = commands.iter().map(|asked| asked.deadline).max().unwrap_or(now);

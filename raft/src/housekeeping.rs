@@ -20,7 +20,7 @@ use crate::log::Log;
 use crate::peer_log::{Change, PeerLog};
 use crate::peers::{CallError, PeerClient};
 use crate::proto::{self, reply, request};
-use crate::queue::Asked;
+use crate::queue::Proposal;
 use crate::time::ClusterTime;
 
 const PING_EVERY: Duration = Duration::from_secs(1);
@@ -158,8 +158,8 @@ pub async fn pulse(groups: Vec<Arc<GroupCore>>) {
             }
             let Some(pulse) = core.progress.pulse() else { continue };
             // The outcome does not matter: if the pulse fails, the next tick proposes another one.
-            let asked = Asked { command: pulse, deadline: Instant::now() + PULSE_MAX, request: RequestTag::NONE, resets_time: false };
-            if let Ok((_, outcome)) = core.queue.push(asked) {
+            let proposal = Proposal { command: pulse, deadline: Instant::now() + PULSE_MAX, request: RequestTag::NONE, resets_time: false };
+            if let Ok((_, outcome)) = core.queue.push(proposal) {
                 core.runtime.spawn(async move { drop(timeout(PULSE_MAX, outcome).await) });
             }
         }

@@ -71,8 +71,8 @@ fn wrong_answer() -> RpcError {
 }
 
 impl Connection {
-    async fn call(&self, lane: Lane, body: request::Body, patience: Duration) -> Result<reply::Body, RpcError> {
-        self.core.peers.call(self.target, self.core.id.0, lane, body, patience).await.map_err(|error| unreachable_peer(&error))
+    async fn call(&self, lane: Lane, body: request::Body, timeout: Duration) -> Result<reply::Body, RpcError> {
+        self.core.peers.call(self.target, self.core.id.0, lane, body, timeout).await.map_err(|error| unreachable_peer(&error))
     }
 
     async fn ask_vote(&self, ask: VoteRequest<Config>, option: RPCOption, before: bool) -> Result<VoteResponse<Config>, RpcError> {
@@ -103,7 +103,7 @@ impl RaftNetworkV2<Config> for Connection {
         if self.lane == Lane::Data && self.core.is_cut_off(self.target) {
             return Err(RPCError::Unreachable(Unreachable::from_string("replication is paused: the follower is too far behind")));
         }
-        let patience = if self.lane == Lane::Heartbeat { option.hard_ttl() } else { option.hard_ttl().max(APPEND_MAX) };
+        let timeout = if self.lane == Lane::Heartbeat { option.hard_ttl() } else { option.hard_ttl().max(APPEND_MAX) };
         let quorum_age = self.core.contact_age().unwrap_or(Duration::MAX);
         let body = request::Body::Append(proto::Append {
             vote: Some((&append.vote).into()),
@@ -112,7 +112,7 @@ impl RaftNetworkV2<Config> for Connection {
             committed: append.leader_commit.as_ref().map(Into::into),
             quorum_age_ms: u32::try_from(quorum_age.as_millis()).unwrap_or(u32::MAX),
         });
-        let reply::Body::Appended(appended) = self.call(self.lane, body, patience).await? else { return Err(wrong_answer()) };
+        let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else { return Err(wrong_answer()) };
         Ok(match appended.result() {
             appended::Result::Success => AppendEntriesResponse::Success,
             appended::Result::Partial => AppendEntriesResponse::PartialSuccess(appended.matched.map(Into::into)),

@@ -440,7 +440,7 @@ impl crate::log::Spawn for InPlace {
 fn open_snapshots(options: &RaftOptions, env: &Env) -> Result<BTreeMap<GroupId, Arc<Store>>, StartError> {
     let (dir, idle_max) = (snapshot_dir(&options.data_dir), options.tuning.follower_idle_max);
     env.disk.create_dir_all(&dir).map_err(StartError::io("create the directory of snapshots"))?;
-    let open = |id: &GroupId| Ok((*id, Arc::new(Store::open(env.disk.clone(), &dir, &options.cluster, *id)?.patient(idle_max))));
+    let open = |id: &GroupId| Ok((*id, Arc::new(Store::open(env.disk.clone(), &dir, &options.cluster, *id)?.with_idle_max(idle_max))));
     options.groups.iter().map(open).collect::<std::io::Result<_>>().map_err(StartError::io("read the snapshots"))
 }
 

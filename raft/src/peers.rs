@@ -155,11 +155,11 @@ impl PeerClient {
         }
     }
 
-    /// Calls a peer, with `patience` as the timeout.
+    /// Calls a peer, and waits at most `time_limit` for the response.
     ///
     /// # Errors
     /// See [`CallError`].
-    pub async fn call(&self, to: u64, group: u32, lane: Lane, body: request::Body, patience: Duration) -> Result<reply::Body, CallError> {
+    pub async fn call(&self, to: u64, group: u32, lane: Lane, body: request::Body, time_limit: Duration) -> Result<reply::Body, CallError> {
         if let Some(reason) = self.expelled.get() {
             return Err(CallError::NotSent(reason.clone()));
         }
@@ -182,7 +182,7 @@ impl PeerClient {
             level: self.builds.own,
             body: Some(body),
         };
-        let reply = match timeout(patience, self.transport.call(lane, PeerRequest(request))).await {
+        let reply = match timeout(time_limit, self.transport.call(lane, PeerRequest(request))).await {
             Ok(Ok(PeerReply(reply))) => reply,
             Ok(Err(PeerError::NotSent(detail))) => return Err(CallError::NotSent(detail)),
             Ok(Err(PeerError::Lost(detail))) => return Err(CallError::Lost(detail)),

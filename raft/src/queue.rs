@@ -41,7 +41,7 @@ pub struct Pending {
 }
 
 /// A new command for the queue.
-pub struct Asked {
+pub struct Proposal {
     pub command: Bytes,
     pub deadline: Instant,
     pub request: RequestTag,
@@ -77,10 +77,10 @@ impl Pending {
 
 /// Collects the outcomes of commands that were forwarded together.
 pub struct Collector {
-    inner: Mutex<Gathered>,
+    inner: Mutex<Outcomes>,
 }
 
-struct Gathered {
+struct Outcomes {
     outcomes: Vec<Option<Outcome>>,
     missing: usize,
     complete: Option<oneshot::Sender<()>>,
@@ -91,7 +91,7 @@ impl Collector {
     pub fn new(count: usize) -> (Arc<Self>, oneshot::Receiver<()>) {
         let (complete, completed) = oneshot::channel();
         let outcomes = (0..count).map(|_| None).collect();
-        (Arc::new(Self { inner: Mutex::new(Gathered { outcomes, missing: count, complete: Some(complete) }) }), completed)
+        (Arc::new(Self { inner: Mutex::new(Outcomes { outcomes, missing: count, complete: Some(complete) }) }), completed)
     }
 
     fn put(&self, place: usize, outcome: Outcome) {
@@ -169,25 +169,25 @@ impl Queue {
     ///
     /// # Errors
     /// All errors are definite.
-    pub fn push(&self, asked: Asked) -> Result<(u64, oneshot::Receiver<Outcome>), ProposeError> {
+    pub fn push(&self, proposal: Proposal) -> Result<(u64, oneshot::Receiver<Outcome>), ProposeError> {
         let (caller, receiver) = oneshot::channel();
-        let sequence = self.insert(asked, ReplyTo::Caller(caller))?;
-        self.ring_if_free();
+        let sequence = self.insert(proposal, ReplyTo::Caller(caller))?;
+        self.wake_batcher();
         Ok((sequence, receiver))
     }
 
     /// Adds commands that a peer forwarded. Refused ones are answered at once.
-    pub fn push_forwarded(&self, commands: Vec<Asked>, collector: &Arc<Collector>) {
+    pub fn push_forwarded(&self, commands: Vec<Proposal>, collector: &Arc<Collector>) {
         for (place, command) in commands.into_iter().enumerate() {
             if let Err(error) = self.insert(command, ReplyTo::Peer(collector.clone(), place)) {
                 collector.put(place, Err(error));
             }
         }
-        self.ring_if_free();
+        self.wake_batcher();
     }
 
-    fn insert(&self, asked: Asked, reply: ReplyTo) -> Result<u64, ProposeError> {
-        let Asked { command, deadline, request, resets_time } = asked;
+    fn insert(&self, proposal: Proposal, reply: ReplyTo) -> Result<u64, ProposeError> {
+        let Proposal { command, deadline, request, resets_time } = proposal;
         if command.len() > self.command_bytes_max {
             return Err(ProposeError::TooLarge);
         }
@@ -204,8 +204,8 @@ impl Queue {
         Ok(sequence)
     }
 
-    fn ring_if_free(&self) {
-        if self.has_free_flight() {
+    fn wake_batcher(&self) {
+        if self.has_free_slot() {
             self.wake.notify_one();
         }
     }
@@ -296,10 +296,10 @@ impl Queue {
         forwarded.into_iter().for_each(|pending| pending.answer(Err(error)));
     }
 
-    /// Refuses all waiting commands. With `for_good`, also all later ones.
-    pub fn refuse_all(&self, error: ProposeError, for_good: bool) {
+    /// Refuses all waiting commands. With `permanently`, also all later ones.
+    pub fn refuse_all(&self, error: ProposeError, permanently: bool) {
         let mut inner = self.inner.lock();
-        if for_good && inner.closed.is_none() {
+        if permanently && inner.closed.is_none() {
             inner.closed = Some(error);
         }
         let commands = std::mem::take(&mut inner.commands);
@@ -318,7 +318,7 @@ impl Queue {
     }
 
     /// Whether another batch may be sent.
-    pub fn has_free_flight(&self) -> bool {
+    pub fn has_free_slot(&self) -> bool {
         self.in_flight.lock().load(Ordering::SeqCst) < self.in_flight_max
     }
 
@@ -328,10 +328,10 @@ impl Queue {
     }
 
     /// Counts a batch as in flight until the guard is dropped.
-    pub fn start_flight(self: &Arc<Self>) -> Flying {
+    pub fn take_slot(self: &Arc<Self>) -> BatchSlot {
         let count = self.in_flight.lock().clone();
         count.fetch_add(1, Ordering::SeqCst);
-        Flying { queue: self.clone(), count }
+        BatchSlot { queue: self.clone(), count }
     }
 
     /// Stops counting the batches in flight, because the next ones take another route.
@@ -342,12 +342,12 @@ impl Queue {
 }
 
 /// A batch in flight.
-pub struct Flying {
+pub struct BatchSlot {
     queue: Arc<Queue>,
     count: Arc<AtomicUsize>,
 }
 
-impl Drop for Flying {
+impl Drop for BatchSlot {
     fn drop(&mut self) {
         self.count.fetch_sub(1, Ordering::SeqCst);
         if self.queue.len() > 0 {

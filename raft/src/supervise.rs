@@ -178,8 +178,8 @@ async fn bootstrap(core: &GroupCore, raft: &Raft, opened: Instant) -> bool {
     // A node that lost its data learns from the others that it must not found the group again.
     let there = core.founders.iter().filter(|founder| core.peers.is_alive(**founder, ALIVE)).count();
     let first = core.preferred_leader() == Some(core.node.0) && there == core.founders.len();
-    let patient = opened.elapsed() >= ALIVE && there > core.founders.len() / 2;
-    if core.peers.expelled().is_some() || !(first || patient) {
+    let has_waited = opened.elapsed() >= ALIVE && there > core.founders.len() / 2;
+    if core.peers.expelled().is_some() || !(first || has_waited) {
         return false;
     }
     let members: BTreeMap<u64, EmptyNode> = core.founders.iter().map(|member| (*member, EmptyNode::new())).collect();

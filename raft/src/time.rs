@@ -19,7 +19,7 @@ use crate::stamp::is_ahead;
 /// Maximum age of a peer's report.
 const REPORT_AGE_MAX: Duration = Duration::from_secs(5);
 /// How long after a start the clocks of all members are required. After that, those of a quorum are enough.
-const PATIENCE: Duration = Duration::from_millis(1500);
+const STARTUP_WAIT: Duration = Duration::from_millis(1500);
 /// Maximum rate of a slew: one part in this many.
 const SLEW_PARTS: i64 = 20;
 /// A difference larger than this is stepped once it has lasted for `STEP_AFTER`.
@@ -195,7 +195,7 @@ impl ClusterTime {
             let ahead_us = others_us.filter(|other_us| other_us.saturating_sub(state.offset_us) > BEHIND_MAX.as_micros() as i64);
             state.target_us = ahead_us.unwrap_or(state.offset_us).clamp(earliest_us, latest_us);
             state.step(mono_us);
-        } else if offsets.len() >= members || mono_us >= PATIENCE.as_micros() as i64 {
+        } else if offsets.len() >= members || mono_us >= STARTUP_WAIT.as_micros() as i64 {
             // If no other node knows the time, it is better to be late than ahead of every correct clock.
             let begin_us = others_us.unwrap_or(earliest_us).clamp(earliest_us, latest_us);
             state.agreed = true;
@@ -285,7 +285,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn two_wrong_clocks_in_five_are_outvoted_even_when_only_three_are_heard() {
         let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(9 * DAY_US))), 5);
-        tokio::time::advance(PATIENCE).await;
+        tokio::time::advance(STARTUP_WAIT).await;
         time.report(2, 9 * DAY_US, 0, Duration::ZERO);
         time.settle();
         assert!(!time.is_agreed(), "two of five are no quorum");
@@ -306,8 +306,8 @@ mod tests {
         assert_eq!((time.is_agreed(), time.now_us()), (true, 5 * DAY_US));
         // If the third one does not answer, two are enough.
         let time = start();
-        tokio::time::advance(PATIENCE).await;
-        time.report(2, 5 * DAY_US + PATIENCE.as_micros() as u64, 0, Duration::ZERO);
+        tokio::time::advance(STARTUP_WAIT).await;
+        time.report(2, 5 * DAY_US + STARTUP_WAIT.as_micros() as u64, 0, Duration::ZERO);
         time.settle();
         assert_eq!((time.is_agreed(), time.now_us()), (true, 4 * DAY_US));
     }
@@ -317,7 +317,7 @@ mod tests {
     async fn a_restarted_node_uses_the_time_of_the_others_although_a_clock_is_wrong_and_a_node_is_missing() {
         for own_us in [4 * DAY_US, 6 * DAY_US] {
             let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(own_us))), 3);
-            tokio::time::advance(PATIENCE).await;
+            tokio::time::advance(STARTUP_WAIT).await;
             time.report(2, 5 * DAY_US, 5 * DAY_US + 10, Duration::ZERO);
             time.settle();
             let expected_us = if own_us < 5 * DAY_US { 5 * DAY_US } else { 5 * DAY_US + 10 };

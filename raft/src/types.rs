@@ -38,16 +38,16 @@ pub struct Replies {
 }
 
 /// Reports the outcome of a batch to its proposer, without a task that waits for it.
-pub struct Tell<T>(Box<dyn FnOnce(T) + Send>);
+pub struct Callback<T>(Box<dyn FnOnce(T) + Send>);
 
-impl<T> Tell<T> {
+impl<T> Callback<T> {
     /// Calls `told` once, or drops it if openraft never answers.
     pub fn new(told: impl FnOnce(T) + Send + 'static) -> Self {
         Self(Box::new(told))
     }
 }
 
-impl<T: OptionalSend + 'static> Responder<Config, T> for Tell<T> {
+impl<T: OptionalSend + 'static> Responder<Config, T> for Callback<T> {
     fn on_complete(self, result: T) {
         (self.0)(result);
     }
@@ -65,7 +65,7 @@ impl RaftTypeConfig for Config {
     type Entry = Entry<LeaderId<u64, u64>, Self::Payload>;
     type AsyncRuntime = DeterministicRng<Aligned>;
     type Responder<T>
-        = Tell<T>
+        = Callback<T>
     where
         T: OptionalSend + 'static;
     type Batch<T>

@@ -63,7 +63,7 @@ pub struct EventDoc {
 
 /// Fingerprints that show which part of an event's document has changed. They are the same on every node and in every run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Prints {
+pub struct Fingerprints {
     /// Hash of the texts, ids and times.
     pub content: u64,
     /// Hash of the fields that sales change: price, availability, start of the sale, and the logarithm of the popularity.
@@ -72,7 +72,7 @@ pub struct Prints {
 
 impl EventDoc {
     #[must_use]
-    pub fn prints(&self) -> Prints {
+    pub fn prints(&self) -> Fingerprints {
         let mut content = Fnv::default();
         let texts = [&self.name, &self.description, &self.venue, &self.city, &self.country, &self.category];
         texts.into_iter().chain(&self.performers).for_each(|text| content.text(text));
@@ -86,7 +86,7 @@ impl EventDoc {
         figures.bytes(&self.on_sale_from_us.map_or(0, |from| from.max(1)).to_le_bytes());
         figures.bytes(&[u8::from(self.from_price.is_some())]);
         figures.bytes(&self.from_price.unwrap_or(0).to_le_bytes());
-        Prints { content: content.0, figures: figures.0 }
+        Fingerprints { content: content.0, figures: figures.0 }
     }
 }
 

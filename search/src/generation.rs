@@ -9,7 +9,7 @@ use tantivy::indexer::{IndexWriterOptions, LogMergePolicy};
 use tantivy::tokenizer::WhitespaceTokenizer;
 use tantivy::{IndexReader, IndexWriter, ReloadPolicy, Searcher};
 
-use crate::Prints;
+use crate::Fingerprints;
 use crate::folder::Generation;
 use crate::schema::{CONTENT_PRINT, FIGURES_PRINT, Fields, ID_HIGH, ID_LOW, schema};
 use crate::storage::Storage;
@@ -126,7 +126,7 @@ impl Live {
 }
 
 /// The fingerprints of each event at the time when it was indexed.
-pub(crate) fn prints(searcher: &Searcher) -> tantivy::Result<Vec<(u128, Prints)>> {
+pub(crate) fn prints(searcher: &Searcher) -> tantivy::Result<Vec<(u128, Fingerprints)>> {
     let mut found = Vec::with_capacity(usize::try_from(searcher.num_docs()).unwrap_or(0));
     for segment in searcher.segment_readers() {
         let columns = segment.fast_fields();
@@ -135,7 +135,7 @@ pub(crate) fn prints(searcher: &Searcher) -> tantivy::Result<Vec<(u128, Prints)>
         for doc in segment.doc_ids_alive() {
             let number = |column: &Column<u64>| column.first(doc).unwrap_or(0);
             let id = u128::from(number(&high)) << 64 | u128::from(number(&low));
-            found.push((id, Prints { content: number(&content), figures: number(&figures) }));
+            found.push((id, Fingerprints { content: number(&content), figures: number(&figures) }));
         }
     }
     Ok(found)

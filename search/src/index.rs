@@ -21,7 +21,7 @@ use crate::rank::{Best, Ranking};
 use crate::schema::{Fields, VERSION};
 use crate::suggest::{Suggestion, suggest};
 use crate::weights::NOTHING_ASKED;
-use crate::{Cursor, Effort, EventDoc, HITS_MAX, Hits, Prints, Query, SearchError};
+use crate::{Cursor, Effort, EventDoc, Fingerprints, HITS_MAX, Hits, Query, SearchError};
 
 /// A handle to the index of this node. Clones share it.
 #[derive(Clone)]
@@ -102,7 +102,7 @@ impl Index {
     ///
     /// # Errors
     /// [`SearchError::Index`] if files cannot be read.
-    pub fn prints(&self) -> Result<Vec<(u128, Prints)>, SearchError> {
+    pub fn prints(&self) -> Result<Vec<(u128, Fingerprints)>, SearchError> {
         let (_, view) = self.view();
         generation::prints(&view.searcher).map_err(failed)
     }

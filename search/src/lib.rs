@@ -40,7 +40,7 @@ use std::fmt;
 use std::str::FromStr;
 
 pub use dates::LocalDay;
-pub use document::{Availability, EventDoc, Prints};
+pub use document::{Availability, EventDoc, Fingerprints};
 pub use facets::{FACET_VALUES_MAX, Facet, FacetCounts};
 pub use index::Index;
 pub use suggest::{Kind, SUGGESTIONS_MAX, Suggestion};

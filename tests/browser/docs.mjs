@@ -19,7 +19,7 @@ const shoot = async (page, name) => shots && page.screenshot({ path: join(shots,
 
 async function walk() {
   const context = await browser.newContext({ viewport: { width: 1360, height: 850 } });
-  context.setDefaultTimeout(Number(process.env.PATIENCE_MS ?? 15_000));
+  context.setDefaultTimeout(Number(process.env.TIMEOUT_MS ?? 15_000));
   const page = await context.newPage();
   const complaints = [];
   page.on("pageerror", (error) => complaints.push(error.message));

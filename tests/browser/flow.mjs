@@ -4,7 +4,7 @@
 // BASE_URL        where the page is (default: starts mock.mjs)
 // EVENT           words to search for the event to buy (default: the first event that is on sale)
 // SCREENSHOT_DIR  where to save screenshots (default: none are saved)
-// PATIENCE_MS     how long to wait for anything on the page (default: 15000)
+// TIMEOUT_MS     how long to wait for anything on the page (default: 15000)
 // CHROMIUM        the browser (default: /usr/bin/chromium)
 
 import assert from "node:assert/strict";
@@ -29,7 +29,7 @@ const complaints = [];
 /** A new page in a separate browser context. */
 async function person(options = {}) {
   const context = await browser.newContext({ viewport: { width: 1360, height: 850 }, ...options });
-  context.setDefaultTimeout(Number(process.env.PATIENCE_MS ?? 15_000));
+  context.setDefaultTimeout(Number(process.env.TIMEOUT_MS ?? 15_000));
   const page = await context.newPage();
   page.on("pageerror", (error) => complaints.push(`page error: ${error.message}`));
   page.on("console", (message) => {

@@ -8,7 +8,7 @@
 // STEP            `create`: the organiser creates the queue; `join`: a person joins, on several devices and without JavaScript; `drain`: the
 //                 organiser lets somebody bypass the queue, and then everyone enter; `enter`: the person enters, and buys seats
 // SCREENSHOT_DIR  where to save screenshots (default: none are saved)
-// PATIENCE_MS     how long to wait for anything on the page (default: 15000)
+// TIMEOUT_MS     how long to wait for anything on the page (default: 15000)
 // CHROMIUM        the browser (default: /usr/bin/chromium)
 
 import assert from "node:assert/strict";
@@ -29,7 +29,7 @@ const complaints = [];
 /** A new device. */
 async function device(options = {}) {
   const context = await browser.newContext({ viewport: { width: 1360, height: 850 }, ...options });
-  context.setDefaultTimeout(Number(process.env.PATIENCE_MS ?? 15_000));
+  context.setDefaultTimeout(Number(process.env.TIMEOUT_MS ?? 15_000));
   const page = await context.newPage();
   page.on("pageerror", (error) => complaints.push(error.message));
   page.on("console", (message) => message.type() === "error" && !/Failed to load resource/.test(message.text()) && complaints.push(message.text()));

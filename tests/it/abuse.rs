@@ -18,7 +18,7 @@ fn unix_now() -> u64 {
 
 /// 8: one seat, fifty accounts, a thousand requests.
 #[tokio::test]
-async fn of_a_thousand_who_want_one_seat_one_gets_it() {
+async fn one_of_a_thousand_concurrent_holds_gets_the_seat() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(4)).await;
     let accounts: Vec<Client> = (0..50).map(|number| buyer(number % 3 + 1)).collect();
     let storm = accounts.iter().map(async |account| {
@@ -92,7 +92,7 @@ async fn a_hold_is_paid_by_its_owner_and_while_it_lives() {
 
 /// 12: forged, old or replayed messages of the payment provider.
 #[tokio::test]
-async fn a_message_of_the_provider_is_believed_only_with_its_signature() {
+async fn webhooks_of_the_provider_need_a_valid_signature() {
     let client = Client::at(&cluster().url(1));
     let body = r#"{"id":"evt_forged","type":"payment_intent.succeeded","data":{"object":{"id":"pi_1","object":"payment_intent"}}}"#;
     let send = async |signature: String| {
@@ -108,7 +108,7 @@ async fn a_message_of_the_provider_is_believed_only_with_its_signature() {
 
 /// 15: seats that are held and released repeatedly.
 #[tokio::test]
-async fn who_holds_again_and_again_has_to_wait() {
+async fn repeated_unpaid_holds_cause_a_waiting_time() {
     let terms = Terms { more: json!({"lapses_max": 2}), ..Terms::free(6) };
     let event = shop::put_on_sale(&coordinator(), &terms).await;
     let hoarder = buyer(1);
@@ -147,7 +147,7 @@ async fn a_limit_holds_on_a_hundred_devices() {
 
 /// 20: expensive search queries.
 #[tokio::test]
-async fn no_search_is_dear() {
+async fn no_search_is_expensive() {
     let client = Client::at(&cluster().url(1));
     let nested = format!("{}a{}", "(".repeat(120), ")".repeat(120));
     for text in ["*:*", "a*a*a*a*a*a*", "/(a+)+$/", nested.as_str(), "a~2 b~2 c~2 d~2 e~2", "name:[* TO *]", "\"\"\"\"", "NOT NOT NOT a"] {
@@ -187,7 +187,7 @@ async fn names_are_text_and_nothing_else() {
     let shown = buyer(1).get(&format!("/event/{event}")).await;
     assert_eq!(shown.header("content-type"), Some("application/json"));
     assert_eq!(shown.header("x-content-type-options"), Some("nosniff"));
-    assert_eq!(shown.body["name"], script, "kept as it is: whoever shows it, shows text");
+    assert_eq!(shown.body["name"], script, "kept as it is: clients show it as text");
     let page = Client::at(&cluster().url(1)).get("/").await;
     let policy = page.header("content-security-policy").expect("a policy");
     assert!(policy.contains("default-src 'none'") || policy.contains("script-src 'self'"), "{policy}");
@@ -213,7 +213,7 @@ async fn no_answer_tells_who_has_an_account() {
 
 /// 29: of a concurrent refund and scan, and of two concurrent refunds, only one succeeds.
 #[tokio::test]
-async fn a_ticket_is_used_or_given_back_and_never_both() {
+async fn a_ticket_is_used_or_refunded_but_never_both() {
     let staff = coordinator();
     let more = json!({"starts_at": crate::gate::at_second(crate::gate::SOON), "refunds": {"who": "buyer"}});
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(12) }).await;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE, new_key};
+use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD, as_person, link, log_in, new_email, register};
 use boxoffice_tests::shop;
 use serde_json::json;
@@ -24,7 +24,7 @@ async fn an_account_opened_at_one_node_logs_in_at_another() {
         let session = client.post("/session", &json!({"email": email, "password": "correct horse battery"})).await;
         assert!(matches!(session.status, 200 | 201), "{}", session.text);
         let token = session.body["access_token"].as_str().expect("a token").to_owned();
-        let me = shop::eventually("the account", PATIENCE, async || {
+        let me = shop::eventually("the account", TIMEOUT, async || {
             Some(client.with_token(&token).get("/user").await).filter(|reply| reply.status == 200)
         })
         .await;
@@ -54,7 +54,7 @@ async fn a_token_is_checked() {
 }
 
 #[tokio::test]
-async fn the_token_command_speaks_for_a_role() {
+async fn the_token_command_issues_a_token_for_a_role() {
     for (role, status) in [("coordinator", 422), ("operator", 422), ("customer", 403)] {
         let output = std::process::Command::new(boxoffice_tests::binary::boxoffice())
             .args(["token", "--role", role, "--config"])
@@ -85,7 +85,7 @@ async fn an_email_changes_though_it_decides_the_group() {
         let _ = person.post("/user/email", &ask("wrong")).await.problem(401, "bad_credentials");
         let asked = person.post("/user/email", &ask(PASSWORD)).await;
         assert_eq!(asked.status, 202, "{}", asked.text);
-        cluster().letter_with(&address, &next).await.expect("a notice to the old address");
+        cluster().email_with(&address, &next).await.expect("a notice to the old address");
         let token = link(cluster(), &next, "email").await;
         // The user may have entered somebody else's address, so the link alone is not enough to confirm it.
         let _ = at(node).post("/user/email/confirm", &json!({"token": token})).await.problem(401, "unauthenticated");
@@ -127,7 +127,7 @@ async fn the_first_admin_comes_from_the_printed_link() {
     let cluster = Cluster::start(Options::default()).expect("the cluster starts");
     let client = Client::at(&cluster.url(1));
     assert_eq!(client.get("/admin/claim").await.expect(200)["claimed"], false);
-    let token = shop::eventually("the link in the log", PATIENCE, async || people::token(&cluster.log(2), "claim")).await;
+    let token = shop::eventually("the link in the log", TIMEOUT, async || people::token(&cluster.log(2), "claim")).await;
     let claim = |token: &str, email: &str| json!({"token": token, "email": email, "name": "Root", "password": PASSWORD});
     let _ = client.post("/admin/claim", &claim("guess", "root@example.com")).await.problem(410, "link_over");
     let key = new_key();
@@ -139,7 +139,7 @@ async fn the_first_admin_comes_from_the_printed_link() {
     for email in ["root@example.com", "eve@example.com"] {
         let _ = third.post("/admin/claim", &claim(&token, email)).await.problem(410, "link_over");
     }
-    shop::eventually("the node to know that the cluster is claimed", PATIENCE, async || {
+    shop::eventually("the node to know that the cluster is claimed", TIMEOUT, async || {
         (third.get("/admin/claim").await.expect(200)["claimed"] == true).then_some(())
     })
     .await;
@@ -170,10 +170,10 @@ async fn the_first_admin_comes_from_the_printed_link() {
 
 /// The link is also in old logs. It must not create an admin after there has been one, no matter how that one was appointed.
 #[tokio::test]
-async fn the_first_admins_link_is_over_once_anybody_was_admin() {
+async fn the_first_admins_link_expires_once_there_was_an_admin() {
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
     let client = Client::at(&cluster.url(1));
-    let token = shop::eventually("the link in the log", PATIENCE, async || people::token(&cluster.log(1), "claim")).await;
+    let token = shop::eventually("the link in the log", TIMEOUT, async || people::token(&cluster.log(1), "claim")).await;
     let (ada, eve) = (register(&client, "ada").await, register(&client, "eve").await);
     // Like an operator with the cluster's secret: `boxoffice token --role admin`.
     let operator = cluster.client(1, Role::Admin);

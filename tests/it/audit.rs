@@ -1,7 +1,7 @@
 //! The audit trail of a group has every action in that group, and is the same on every node. Denied requests have a separate trail.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -79,7 +79,7 @@ async fn denied_requests_are_in_a_trail_of_their_own() {
     }
     let group = cluster().group_of_user(&eve.user);
     let reader = cluster().client(3, Role::Operator);
-    let found = shop::eventually("the note", PATIENCE * 2, async || {
+    let found = shop::eventually("the note", TIMEOUT * 2, async || {
         // Each node records a limited number of denied requests per minute. If others used up the limit, a later request is recorded.
         deny().await;
         let found = entries(&reader, group, "denied", |entry| entry["actor"] == eve.user.as_str()).await;

@@ -12,7 +12,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
 use boxoffice_tests::check;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::queue::Queue;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -41,7 +41,7 @@ fn refusal_of(arguments: &[&str]) -> (Option<i32>, String) {
 /// The current time, once everything that was acknowledged before is in the backup.
 async fn shipped(cluster: &Cluster) -> String {
     let now = jiff_now();
-    shop::eventually("what happened so far to be in the backup", PATIENCE, async || {
+    shop::eventually("what happened so far to be in the backup", TIMEOUT, async || {
         for node in 1..=cluster.size() {
             let status = cluster.client(node, Role::Operator).get("/backup").await.expect(200);
             // RFC 3339 times in the same zone sort as text, except for their fractions of a second.
@@ -81,13 +81,13 @@ async fn reopened(cluster: &Cluster) -> Value {
     (1..=cluster.size()).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready");
     let operator = cluster.client(1, Role::Operator);
-    shop::eventually("its own nodes, and no others, to be noted", PATIENCE, async || {
+    shop::eventually("its own nodes, and no others, to be noted", TIMEOUT, async || {
         let members = operator.get("/cluster/member").await.expect(200);
         let active = members["data"].as_array()?.iter().filter(|member| member["state"] == "active").count() as u64;
         (active == cluster.size()).then_some(())
     })
     .await;
-    shop::eventually("sales to be open again", PATIENCE, async || {
+    shop::eventually("sales to be open again", TIMEOUT, async || {
         let recovery = operator.get("/backup").await.expect(200)["recovery"].clone();
         (recovery["state"] == "open").then_some(recovery)
     })

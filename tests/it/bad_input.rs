@@ -7,7 +7,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_tests::check;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -142,7 +142,7 @@ async fn broken_http_does_not_hurt_the_node() {
         let _ = stream.write_all(bytes).await;
         let _ = stream.shutdown().await;
         let mut answer = Vec::new();
-        let ended = tokio::time::timeout(PATIENCE, stream.read_to_end(&mut answer)).await;
+        let ended = tokio::time::timeout(TIMEOUT, stream.read_to_end(&mut answer)).await;
         assert!(ended.is_ok(), "the node hangs on {bytes:?}");
         assert!(!answer.starts_with(b"HTTP/1.1 2"), "{}", String::from_utf8_lossy(&answer));
     }
@@ -185,7 +185,7 @@ fn is_problem(case: &Case, reply: &Reply) {
 /// The applied indexes, once they no longer change.
 async fn settled(operator: &Client) -> std::collections::BTreeMap<u64, u64> {
     let mut last = check::applied(operator).await;
-    shop::eventually("the indexes stand still", PATIENCE, async || {
+    shop::eventually("the indexes stand still", TIMEOUT, async || {
         tokio::time::sleep(Duration::from_millis(1500)).await;
         let now = check::applied(operator).await;
         let still = now == last;

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use boxoffice_tests::binary::source_tree;
 use boxoffice_tests::cluster::{has_program, skip};
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{PASSWORD, new_email, organiser};
 use boxoffice_tests::queue::code_in;
 use boxoffice_tests::shop::{self, Terms};
@@ -43,7 +43,7 @@ fn run(flows: &Path, script: &str, node: u64, variables: &[(&str, &str)]) {
         .arg(script)
         .current_dir(flows)
         .env("BASE_URL", cluster().url(node))
-        .env("PATIENCE_MS", "120000")
+        .env("TIMEOUT_MS", "120000")
         .envs(variables.iter().copied())
         .output()
         .expect("node runs");
@@ -72,12 +72,12 @@ async fn a_person_waits_and_enters_in_the_browser() {
     let account = [("EMAIL", olga.email.as_str()), ("PASSWORD", PASSWORD)];
     step("create", &account);
     let _ = staff.post(&format!("{path}/pass"), &json!({"email": email})).await.expect(202);
-    let letter = cluster().letter_with(&email, "Your code for the queue").await.expect("a letter");
-    let person = [("EMAIL", email.as_str()), ("CODE", code_in(&letter).expect("a code"))];
+    let message = cluster().email_with(&email, "Your code for the queue").await.expect("an e-mail");
+    let person = [("EMAIL", email.as_str()), ("CODE", code_in(&message).expect("a code"))];
     step("join", &person);
     step("drain", &account);
     let visitor = Client::at(&cluster().url(3));
-    shop::eventually("everyone may enter", PATIENCE, async || {
+    shop::eventually("everyone may enter", TIMEOUT, async || {
         let state = visitor.get(&path).await.expect(200);
         (state["state"] == "drained").then_some(())
     })
@@ -92,7 +92,7 @@ async fn a_person_books_a_seat_in_the_browser() {
     let event = shop::put_on_sale(&coordinator(), &terms).await;
     // The page searches only once, so the event must already be in the index.
     let visitor = Client::at(&cluster().url(2));
-    shop::eventually("the node finds the event", PATIENCE, async || {
+    shop::eventually("the node finds the event", TIMEOUT, async || {
         let page = visitor.get("/event/search/browser%20night").await.expect(200);
         page["data"].as_array().expect("a list").iter().any(|found| found["id"] == event.as_str()).then_some(())
     })

@@ -9,7 +9,7 @@ mod paying;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -60,7 +60,7 @@ impl Shop {
 
     /// Waits until the node has crashed, and restarts it without a crash point.
     async fn recover(&self, point: &str) {
-        shop::eventually(&format!("the crash at {point}"), PATIENCE, async || self.cluster.has_died(1).then_some(())).await;
+        shop::eventually(&format!("the crash at {point}"), TIMEOUT, async || self.cluster.has_died(1).then_some(())).await;
         self.cluster.spawn(1).expect("the node starts");
         self.cluster.wait_ready().expect("the node is ready");
     }
@@ -93,7 +93,7 @@ impl Shop {
 
     /// Repeats a payment with the same key until the previous payment of the cart is cancelled.
     async fn pay_until_accepted(&self, cart: &str, method: &str, key: &str) {
-        shop::eventually("the payment", PATIENCE, async || {
+        shop::eventually("the payment", TIMEOUT, async || {
             let reply = self.pay_with(cart, method, key).await;
             assert!(reply.status == 200 || reply.body["code"] == "payment_in_progress", "{}", reply.text);
             (reply.status == 200).then_some(())
@@ -114,7 +114,7 @@ impl Shop {
 
     /// Reads a path as this client, once `is_right` accepts the result.
     async fn see(&self, client: &Client, what: &str, path: &str, is_right: impl Fn(&Value) -> bool) -> Value {
-        shop::eventually(what, PATIENCE, async || {
+        shop::eventually(what, TIMEOUT, async || {
             let reply = client.try_get(path).await.ok()?;
             (reply.status == 200 && is_right(&reply.body)).then_some(reply.body)
         })
@@ -144,7 +144,7 @@ impl Shop {
     async fn compare(&self, cart: &str, captured: u64, refunded: u64) {
         let sum = |lines: &[Value], name: &str| lines.iter().map(|line| line[name].as_u64().expect("an amount")).sum::<u64>();
         let expected = [captured, refunded, 0];
-        shop::eventually(&format!("books of {expected:?}"), PATIENCE, async || {
+        shop::eventually(&format!("books of {expected:?}"), TIMEOUT, async || {
             let lines = self.at_provider(cart).await;
             let holding = lines.iter().filter(|line| line["reserved"] != 0 || line["captured"] != 0).count();
             assert!(holding <= 1, "charged twice: {lines:?}");
@@ -152,7 +152,7 @@ impl Shop {
         })
         .await;
         // Event groups learn about a capture after the provider has made it.
-        shop::eventually(&format!("our own books of {expected:?}"), PATIENCE, async || {
+        shop::eventually(&format!("our own books of {expected:?}"), TIMEOUT, async || {
             let seen = self.buyer.get(cart).await.expect(200);
             let (mut sold, mut back) = (0, 0);
             for order in orders(&seen) {

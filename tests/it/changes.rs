@@ -10,7 +10,7 @@ use boxoffice_cluster_config::file::RaftTuning;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::receiver::Receiver;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -86,14 +86,14 @@ async fn a_killed_leader_leaves_no_gap_and_no_difference() {
     let following = tokio::spawn(follow(operator.clone(), urls.clone(), group, Arc::clone(&heard)));
     let somebody = cluster.client(leader, Role::Customer);
     buy(&somebody, &urls, &event, 0..8).await;
-    shop::eventually("the first tries fail", PATIENCE, async || (!receiver.heard().is_empty()).then_some(())).await;
+    shop::eventually("the first tries fail", TIMEOUT, async || (!receiver.heard().is_empty()).then_some(())).await;
     cluster.kill(leader);
     buy(&somebody, &urls[1..], &event, 8..16).await;
     buy(&somebody, &urls[1..], &foreign, 0..4).await;
     receiver.answer(204);
     cluster.spawn(leader).expect("the node starts again");
     cluster.wait_ready().expect("the node is ready");
-    let all = shop::eventually("all nodes have the same", PATIENCE, async || {
+    let all = shop::eventually("all nodes have the same", TIMEOUT, async || {
         let mut nodes = Vec::new();
         for node in 1..=3 {
             nodes.push(read_all(&operator.moved_to(&cluster.url(node)), "").await);
@@ -104,7 +104,7 @@ async fn a_killed_leader_leaves_no_gap_and_no_difference() {
     .await;
     let of_group: Vec<&String> =
         all.iter().filter(|line| parse(line)["id"].as_str().expect("an id").starts_with(&format!("chg_{group}_"))).collect();
-    shop::eventually("who followed has heard all of it", PATIENCE, async || {
+    shop::eventually("who followed has heard all of it", TIMEOUT, async || {
         (heard.lock().expect("no test has panicked").len() >= of_group.len()).then_some(())
     })
     .await;
@@ -122,7 +122,7 @@ async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str
         assert_eq!((&line["event"], line["data"].get("user")), (&json!(event), None), "{line}");
     }
     let taken =
-        shop::eventually("the webhook took everything", PATIENCE, async || Some(receiver.taken()).filter(|taken| taken.len() >= own.len()))
+        shop::eventually("the webhook took everything", TIMEOUT, async || Some(receiver.taken()).filter(|taken| taken.len() >= own.len()))
             .await;
     assert_eq!(taken.iter().map(|message| &message.body).collect::<Vec<_>>(), own.iter().collect::<Vec<_>>());
     assert!(
@@ -130,7 +130,7 @@ async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str
             .iter()
             .all(|message| message.header("webhook-id") == message.json()["id"] && message.header("webhook-signature").starts_with("v1,"))
     );
-    let list = shop::eventually("the list says so", PATIENCE, async || {
+    let list = shop::eventually("the list says so", TIMEOUT, async || {
         let list = staff.get(&format!("/webhook/{hook}/delivery?consistency=linearizable")).await.expect(200);
         let all: Vec<Value> = list["data"].as_array().expect("a list").clone();
         all.iter().all(|line| line["delivered"] == true).then_some(all)
@@ -152,12 +152,12 @@ async fn expired_changes_are_reported_and_a_restart_keeps_the_others() {
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1000)).await;
     let (operator, somebody) = (cluster.client(1, Role::Operator), cluster.client(1, Role::Customer));
     let group = cluster.group_of_event(&event);
-    let first = shop::eventually("the first change is told", PATIENCE, async || {
+    let first = shop::eventually("the first change is told", TIMEOUT, async || {
         read_all(&operator, &format!("group={group}")).await.first().map(|line| parse(line)["id"].as_str().expect("an id").to_owned())
     })
     .await;
     let (mut seat, mut order) = (0, String::new());
-    let gone = shop::eventually("the first change is gone", PATIENCE, async || {
+    let gone = shop::eventually("the first change is gone", TIMEOUT, async || {
         order = shop::id(&shop::buy(&somebody, &event, seat).await);
         seat += 1;
         Some(operator.get(&format!("/changes?after={first}&group={group}")).await).filter(|reply| reply.status != 200)
@@ -165,7 +165,7 @@ async fn expired_changes_are_reported_and_a_restart_keeps_the_others() {
     .await;
     let gone = gone.problem(410, "changes_gone");
     let oldest = gone["oldest"][0].as_str().expect("a place").to_owned();
-    let before = shop::eventually("the last order is told", PATIENCE, async || {
+    let before = shop::eventually("the last order is told", TIMEOUT, async || {
         let lines = read_all(&operator, &format!("group={group}&after={oldest}")).await;
         lines.iter().any(|line| line.contains(&order)).then_some(lines)
     })
@@ -176,7 +176,7 @@ async fn expired_changes_are_reported_and_a_restart_keeps_the_others() {
     let after = read_all(&operator, &format!("group={group}&after={oldest}")).await;
     assert_eq!(after, before, "the journal is the same after a crash");
     shop::buy(&somebody, &event, 999).await;
-    shop::eventually("it goes on", PATIENCE, async || {
+    shop::eventually("it goes on", TIMEOUT, async || {
         let now = read_all(&operator, &format!("group={group}")).await;
         now.last().is_some_and(|line| *line != before[before.len() - 1]).then_some(())
     })
@@ -191,7 +191,7 @@ async fn coordinators_see_their_own_events_only() {
     shop::buy(&somebody, &mine, 1).await;
     shop::buy(&somebody, &theirs, 1).await;
     // Changes are ordered within a group. Those of one event can come from several groups, in any order.
-    let seen = shop::eventually("the sale is told", PATIENCE, async || {
+    let seen = shop::eventually("the sale is told", TIMEOUT, async || {
         let lines: Vec<Value> = read_all(&staff, "").await.iter().map(|line| parse(line)).collect();
         let kinds: BTreeSet<&str> = lines.iter().filter_map(|line| line["type"].as_str()).collect();
         ["event.published", "ticket.issued"].iter().all(|kind| kinds.contains(kind)).then_some(lines)
@@ -203,7 +203,7 @@ async fn coordinators_see_their_own_events_only() {
         assert!(kinds.contains(kind), "{kind} is missing: {kinds:?}");
     }
     let operator = cluster().client(3, Role::Operator);
-    let orders = shop::eventually("another node tells of the sale", PATIENCE, async || {
+    let orders = shop::eventually("another node tells of the sale", TIMEOUT, async || {
         Some(read_all(&operator, &format!("type=order.confirmed&event={theirs}")).await).filter(|orders| !orders.is_empty())
     })
     .await;
@@ -226,10 +226,10 @@ async fn server_sent_events_resume_where_they_were() {
         if !last.is_empty() {
             request = request.header("Last-Event-ID", &last);
         }
-        let mut stream = request.timeout(3 * PATIENCE).send().await.expect("the stream opens");
+        let mut stream = request.timeout(3 * TIMEOUT).send().await.expect("the stream opens");
         let mut text = String::new();
         while !(text.contains("event: ticket.issued\n") && text.ends_with("\n\n")) {
-            let chunk = tokio::time::timeout(PATIENCE, stream.chunk()).await.expect("it goes on").expect("it does not break");
+            let chunk = tokio::time::timeout(TIMEOUT, stream.chunk()).await.expect("it goes on").expect("it does not break");
             text.push_str(&String::from_utf8_lossy(&chunk.expect("it does not end")));
         }
         for line in text.lines() {
@@ -261,7 +261,7 @@ async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
     assert!(!staff.get("/webhook").await.expect(200).to_string().contains("whsec_"));
     // A slow receiver counts as one that did not respond.
     let delivered = async |way: &str, body: &Value| {
-        shop::eventually("a delivery", PATIENCE, async || {
+        shop::eventually("a delivery", TIMEOUT, async || {
             Some(staff.post(&format!("{path}/{way}"), body).await.expect(200)).filter(|tried| tried["delivered"] == true)
         })
         .await
@@ -271,7 +271,7 @@ async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
     let rotated = staff.post(&format!("{path}/rotate"), &json!({})).await.expect(200);
     assert!(rotated["secret"] != made["secret"] && rotated["old_secret_until"].is_string(), "{rotated}");
     shop::buy(&buyer(1), &event, 1).await;
-    let told = shop::eventually("the sale is told", PATIENCE, async || {
+    let told = shop::eventually("the sale is told", TIMEOUT, async || {
         receiver.taken().into_iter().find(|message| message.json()["type"] != "webhook.test")
     })
     .await;
@@ -285,7 +285,7 @@ async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
     let group = cluster().group_of_event(&event);
     let before = times();
     let _ = staff.post(&format!("{path}/replay"), &json!({"after": format!("chg_{group}_0_0")})).await.expect(200);
-    shop::eventually("it is told once more", PATIENCE, async || (times() > before).then_some(())).await;
+    shop::eventually("it is delivered again", TIMEOUT, async || (times() > before).then_some(())).await;
     let off = staff.patch(&path, &json!({"active": false})).await.expect(200);
     assert_eq!(off["active"], false);
     let gone = staff.delete(&path).await;

@@ -14,7 +14,7 @@ use boxoffice_tests::{binary, shop};
 use serde_json::Value;
 
 /// The timeout of `dev`. It puts a stadium with 80,000 seats on sale, here without optimisation.
-const PATIENCE: Duration = Duration::from_secs(360);
+const TIMEOUT: Duration = Duration::from_secs(360);
 
 /// How often the README's example is repeated on a busy machine.
 const WALKS: usize = 5;
@@ -40,7 +40,7 @@ impl Dev {
             let _ = stderr.read_to_string(&mut text);
             text
         });
-        let Ok(line) = lines.recv_timeout(PATIENCE) else {
+        let Ok(line) = lines.recv_timeout(TIMEOUT) else {
             process::signal(&child, Signal::Kill);
             panic!("dev is not ready: {}", errors.join().unwrap_or_default());
         };
@@ -66,7 +66,7 @@ impl Dev {
         assert!(status.success(), "{status}");
         for pid in pids {
             let is_gone = async || (!Path::new(&format!("/proc/{pid}")).exists()).then_some(());
-            shop::eventually("the end of a process", http::PATIENCE, is_gone).await;
+            shop::eventually("the end of a process", http::TIMEOUT, is_gone).await;
         }
     }
 }
@@ -88,7 +88,7 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
         );
         let client = Client::at(node["url"].as_str().expect("an address"));
         for event in &events {
-            shop::eventually("the event on sale", http::PATIENCE, async || {
+            shop::eventually("the event on sale", http::TIMEOUT, async || {
                 let shown = client.get(&format!("/event/{event}")).await.expect(200);
                 (shown["sale"]["state"] == "on_sale").then_some(())
             })

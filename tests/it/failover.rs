@@ -4,9 +4,9 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::campaign::{Campaign, Fault, GAP_PATIENCE};
+use boxoffice_tests::campaign::{Campaign, Fault, GAP_TIMEOUT};
 use boxoffice_tests::check;
-use boxoffice_tests::http::PATIENCE;
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::process::Signal;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
@@ -16,7 +16,7 @@ use crate::shared::own_cluster;
 #[test]
 fn killed_nodes_lose_and_double_nothing() {
     let cluster = own_cluster();
-    let campaign = Campaign { fault: Fault::KillOne, rounds: 3, rate: 60.0, clients: 8, seed: 20, pause_max: GAP_PATIENCE };
+    let campaign = Campaign { fault: Fault::KillOne, rounds: 3, rate: 60.0, clients: 8, seed: 20, pause_max: GAP_TIMEOUT };
     let verdict = campaign.run(&cluster, &mut []).expect("the campaign runs to its end");
     println!("{}", verdict.table());
     assert!(verdict.is_clean(), "{}", verdict.table());
@@ -28,7 +28,7 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { name: "Last Light".into(), ..Terms::free(4) }).await;
     let somebody = cluster.client(1, Role::Customer);
     shop::buy(&somebody, &event, 0).await;
-    shop::eventually("node 1 finds the event", PATIENCE, async || {
+    shop::eventually("node 1 finds the event", TIMEOUT, async || {
         let page = somebody.get("/event/search/light").await.expect(200);
         (!page["data"].as_array().expect("a list").is_empty()).then_some(())
     })
@@ -37,7 +37,7 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     cluster.kill(3);
     // Bookings are refused and never hang. Requests that were sent to the dead leader have an unknown outcome.
     let since = Instant::now();
-    let refused = shop::eventually("booking is refused as definite", PATIENCE, async || {
+    let refused = shop::eventually("booking is refused as definite", TIMEOUT, async || {
         let reply = shop::try_hold(&somebody, &event, &[1]).await.expect("an answer");
         assert!(matches!(reply.status, 503 | 504), "a booking accepted by a minority: {}", reply.text);
         (reply.status == 503).then_some(reply)
@@ -79,7 +79,7 @@ async fn a_paused_leader_resumes_safely() {
     cluster.signal(leader, Signal::Pause);
     let since = Instant::now();
     let mut seat = 0;
-    shop::eventually("booking goes on without the paused leader", PATIENCE, async || {
+    shop::eventually("booking goes on without the paused leader", TIMEOUT, async || {
         seat = (seat + 1) % 40;
         let held = shop::try_hold(&somebody, &event, &[seat]).await.ok()?;
         (held.status == 201).then_some(())
@@ -89,7 +89,7 @@ async fn a_paused_leader_resumes_safely() {
     cluster.signal(leader, Signal::Resume);
     // The old leader must not respond from outdated state. Its later writes belong to the same history.
     let returned = somebody.moved_to(&cluster.url(leader));
-    shop::eventually("the old leader takes part again", PATIENCE, async || {
+    shop::eventually("the old leader takes part again", TIMEOUT, async || {
         let reply = returned.try_get(&format!("/event/{event}?consistency=linearizable")).await.ok()?;
         (reply.status == 200 && reply.body["sale"]["held"].as_u64() >= Some(1)).then_some(())
     })

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::check;
-use boxoffice_tests::http::PATIENCE;
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
@@ -68,7 +68,7 @@ async fn a_request_id_is_in_the_logs_of_all_involved_nodes() {
     let cluster = cluster();
     let event = shop::put_on_sale(&coordinator(), &Terms::free(9)).await;
     // If the leader changes meanwhile, the test is repeated with another request id.
-    shop::eventually("one request in the logs of two nodes", PATIENCE, async || {
+    shop::eventually("one request in the logs of two nodes", TIMEOUT, async || {
         let leader = cluster.leader(cluster.group_of_event(&event)).await.expect("a leader");
         let edge = leader % 3 + 1;
         let somebody = cluster.client(edge, Role::Customer);

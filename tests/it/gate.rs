@@ -4,7 +4,7 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, confirm};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -76,7 +76,7 @@ async fn account(node: u64, name: &str) -> (Client, String) {
 }
 
 #[tokio::test]
-async fn a_ticket_admits_once_and_a_retried_scan_is_the_same_yes() {
+async fn a_ticket_admits_once_and_a_retried_scan_gets_the_same_answer() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &tonight(4)).await;
     let (ada, _) = account(1, "ada").await;
@@ -99,7 +99,7 @@ async fn a_ticket_admits_once_and_a_retried_scan_is_the_same_yes() {
 }
 
 #[tokio::test]
-async fn of_two_gates_in_the_same_second_one_says_yes() {
+async fn only_one_of_two_concurrent_scans_admits() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &tonight(4)).await;
     let somebody = buyer(2);
@@ -131,7 +131,7 @@ async fn futures_join<T: Send + 'static>(all: impl Iterator<Item = impl Future<O
 }
 
 #[tokio::test]
-async fn a_code_that_is_not_good_is_refused_with_the_reason() {
+async fn an_invalid_code_is_refused_with_the_reason() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &tonight(4)).await;
     let somebody = buyer(3);
@@ -230,7 +230,7 @@ async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
     assert_eq!(offer["to"], email.as_str());
     confirm(cluster(), &ada, &own).await;
     confirm(cluster(), &bob, &email).await;
-    let waiting = shop::eventually("the whole list of offers", PATIENCE, async || {
+    let waiting = shop::eventually("the whole list of offers", TIMEOUT, async || {
         Some(bob.get("/user/transfer").await.expect(200)).filter(|waiting| waiting["complete"] == true)
     })
     .await;
@@ -249,7 +249,7 @@ async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
     let admitted = scan(&staff, &event, "North", "n9", &new).await.expect(200);
     assert_eq!(admitted["owner_initials"], "B");
     let _ = bob.post(&path, &json!({"to": own})).await.problem(409, "wrong_state");
-    shop::eventually("both lists tell the same", PATIENCE, async || {
+    shop::eventually("both lists tell the same", TIMEOUT, async || {
         let state =
             |list: &[Value]| list.iter().find(|one| one["id"] == ticket.as_str()).map(|one| (one["state"].clone(), one["pending"].clone()));
         let (ada, bob) = (state(&shop::tickets(&ada).await.0), state(&shop::tickets(&bob).await.0));
@@ -341,7 +341,7 @@ async fn tickets_are_listed_by_time_and_for_the_coordinator() {
         let page = somebody.get(&format!("/user/ticket?{query}")).await.expect(200);
         page["data"].as_array().expect("a list").iter().map(shop::id).collect()
     };
-    shop::eventually("a ticket that is past", PATIENCE, async || (ids("when=past").await == [old.as_str()]).then_some(())).await;
+    shop::eventually("a ticket that is past", TIMEOUT, async || (ids("when=past").await == [old.as_str()]).then_some(())).await;
     assert_eq!(ids("when=upcoming").await, [new.as_str()]);
     assert_eq!(ids(&format!("event={past}")).await, [old.as_str()]);
     assert_eq!(ids("limit=9").await.len(), 2);

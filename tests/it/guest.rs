@@ -1,6 +1,6 @@
 //! "Buy without an account": a guest books with only an e-mail address. Only the e-mailed link gives access to the tickets.
 
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD, as_person, log_in, new_email, register, token};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ async fn guest(email: &str) -> (Client, Value) {
 
 /// Waits until a guest's session has ended at this node, which learns about it slightly later. An empty hold has no effect.
 async fn session_ends(guest: &Client, event: &str) {
-    shop::eventually("the guest's session to be over", PATIENCE, async || {
+    shop::eventually("the guest's session to be over", TIMEOUT, async || {
         (guest.post(&format!("/event/{event}/hold"), &json!({})).await.status == 401).then_some(())
     })
     .await;
@@ -104,7 +104,7 @@ async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
     let mut expected: Vec<String> =
         order["tickets"].as_array().expect("tickets").iter().filter_map(Value::as_str).map(Into::into).collect();
     expected.sort_unstable();
-    shop::eventually("both tickets in the account", PATIENCE, async || {
+    shop::eventually("both tickets in the account", TIMEOUT, async || {
         let mut found: Vec<String> = shop::tickets(&owner).await.0.iter().map(shop::id).collect();
         found.sort_unstable();
         (found == expected).then_some(())
@@ -124,28 +124,28 @@ async fn a_guest_can_request_the_link_again() {
     let (gus, _) = guest(&email).await;
     shop::buy(&gus, &event, 0).await;
     let first = guest_link(&email).await;
-    let opens = async |letter: &str| {
-        let token = token(letter, "guest").expect("a link");
+    let opens = async |message: &str| {
+        let token = token(message, "guest").expect("a link");
         let opened = at(2).post("/user/guest/open", &json!({"token": token})).await.expect(201);
         assert_eq!(shop::tickets(&as_person(&at(2), &opened)).await.0.len(), 1);
         token
     };
     assert_eq!(at(3).post("/user/password/reset", &json!({"email": email})).await.status, 202);
-    let again = cluster().letter_with(&email, "You requested the link").await.expect("a letter");
+    let again = cluster().email_with(&email, "You requested the link").await.expect("an e-mail");
     assert!(again.contains("Salome"), "{again}");
-    assert_eq!(opens(&again).await, first, "the link in earlier letters stays good");
+    assert_eq!(opens(&again).await, first, "the link in earlier e-mails stays good");
     // Other e-mails contain the link, too.
     let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-06-08T17:00:00Z"})).await.expect(200);
-    opens(&cluster().letter_with(&email, "New date: Salome").await.expect("a letter")).await;
+    opens(&cluster().email_with(&email, "New date: Salome").await.expect("an e-mail")).await;
     // Logging out everywhere also invalidates the link, and the guest gets a new one.
     assert_eq!(gus.delete("/session?all=true").await.status, 204);
     let _ = at(1).post("/user/guest/open", &json!({"token": first})).await.problem(410, "link_over");
-    let fresh = cluster().letter_with(&email, "This is your new link").await.expect("a letter");
+    let fresh = cluster().email_with(&email, "This is your new link").await.expect("an e-mail");
     assert_ne!(opens(&fresh).await, first);
 }
 
 #[tokio::test]
-async fn who_is_offered_a_ticket_gets_a_letter() {
+async fn the_recipient_of_a_ticket_offer_gets_an_e_mail() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(3)).await;
     let somebody = register(&at(1), "ann").await;
     let ann = as_person(&at(1), &log_in(&at(1), &somebody.email, PASSWORD).await.expect(201));
@@ -154,11 +154,11 @@ async fn who_is_offered_a_ticket_gets_a_letter() {
     let (other, friend) = (new_email("cat"), new_email("ben"));
     let _ = ann.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": other})).await.expect(201);
     let _ = ann.delete(&format!("/user/ticket/{ticket}/transfer")).await.expect(204);
-    let withdrawn = cluster().letter_with(&other, "Ticket offer withdrawn").await.expect("another letter");
+    let withdrawn = cluster().email_with(&other, "Ticket offer withdrawn").await.expect("another e-mail");
     assert!(withdrawn.contains("You can no longer accept it"), "{withdrawn}");
     let _ = ann.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
-    let letter = cluster().letter_to(&friend).await.expect("a letter");
-    assert!(letter.contains("A ticket is waiting for you") && !letter.contains(ticket), "{letter}");
+    let message = cluster().email_to(&friend).await.expect("an e-mail");
+    assert!(message.contains("A ticket is waiting for you") && !message.contains(ticket), "{message}");
     // A guest with that address cannot accept the ticket. An account can.
     let (guest, _) = guest(&friend).await;
     assert_eq!(guest.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.status, 403);
@@ -168,7 +168,7 @@ async fn who_is_offered_a_ticket_gets_a_letter() {
     // Anyone can register with any address, so the ticket can be accepted only after the address is confirmed.
     let _ = ben.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.problem(403, "email_unconfirmed");
     let _ = ben.get("/user/transfer").await.problem(403, "email_unconfirmed");
-    let token = token(&letter, "tickets").expect("a link");
+    let token = token(&message, "tickets").expect("a link");
     let eve = register(&at(1), "eve").await;
     let eve = as_person(&at(1), &log_in(&at(1), &eve.email, PASSWORD).await.expect(201));
     let _ = eve.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_over");

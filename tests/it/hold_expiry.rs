@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use boxoffice_tests::http::PATIENCE;
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
@@ -50,7 +50,7 @@ async fn an_abandoned_hold_expires() {
     // Checks early enough before the expiry for a slow machine. Nothing else happens to this event, so only time can free the seat.
     tokio::time::sleep(life.saturating_sub(Duration::from_secs(30))).await;
     let _ = shop::hold(&other, &event, &[0]).await.problem(409, "seat_unavailable");
-    shop::eventually("the seat is free again", Duration::from_secs(30) + PATIENCE, async || {
+    shop::eventually("the seat is free again", Duration::from_secs(30) + TIMEOUT, async || {
         (shop::seat_states(&other, &event, 2).await == [0, 0]).then_some(())
     })
     .await;

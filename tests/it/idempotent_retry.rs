@@ -2,7 +2,7 @@
 //! outcome, on any node. With another body it is refused.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{PATIENCE, new_key};
+use boxoffice_tests::http::{TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
@@ -100,12 +100,12 @@ async fn the_first_outcome_survives_failover_and_restart() {
     let mut outcomes = Vec::new();
     for url in &alive {
         let client = somebody.moved_to(url);
-        let reply = shop::eventually("a definite answer", PATIENCE, async || {
+        let reply = shop::eventually("a definite answer", TIMEOUT, async || {
             client.try_post(&path, &lost_key, &json!({"seats": [1]})).await.ok().filter(|reply| !reply.is_retryable())
         })
         .await;
         outcomes.push(reply.expect(201)["id"].clone());
-        let again = shop::eventually("the first outcome", PATIENCE, async || {
+        let again = shop::eventually("the first outcome", TIMEOUT, async || {
             client.try_post(&path, &key, &body).await.ok().filter(|reply| !reply.is_retryable())
         })
         .await;
@@ -124,7 +124,7 @@ async fn the_first_outcome_survives_failover_and_restart() {
     }
     cluster.wait_ready().expect("the cluster is ready again");
     let client = somebody.moved_to(&cluster.url(leader));
-    let again = shop::eventually("the first outcome", PATIENCE, async || {
+    let again = shop::eventually("the first outcome", TIMEOUT, async || {
         client.try_post(&path, &key, &body).await.ok().filter(|reply| !reply.is_retryable())
     })
     .await;

@@ -1,7 +1,7 @@
 //! API keys: they work on every node within their scopes, and stop working seconds after they are revoked.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE, new_key};
+use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::people::{PASSWORD, as_person, log_in, register};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
@@ -46,7 +46,7 @@ async fn a_key_books_at_every_node_and_does_nothing_else() {
     assert_eq!(revoked.status, 204, "{}", revoked.text);
     for node in 1..=3 {
         let program = at(node).with_token(text);
-        shop::eventually("the key to be refused", PATIENCE, async || (program.get("/user/ticket").await.status == 401).then_some(())).await;
+        shop::eventually("the key to be refused", TIMEOUT, async || (program.get("/user/ticket").await.status == 401).then_some(())).await;
     }
 }
 

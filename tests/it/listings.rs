@@ -8,7 +8,7 @@ use std::process::Command;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::Cluster;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -76,12 +76,12 @@ async fn names(client: &Client, query: &str) -> Vec<String> {
 async fn names_at(client: &Client, query: &str, revision: &str) -> Vec<String> {
     let query = format!("{query}&min_index={revision}");
     let ready = async || (client.get(&format!("/event/search?{query}")).await.status == 200).then_some(());
-    shop::eventually("the index reflects the revision", PATIENCE, ready).await;
+    shop::eventually("the index reflects the revision", TIMEOUT, ready).await;
     names(client, &query).await
 }
 
 async fn until_found(client: &Client, query: &str, expected: &[&str]) {
-    shop::eventually(&format!("{query} finds {expected:?}"), PATIENCE, async || (names(client, query).await == expected).then_some(()))
+    shop::eventually(&format!("{query} finds {expected:?}"), TIMEOUT, async || (names(client, query).await == expected).then_some(()))
         .await;
 }
 

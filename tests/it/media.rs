@@ -6,7 +6,7 @@ use std::io::Cursor;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use image::{DynamicImage, ImageFormat, RgbImage};
 use reqwest::Response;
@@ -28,7 +28,7 @@ async fn upload(client: &Client, kind: &str, bytes: Vec<u8>) -> (u16, Value) {
 
 /// Uploads an image. Repeats the request while too few nodes store their copy in time.
 async fn uploaded(client: &Client, kind: &str, bytes: Vec<u8>) -> Value {
-    shop::eventually("an image is taken", PATIENCE, async || {
+    shop::eventually("an image is taken", TIMEOUT, async || {
         let (status, stored) = upload(client, kind, bytes.clone()).await;
         assert!(matches!(status, 201 | 503 | 504), "{status} {stored}");
         (status == 201).then_some(stored)
@@ -38,7 +38,7 @@ async fn uploaded(client: &Client, kind: &str, bytes: Vec<u8>) -> Value {
 
 /// The response of a node. Repeats the request after server errors.
 async fn get(cluster: &Cluster, node: u64, path: &str) -> Response {
-    shop::eventually(&format!("node {node} answers {path}"), PATIENCE, async || {
+    shop::eventually(&format!("node {node} answers {path}"), TIMEOUT, async || {
         let answer = Client::at(&cluster.url(node)).request("GET", path).send().await.expect("an answer");
         (answer.status().as_u16() < 500).then_some(answer)
     })
@@ -126,7 +126,7 @@ async fn an_image_survives_the_loss_of_its_first_node() {
     let staff = cluster.client(2, Role::Coordinator);
     uploaded(&staff, "image/png", picture(40, 40, ImageFormat::Png)).await; // A majority is enough.
     cluster.kill(3);
-    let refused = shop::eventually("an upload without a majority is refused", PATIENCE, async || {
+    let refused = shop::eventually("an upload without a majority is refused", TIMEOUT, async || {
         let (status, problem) = upload(&staff, "image/png", picture(41, 41, ImageFormat::Png)).await;
         assert!(matches!(status, 503 | 504), "{status} {problem}");
         (problem["code"] == "no_quorum").then_some(problem)

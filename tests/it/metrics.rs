@@ -6,7 +6,7 @@ use std::process::Command;
 
 use boxoffice_tests::binary::source_tree;
 use boxoffice_tests::cluster::{has_program, skip};
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 
 use crate::shared::{buyer, cluster, coordinator};
@@ -34,7 +34,7 @@ async fn metrics_reflect_the_activity() {
     for node in 1..=3 {
         let earlier = &before[node as usize - 1];
         // Other nodes apply the sale slightly later.
-        shop::eventually("the sale in the numbers", PATIENCE, async || {
+        shop::eventually("the sale in the numbers", TIMEOUT, async || {
             let now = scrape(node).await;
             let moved = |name: &str| now.get(name).copied().unwrap_or(0.0) - earlier.get(name).copied().unwrap_or(0.0);
             (moved("boxoffice_tickets_sold_total") >= 1.0 && moved("boxoffice_holds_total{state=\"converted\"}") >= 1.0).then_some(())
@@ -50,7 +50,7 @@ async fn metrics_reflect_the_activity() {
     let groups = now.keys().filter(|name| name.starts_with("boxoffice_group_has_leader{")).count();
     assert!(groups > 2, "{now:?}");
     // Each group has exactly one leader, except during an election.
-    shop::eventually("one leader a group", PATIENCE, async || {
+    shop::eventually("one leader a group", TIMEOUT, async || {
         let mut leaders = 0.0;
         for node in 1..=3 {
             let seen = scrape(node).await;

@@ -3,7 +3,7 @@
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 
 use crate::shared::{buyer, coordinator, own_cluster};
@@ -28,7 +28,7 @@ async fn tickets_are_listed_page_by_page() {
     for seat in 0..5 {
         shop::buy(&somebody, &event, seat).await;
     }
-    shop::eventually("five tickets on pages of two", PATIENCE, async || {
+    shop::eventually("five tickets on pages of two", TIMEOUT, async || {
         let mut seen = std::collections::BTreeSet::new();
         let mut path = "/user/ticket?limit=2".to_owned();
         loop {
@@ -76,7 +76,7 @@ async fn ticket_survives_a_kill(cluster: &Cluster, event: &str, group_of: impl F
     cluster.kill(victim);
     for node in (1..=3).filter(|&node| node != victim) {
         let client = elsewhere.moved_to(&cluster.url(node));
-        shop::eventually("the ticket on the nodes that live", PATIENCE, async || {
+        shop::eventually("the ticket on the nodes that live", TIMEOUT, async || {
             must_not_deny_the_ticket(&client, &format!("node {node}, node {victim} dead")).await.then_some(())
         })
         .await;
@@ -84,7 +84,7 @@ async fn ticket_survives_a_kill(cluster: &Cluster, event: &str, group_of: impl F
     cluster.spawn(victim).expect("the node starts again");
     cluster.wait_ready().expect("the node is ready again");
     let client = elsewhere.moved_to(&cluster.url(victim));
-    shop::eventually("the ticket on the restarted node", PATIENCE, async || {
+    shop::eventually("the ticket on the restarted node", TIMEOUT, async || {
         must_not_deny_the_ticket(&client, "restarted").await.then_some(())
     })
     .await;

@@ -4,7 +4,7 @@
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options, skip};
 use boxoffice_tests::faketime;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::mail_server::MailServer;
 use boxoffice_tests::people::{self, PASSWORD, as_person, new_email};
 use boxoffice_tests::shop::{self, Terms};
@@ -21,9 +21,9 @@ async fn account(cluster: &Cluster, node: u64) -> (Client, String) {
 }
 
 #[track_caller]
-fn says(letter: &str, words: &[&str]) {
+fn says(message: &str, words: &[&str]) {
     for word in words {
-        assert!(letter.contains(word), "{word:?} is missing in {letter}");
+        assert!(message.contains(word), "{word:?} is missing in {message}");
     }
 }
 
@@ -33,24 +33,24 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
     let (ada, email) = account(cluster, 1).await;
     let event = shop::put_on_sale(&staff, &Terms { name: "Tosca".into(), ..Terms::free(4).priced(2550) }).await;
     let order = shop::buy(&ada, &event, 1).await;
-    let ordered = cluster.letter_with(&email, "Your tickets for Tosca").await.expect("a letter about the order");
+    let ordered = cluster.email_with(&email, "Your tickets for Tosca").await.expect("an e-mail about the order");
     says(&ordered, &["Thursday, 1 May 2031, 21:30", "Test Hall, Testville", "seat 2", "Total: 25.50 EUR"]);
 
     let order = shop::id(&order);
     let _ = staff.post(&format!("/order/{order}/refund"), &json!({"amount": 500, "reason": "The queue was long."})).await.expect(201);
-    let goodwill = cluster.letter_with(&email, "Your refund for Tosca").await.expect("a letter about the money");
+    let goodwill = cluster.email_with(&email, "Your refund for Tosca").await.expect("an e-mail about the money");
     says(&goodwill, &["refunding 5.00 EUR", "Your tickets stay valid"]);
 
     let new_date = json!({"starts_at": "2031-06-08T17:00:00Z"});
     let _ = staff.post(&format!("/event/{event}/postpone"), &new_date).await.expect(200);
-    let moved = cluster.letter_with(&email, "New date: Tosca").await.expect("a letter about the new date");
+    let moved = cluster.email_with(&email, "New date: Tosca").await.expect("an e-mail about the new date");
     says(&moved, &["Sunday, 8 June 2031, 19:00", "Thursday, 1 May 2031, 21:30", "stay valid"]);
     let shown = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
     assert_eq!(shown["previous_start"], "2031-05-01T19:30:00Z", "{shown}");
 
     let cancelled = staff.post(&format!("/event/{event}/cancel"), &json!({"reason": "The singer is ill."})).await;
     assert!(matches!(cancelled.status, 200 | 202), "{}", cancelled.text);
-    let over = cluster.letter_with(&email, "Cancelled: Tosca").await.expect("a letter about the cancellation");
+    let over = cluster.email_with(&email, "Cancelled: Tosca").await.expect("an e-mail about the cancellation");
     says(&over, &["refunding 20.50 EUR", "Sunday, 8 June 2031, 19:00"]);
 }
 
@@ -64,9 +64,9 @@ async fn buyers_get_an_e_mail_when_a_refund_fails() {
     let order = shop::pay_with(&ada, &path, "pm_test_refund_fails").await.expect(200);
     let refund = json!({"tickets": [order["tickets"][0]], "reason": "One of us is ill."});
     let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &refund).await.expect(201);
-    let promised = cluster.letter_with(&email, "Your refund for Fidelio\r\n").await.expect("a letter about the money");
+    let promised = cluster.email_with(&email, "Your refund for Fidelio\r\n").await.expect("an e-mail about the money");
     says(&promised, &["refunding 20.00 EUR", "seat 1: returned", "seat 2: stays valid"]);
-    let failed = cluster.letter_with(&email, "Your refund for Fidelio failed").await.expect("another one");
+    let failed = cluster.email_with(&email, "Your refund for Fidelio failed").await.expect("another one");
     says(&failed, &["could not refund 20.00 EUR"]);
 }
 
@@ -85,7 +85,7 @@ async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
         staff.send(asked).await.expect("an answer").expect(200)
     };
     change(format!("/event/{event}"), &shown["version"], json!({"name": "Norma, with another Norma"})).await;
-    let renamed = cluster.letter_with(&email, "Changed: Norma, with another Norma").await.expect("a letter about the name");
+    let renamed = cluster.email_with(&email, "Changed: Norma, with another Norma").await.expect("an e-mail about the name");
     says(&renamed, &["stay valid", "Test Hall, Testville"]);
     let shown = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
     change(format!("/event/{event}"), &shown["version"], json!({"name": "Norma once more"})).await;
@@ -93,10 +93,10 @@ async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
     let venue = shown["venue"].as_str().expect("an id");
     let version = &staff.get(&format!("/venue/{venue}?consistency=linearizable")).await.expect(200)["version"];
     change(format!("/venue/{venue}"), version, json!({"name": "Other Hall", "city": "Elsewhere"})).await;
-    let elsewhere = cluster.letter_with(&email, "Other Hall, Elsewhere").await.expect("a letter about the place");
+    let elsewhere = cluster.email_with(&email, "Other Hall, Elsewhere").await.expect("an e-mail about the place");
     says(&elsewhere, &["Changed: Medea", "Thursday, 1 May 2031, 21:30"]);
     // The second change of the first event came too early for another e-mail.
-    assert!(!cluster.letters_to(&email).iter().any(|letter| letter.contains("Norma once more")));
+    assert!(!cluster.emails_to(&email).iter().any(|message| message.contains("Norma once more")));
 }
 
 #[tokio::test]
@@ -115,7 +115,7 @@ async fn no_e_mail_is_lost_when_a_leader_crashes() {
     cluster.kill(leader);
     cluster.spawn(leader).expect("it starts again");
     for email in &emails {
-        cluster.letter_with(email, "New date: Aida").await.expect("everybody is told");
+        cluster.email_with(email, "New date: Aida").await.expect("everybody is told");
     }
 }
 
@@ -132,11 +132,11 @@ async fn refused_e_mails_are_sent_again() {
     shop::buy(&nobody, &event, 1).await;
     let (buyer, email) = account(&cluster, 1).await;
     shop::buy(&buyer, &event, 0).await;
-    let letter = shop::eventually("the letter about the order", PATIENCE, async || {
-        server.letters().into_iter().find(|letter| letter.contains("Your tickets for Lulu"))
+    let message = shop::eventually("the e-mail about the order", TIMEOUT, async || {
+        server.messages().into_iter().find(|message| message.contains("Your tickets for Lulu"))
     })
     .await;
-    says(&letter, &[&format!("To: {email}"), "Test Hall"]);
+    says(&message, &[&format!("To: {email}"), "Test Hall"]);
 }
 
 /// The mail server is down while a ticket is offered and an account changes, and then the node crashes.
@@ -163,9 +163,9 @@ async fn no_e_mail_about_offers_and_accounts_is_lost() {
         (&bob.1, "Your e-mail address is about to change"),
         (&bob.1, "Your password was changed"),
     ] {
-        shop::eventually(subject, PATIENCE, async || {
-            let mut letters = server.letters().into_iter();
-            letters.find(|letter| letter.contains(&format!("To: {to}\r\n")) && letter.contains(&format!("Subject: {subject}\r\n")))
+        shop::eventually(subject, TIMEOUT, async || {
+            let mut messages = server.messages().into_iter();
+            messages.find(|message| message.contains(&format!("To: {to}\r\n")) && message.contains(&format!("Subject: {subject}\r\n")))
         })
         .await;
     }
@@ -185,21 +185,21 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     let _ = ada.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
     let group = cluster.group_of_user(&shop::id(&ada.get("/user").await.expect(200)));
     let operator = cluster.client(1, Role::Operator);
-    shop::eventually("the group to support these e-mails", PATIENCE, async || {
+    shop::eventually("the group to support these e-mails", TIMEOUT, async || {
         let log = operator.get(&format!("/log/{group}")).await;
         log.text.contains("\"raise\"").then_some(())
     })
     .await;
     std::fs::write(cluster.config(1).with_file_name("clock"), "+8d").expect("the file can be written");
-    let expired = shop::eventually("the e-mail to the friend", PATIENCE, async || {
+    let expired = shop::eventually("the e-mail to the friend", TIMEOUT, async || {
         // The node follows its clock after some seconds, and the group with its next entry, such as that of a log-in.
         let status = people::log_in(&cluster.anyone(1), &email, PASSWORD).await.status;
         assert!(matches!(status, 201 | 429), "{status}");
-        cluster.letters_to(&friend).into_iter().find(|letter| letter.contains("Ticket offer expired"))
+        cluster.emails_to(&friend).into_iter().find(|message| message.contains("Ticket offer expired"))
     })
     .await;
     says(&expired, &["Salome", "You can no longer accept it"]);
-    let kept = cluster.letter_with(&email, "Your ticket was not accepted").await.expect("a letter to the owner");
+    let kept = cluster.email_with(&email, "Your ticket was not accepted").await.expect("an e-mail to the owner");
     says(&kept, &["Salome", "you keep it", &friend]);
 }
 
@@ -213,7 +213,7 @@ async fn a_link_that_the_mail_server_refused_is_mailed_later() {
     let ada = people::register(&client, "ada").await;
     assert_eq!(client.post("/user/password/reset", &json!({"email": ada.email})).await.status, 202);
     let token =
-        shop::eventually("the link", PATIENCE, async || server.letters().iter().find_map(|letter| people::token(letter, "reset"))).await;
+        shop::eventually("the link", TIMEOUT, async || server.messages().iter().find_map(|message| people::token(message, "reset"))).await;
     let reset = client.post("/user/password/reset/confirm", &json!({"token": token, "password": "another horse battery"})).await;
     assert_eq!(reset.status, 204, "{}", reset.text);
 }
@@ -227,8 +227,8 @@ async fn a_guest_corrects_a_mistyped_address_and_gets_the_tickets() {
     shop::buy(&guest, &event, 0).await;
     let link = people::link(cluster(), &wrong, "guest").await;
     let session = guest.post("/user/email", &json!({"email": right})).await.expect(200);
-    let letter = cluster().letter_with(&right, "/#/guest/").await.expect("the tickets");
-    says(&letter, &["Carmen", "Thursday, 1 May 2031, 21:30", "9.00 EUR"]);
+    let message = cluster().email_with(&right, "/#/guest/").await.expect("the tickets");
+    says(&message, &["Carmen", "Thursday, 1 May 2031, 21:30", "9.00 EUR"]);
     assert_eq!(shop::tickets(&as_person(&visitor, &session)).await.0.len(), 1);
     // The link that was sent to the wrong address no longer works.
     assert_eq!(visitor.post("/user/guest/open", &json!({"token": link})).await.status, 410);
@@ -239,9 +239,9 @@ async fn a_second_new_date_is_mailed_without_a_long_delay() {
     let (staff, visitor, email) = (coordinator(), cluster().anyone(2), new_email("gus"));
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
     shop::buy(&as_person(&visitor, &visitor.post("/user/guest", &json!({"email": email})).await.expect(201)), &event, 0).await;
-    cluster().letter_with(&email, "1 May 2031").await.expect("the tickets");
+    cluster().email_with(&email, "1 May 2031").await.expect("the tickets");
     for (start, day) in [("2031-06-12T19:30:00Z", "12 June 2031"), ("2031-07-13T19:30:00Z", "13 July 2031")] {
         let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": start})).await.expect(200);
-        cluster().letter_with(&email, day).await.expect("an e-mail with the new date");
+        cluster().email_with(&email, day).await.expect("an e-mail with the new date");
     }
 }

@@ -42,5 +42,5 @@ async fn the_owner_gets_proposed_corrections() {
     let venue = shop::build_venue(&owner, 4).await;
     let told = coordinator().post(&format!("/venue/{venue}/correction"), &json!({"text": "Its name is Gro\u{df}er Saal."})).await;
     assert_eq!(told.status, 202, "{}", told.text);
-    cluster().letter_with(&person.email, "Its name is Gro\u{df}er Saal.").await.expect("a letter");
+    cluster().email_with(&person.email, "Its name is Gro\u{df}er Saal.").await.expect("an e-mail");
 }

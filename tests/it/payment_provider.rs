@@ -13,7 +13,7 @@ use boxoffice_node::payment::webhook::{About, Inbox, Received};
 use boxoffice_node::payment::{Charge, NoAnswer, PaymentProvider, RefundStanding, Seen, Standing};
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::PATIENCE;
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::provider::Provider;
 use boxoffice_tests::receiver::{Message, Receiver};
 use boxoffice_tests::shop::{self, Terms};
@@ -71,7 +71,7 @@ const CAPTURED: Standing = Standing::Captured { amount: TOTAL, refunded: 0 };
 impl Bench {
     /// Polls a payment until it is decided.
     async fn decided(&self, charge: &Charge) -> Standing {
-        shop::eventually("a decision of the provider", PATIENCE, async || match self.stripe.look(charge).await {
+        shop::eventually("a decision of the provider", TIMEOUT, async || match self.stripe.look(charge).await {
             Ok((Standing::Processing, _)) | Err(NoAnswer) => None,
             Ok((standing, _)) => Some(standing),
         })
@@ -79,7 +79,7 @@ impl Bench {
     }
 
     async fn captured(&self, charge: &Charge) -> Standing {
-        shop::eventually("a capture", PATIENCE, async || self.stripe.capture(charge, TOTAL).await.ok()).await
+        shop::eventually("a capture", TIMEOUT, async || self.stripe.capture(charge, TOTAL).await.ok()).await
     }
 }
 
@@ -159,7 +159,7 @@ async fn payments_are_captured_and_refunded_only_once() {
     let slow = charge(6, "pm_test_refund_pending");
     assert_eq!(stripe.capture(&slow, TOTAL).await, Ok(CAPTURED));
     assert_eq!(stripe.refund(&slow, RefundId(6), TOTAL).await, Ok(RefundStanding::Pending));
-    shop::eventually("the refund", PATIENCE, async || {
+    shop::eventually("the refund", TIMEOUT, async || {
         (stripe.refund(&slow, RefundId(6), TOTAL).await == Ok(RefundStanding::Done)).then_some(())
     })
     .await;
@@ -286,7 +286,7 @@ async fn crashes_and_faults_neither_lose_nor_repeat_a_payment() {
     let kills = async {
         for round in 1..10 {
             let is_time = async || (captured.load(Ordering::Relaxed) >= 6 * round).then_some(());
-            shop::eventually("attempts that get through", PATIENCE, is_time).await;
+            shop::eventually("attempts that get through", TIMEOUT, is_time).await;
             bench.provider.kill();
             bench.provider.spawn().expect("it starts again");
         }
@@ -336,17 +336,16 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
     let before = receiver.heard().len();
     bench.provider.spawn().expect("it starts again");
     let is_repeated = async || (receiver.heard().len() >= before + 2).then_some(());
-    shop::eventually("refused events to be sent again", PATIENCE, is_repeated).await;
+    shop::eventually("refused events to be sent again", TIMEOUT, is_repeated).await;
     receiver.answer(200);
     let copies = async || (receiver.heard().iter().filter(|message| message.taken).count() >= 2).then_some(());
-    shop::eventually("both copies of the event", PATIENCE, copies).await;
+    shop::eventually("both copies of the event", TIMEOUT, copies).await;
     assert_eq!(accepted(&receiver, &inbox), [About::Attempt(AUTHORIZED)]);
 
     let disputed = charge(3, "pm_test_dispute");
     assert_eq!(bench.stripe.capture(&disputed, TOTAL).await, Ok(CAPTURED));
     let abouts =
-        shop::eventually("three more events", PATIENCE, async || Some(accepted(&receiver, &inbox)).filter(|abouts| abouts.len() == 4))
-            .await;
+        shop::eventually("three more events", TIMEOUT, async || Some(accepted(&receiver, &inbox)).filter(|abouts| abouts.len() == 4)).await;
     assert!(abouts[1..].contains(&About::Attempt(AUTHORIZED)) && abouts[1..].contains(&About::Attempt(CAPTURED)), "{abouts:?}");
     assert!(abouts.iter().any(|about| matches!(about, About::Dispute { amount: TOTAL, .. })), "{abouts:?}");
 }

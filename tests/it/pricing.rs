@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE, Reply};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
 use serde_json::{Value, json};
@@ -42,12 +42,12 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
         (&before["price"]["amount"], &before["floor"]["amount"], &before["ceiling"]["amount"]),
         (&json!(1000), &json!(1000), &json!(1500))
     );
-    let stream = bob.request("GET", &format!("/event/{event}/seat/stream")).timeout(3 * PATIENCE);
+    let stream = bob.request("GET", &format!("/event/{event}/seat/stream")).timeout(3 * TIMEOUT);
     let mut stream = stream.send().await.expect("the stream opens");
     let mut heard = String::new();
     let mut hear_until = async |word: &str| {
         while !heard.contains(word) {
-            let chunk = tokio::time::timeout(PATIENCE, stream.chunk()).await.unwrap_or_else(|_| panic!("no {word} in {heard}"));
+            let chunk = tokio::time::timeout(TIMEOUT, stream.chunk()).await.unwrap_or_else(|_| panic!("no {word} in {heard}"));
             heard.push_str(&String::from_utf8_lossy(&chunk.expect("the stream goes on").expect("the stream does not end")));
         }
     };
@@ -75,7 +75,7 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
         (&json!("tier_exhausted"), &json!(1), &json!(2), &json!(1500))
     );
     // The change feed has the price change, too.
-    let told = shop::eventually("the change in the feed", PATIENCE, async || {
+    let told = shop::eventually("the change in the feed", TIMEOUT, async || {
         let reply = staff.get(&format!("/changes?event={event}&type=price.changed")).await;
         reply.text.lines().next().and_then(|line| serde_json::from_str::<Value>(line).ok())
     })
@@ -97,7 +97,7 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
     for seat in 0..3 {
         let order = shop::buy(&ada, &event, seat).await;
         paid += order["total"]["amount"].as_u64().expect("a total");
-        shop::eventually("the price to rise", PATIENCE, async || {
+        shop::eventually("the price to rise", TIMEOUT, async || {
             let now = price(&ada, &event).await["version"].as_u64().expect("a version");
             (now > u64::from(seat)).then_some(())
         })

@@ -1,7 +1,7 @@
 //! Promo codes and allocations: discounts, refunds, and limits that hold under concurrent requests.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE, Reply};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -30,7 +30,7 @@ async fn a_code_reduces_the_price_and_refunds_return_the_paid_amount() {
     let order = shop::pay(&somebody, &event, &shop::id(&held)).await.expect(200);
     assert_eq!(order["total"]["amount"], 2703);
     let path = format!("/order/{}", shop::id(&order));
-    let seen = shop::eventually("the capture", PATIENCE, async || {
+    let seen = shop::eventually("the capture", TIMEOUT, async || {
         Some(somebody.get(&path).await.expect(200)).filter(|order| order["payment"] == "captured")
     })
     .await;

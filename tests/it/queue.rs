@@ -1,4 +1,4 @@
-//! The queue of an event: whoever joins gets one place on all nodes, everyone can recompute the draw, and only people who have entered can
+//! The queue of an event: each person gets one place on all nodes, everyone can recompute the draw, and only people who have entered can
 //! hold seats.
 
 use boxoffice_cluster_config::file::RaftTuning;
@@ -7,7 +7,7 @@ use boxoffice_ledger::merkle::{Hash, leaf, root, root_by_path};
 use boxoffice_ledger::queue::{Positions, commitment, drand, late_position, seed, unpack};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::drand::value;
-use boxoffice_tests::http::PATIENCE;
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::people::new_email;
 use boxoffice_tests::queue::{Fan, Queue, code_in, proof};
 use boxoffice_tests::shop;
@@ -20,7 +20,7 @@ use crate::shared::{buyer, cluster, coordinator};
 
 /// Waits until a person may enter. Returns the session.
 async fn enter(fan: &Fan) -> Value {
-    shop::eventually("a person's turn", PATIENCE, async || {
+    shop::eventually("a person's turn", TIMEOUT, async || {
         let reply = fan.enter().await;
         (reply.status == 200).then_some(reply.body)
     })
@@ -29,7 +29,7 @@ async fn enter(fan: &Fan) -> Value {
 
 /// A person's place, once their node knows their position.
 async fn placed(fan: &Fan) -> Value {
-    shop::eventually("a position", PATIENCE, async || {
+    shop::eventually("a position", TIMEOUT, async || {
         let place = fan.join().await;
         place["position"].is_string().then_some(place)
     })
@@ -63,7 +63,7 @@ async fn only_people_who_entered_can_hold_seats() {
     let _ = other.hold(&session, &[1]).await.problem(403, "admission_required");
     assert!(matches!(shop::pay(&there.client, &queue.event, &shop::id(&held)).await.status, 200 | 201));
     let _ = there.hold(&session, &[1]).await.problem(403, "admission_required");
-    shop::eventually("a new place after a purchase", PATIENCE, async || (there.join().await["number"] != 0).then_some(())).await;
+    shop::eventually("a new place after a purchase", TIMEOUT, async || (there.join().await["number"] != 0).then_some(())).await;
 }
 
 #[tokio::test]
@@ -87,10 +87,10 @@ async fn everyone_can_recompute_the_draw() {
     join_all(fans.iter().map(Fan::join)).await;
     let saved = stranger().ok(&["queue", "show", &queue.event, "-o", "json"]);
     let look = async || staff.get(&format!("{}/draw", queue.path())).await.expect(200);
-    shop::eventually("the end of early joining", PATIENCE, async || look().await["closing"].is_object().then_some(())).await;
+    shop::eventually("the end of early joining", TIMEOUT, async || look().await["closing"].is_object().then_some(())).await;
     let _ = staff.post(&format!("{}/beacon", queue.path()), &json!({"value": "07ab"})).await.problem(422, "validation_failed");
     // A minute later, the nodes fetch the value.
-    let draw = shop::eventually("the draw", PATIENCE, async || Some(look().await).filter(|draw| draw["draw"].is_object())).await;
+    let draw = shop::eventually("the draw", TIMEOUT, async || Some(look().await).filter(|draw| draw["draw"].is_object())).await;
     let round = draw["closing"]["beacon_round"].as_u64().expect("a round");
     assert_eq!(draw["draw"]["beacon_value"], value(round));
     fans.push(queue.person(buyer(1), "somebody who comes late").await);
@@ -98,7 +98,7 @@ async fn everyone_can_recompute_the_draw() {
 
     let hash = |text: &Value| text.as_str().and_then(|text| text.parse::<Hash>().ok()).expect("a hash");
     let last = places.iter().filter_map(|place| place["number"].as_u64()).max().expect("a number");
-    let ids = shop::eventually("the ids of everyone", PATIENCE, async || {
+    let ids = shop::eventually("the ids of everyone", TIMEOUT, async || {
         let tile = staff.request("GET", &format!("{}/tile/0", queue.path())).send().await.expect("an answer");
         let is_there = tile.status() == 200;
         let ids = unpack(&tile.bytes().await.expect("a body")).filter(|_| is_there)?;
@@ -156,14 +156,14 @@ fn verify(queue: &Queue, saved: &str, pass: &str) -> Value {
 }
 
 #[tokio::test]
-async fn whoever_bypasses_the_queue_gets_a_code_by_mail() {
+async fn people_who_may_bypass_the_queue_get_a_code_by_mail() {
     let staff = coordinator();
     let queue = Queue::open(&staff, 4, || at_second(3600)).await;
     let (email, path) = (new_email("ida"), queue.path());
     let _ = staff.post(&format!("{path}/bypass"), &json!({"email": email, "reason": "Needs an assistant."})).await.expect(204);
-    let letter = cluster().letter_with(&email, "Your code for the queue").await.expect("a letter");
-    let code = code_in(&letter).expect("a code");
-    assert!(letter.contains(&format!("/event/{}/wait#email=ida", queue.event)), "{letter}");
+    let message = cluster().email_with(&email, "Your code for the queue").await.expect("an e-mail");
+    let code = code_in(&message).expect("a code");
+    assert!(message.contains(&format!("/event/{}/wait#email=ida", queue.event)), "{message}");
     let pass = coordinator().post(&format!("{path}/pass"), &json!({"email": email, "code": code})).await.expect(200);
     assert!(pass["pass"].is_string(), "{pass}");
     let wrong = json!({"email": email, "code": "00000 00000"});

@@ -131,7 +131,7 @@ async fn a_known_device_has_its_own_limit_of_guesses() {
 
 /// A stranger has the owner's session but not the password, and guesses it on all nodes.
 #[tokio::test]
-async fn who_has_a_session_guesses_the_password_slowly_too() {
+async fn password_guesses_within_a_session_are_limited() {
     let at = |node| crate::shared::cluster().anyone(node);
     let ada = people::register(&at(1), "ada").await;
     let session = people::log_in(&at(1), &ada.email, PASSWORD).await.expect(201);

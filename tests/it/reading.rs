@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
-use boxoffice_tests::http::{Client, PATIENCE, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -130,7 +130,7 @@ async fn reads_on_changing_nodes_never_go_back() {
                     }
                     seen.hops += 1;
                     let (reads, sold) = (seen.reads, sold.load(Ordering::SeqCst));
-                    assert!(since.elapsed() < 4 * PATIENCE, "{reads} reads and {sold} sales only");
+                    assert!(since.elapsed() < 4 * TIMEOUT, "{reads} reads and {sold} sales only");
                 }
             });
         });
@@ -142,7 +142,7 @@ async fn reads_on_changing_nodes_never_go_back() {
     // In the end, every node shows all sales.
     let total = sold.load(Ordering::SeqCst);
     for client in &clients {
-        shop::eventually("all sales are shown", PATIENCE, async || {
+        shop::eventually("all sales are shown", TIMEOUT, async || {
             let reply = client.try_get(&format!("{page}?consistency=linearizable")).await.ok()?;
             (reply.status == 200 && reply.body["sale"]["sold"].as_u64() >= Some(total)).then_some(())
         })
@@ -183,7 +183,7 @@ async fn pages_are_compressed_and_have_the_same_etag_on_every_node() {
     }
     let layout = cluster().anyone(1).get(&format!("/event/{event}")).await.expect(200)["layout"].as_str().expect("an id").to_owned();
     let client = cluster().anyone(2);
-    shop::eventually("the search to find all parts", PATIENCE, async || {
+    shop::eventually("the search to find all parts", TIMEOUT, async || {
         let found = client.get("/event/search/packed?limit=50").await.expect(200);
         (found["data"].as_array().map(Vec::len) >= Some(3)).then_some(())
     })
@@ -251,7 +251,7 @@ async fn lists_are_sorted_and_filtered() {
     for seat in 0..4 {
         shop::buy(&buyer(1), &late, seat).await;
     }
-    let by_demand = shop::eventually("the sales are in the lists", PATIENCE, async || {
+    let by_demand = shop::eventually("the sales are in the lists", TIMEOUT, async || {
         let found = listed(&here, nothing).await;
         (found.first() == Some(&late)).then_some(found)
     })
@@ -259,7 +259,7 @@ async fn lists_are_sorted_and_filtered() {
     assert_eq!(by_demand.len(), 4);
     for query in ["available=true", "on_sale=true"] {
         // The numbers of the last sale follow about a second later.
-        shop::eventually(query, PATIENCE, async || {
+        shop::eventually(query, TIMEOUT, async || {
             let found = listed(&format!("{here}&{query}&sort=start"), nothing).await;
             (found == [early.clone(), soon.clone(), middle.clone()]).then_some(())
         })
@@ -269,14 +269,14 @@ async fn lists_are_sorted_and_filtered() {
     for node in 1..=3 {
         let _ = buyer(node).get(&format!("/event/{middle}")).await.expect(200);
     }
-    let watched = shop::eventually("views are in the lists", PATIENCE, async || {
+    let watched = shop::eventually("views are in the lists", TIMEOUT, async || {
         let found = listed(&here, nothing).await;
         (found.get(1) == Some(&middle)).then_some(found)
     })
     .await;
     assert_eq!(watched[0], late, "a few looks weigh less than four sales");
     let ids: Vec<Value> = [&late, &soon].iter().map(|id| id.as_str().into()).collect();
-    shop::eventually("another node to know the classes", PATIENCE, async || {
+    shop::eventually("another node to know the classes", TIMEOUT, async || {
         let many = buyer(2).post("/event/availability", &json!({"events": ids})).await.expect(200);
         let classes: Vec<&str> = many["data"].as_array().expect("a list").iter().filter_map(|one| one["availability"].as_str()).collect();
         (classes == ["sold_out", "available"]).then_some(())
@@ -297,7 +297,7 @@ async fn price_filters_apply_to_one_currency() {
     for (filter, expected) in [("currency=EUR&max_price=6000", &euros), ("currency=JPY&max_price=6000", &yen)] {
         let filter = format!("venue={venue}&{filter}");
         assert_eq!(listed(&filter, async || {}).await, std::slice::from_ref(expected));
-        shop::eventually("the search to find the same", PATIENCE, async || {
+        shop::eventually("the search to find the same", TIMEOUT, async || {
             let found = Client::at(&cluster().url(2)).get(&format!("/event/search?q=currencies&{filter}")).await.expect(200);
             let ids: Vec<String> = found["data"].as_array().expect("a list").iter().map(shop::id).collect();
             (ids == std::slice::from_ref(expected)).then_some(())
@@ -313,7 +313,7 @@ async fn the_end_of_an_event_is_in_calendars_and_moves_with_its_start() {
     let create = async |end: &str| {
         let body = shop::event_body(&venue, &Terms { more: json!({"ends_at": end}), ..Terms::free(4) });
         // A new cluster supports this only after some seconds.
-        shop::eventually("an answer", PATIENCE, async || Some(owner.post("/event", &body).await).filter(|reply| reply.status != 503)).await
+        shop::eventually("an answer", TIMEOUT, async || Some(owner.post("/event", &body).await).filter(|reply| reply.status != 503)).await
     };
     for wrong in ["2031-05-01T19:30:00Z", "2032-06-01T19:30:00Z"] {
         assert_eq!(create(wrong).await.problem(422, "validation_failed")["errors"][0]["pointer"], "/ends_at", "{wrong}");

@@ -2,7 +2,7 @@
 
 use ::jepsen::disk::Disk;
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::campaign::{Campaign, Fault, GAP_PATIENCE};
+use boxoffice_tests::campaign::{Campaign, Fault, GAP_TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{check, cluster, power};
 
@@ -11,7 +11,7 @@ use crate::shared::own_cluster;
 #[test]
 fn all_data_survives_a_crash_of_all_nodes() {
     let cluster = own_cluster();
-    let campaign = Campaign { fault: Fault::KillAll, rounds: 2, rate: 60.0, clients: 8, seed: 21, pause_max: GAP_PATIENCE };
+    let campaign = Campaign { fault: Fault::KillAll, rounds: 2, rate: 60.0, clients: 8, seed: 21, pause_max: GAP_TIMEOUT };
     let verdict = campaign.run(&cluster, &mut []).expect("the campaign runs to its end");
     println!("{}", verdict.table());
     assert!(verdict.is_clean(), "{}", verdict.table());
@@ -47,7 +47,7 @@ fn everything_acknowledged_survives_a_power_cut() {
     }
     let (cluster, mut disks) = power::cluster_on_disks().expect("the cluster starts on disks of its own");
     for (fault, seed) in [(Fault::CutOne, 22), (Fault::CutAll, 23)] {
-        let campaign = Campaign { fault, rounds: 1, rate: 60.0, clients: 8, seed, pause_max: GAP_PATIENCE };
+        let campaign = Campaign { fault, rounds: 1, rate: 60.0, clients: 8, seed, pause_max: GAP_TIMEOUT };
         let verdict = campaign.run(&cluster, &mut disks).expect("the campaign runs to its end");
         println!("{}", verdict.table());
         assert!(verdict.is_clean(), "{}", verdict.table());

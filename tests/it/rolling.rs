@@ -46,7 +46,7 @@ fn a_rolling_restart_fails_no_purchase() {
     let (enough, bought) = (AtomicBool::new(false), AtomicU64::new(0));
     let progress = |more: u64| {
         let wanted = bought.load(Ordering::Relaxed) + more;
-        runtime.block_on(shop::eventually("purchases", boxoffice_tests::http::PATIENCE, async || {
+        runtime.block_on(shop::eventually("purchases", boxoffice_tests::http::TIMEOUT, async || {
             (bought.load(Ordering::Relaxed) >= wanted).then_some(())
         }));
     };

@@ -9,7 +9,7 @@ mod three_d_secure;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE, Reply};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -49,7 +49,7 @@ impl Shop {
 
     /// Waits until the node has crashed, and restarts it without a crash point.
     async fn recover(&self, point: &str) {
-        shop::eventually(&format!("the crash at {point}"), PATIENCE, async || self.cluster.has_died(1).then_some(())).await;
+        shop::eventually(&format!("the crash at {point}"), TIMEOUT, async || self.cluster.has_died(1).then_some(())).await;
         self.cluster.spawn(1).expect("the node starts");
         self.cluster.wait_ready().expect("the node is ready");
     }
@@ -83,7 +83,7 @@ impl Shop {
     /// The order as staff see it, once `is_right` accepts it.
     async fn order(&self, what: &str, order: &str, is_right: impl Fn(&Value) -> bool) -> Value {
         let path = format!("/order/{order}");
-        shop::eventually(what, PATIENCE, async || {
+        shop::eventually(what, TIMEOUT, async || {
             let reply = self.coordinator.try_get(&path).await.ok()?;
             (reply.status == 200 && is_right(&reply.body)).then_some(reply.body)
         })
@@ -97,7 +97,7 @@ impl Shop {
     /// The hold, once `is_right` accepts it.
     async fn see_hold(&self, what: &str, hold: &str, is_right: impl Fn(&Value) -> bool) -> Value {
         let path = format!("/event/{}/hold/{hold}", self.event);
-        shop::eventually(what, PATIENCE, async || {
+        shop::eventually(what, TIMEOUT, async || {
             let reply = self.buyer.try_get(&path).await.ok()?;
             (reply.status == 200 && is_right(&reply.body)).then_some(reply.body)
         })

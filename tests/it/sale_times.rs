@@ -1,6 +1,6 @@
 //! The start and the end of sales: the ledger refuses purchases outside of them, whatever a page shows.
 
-use boxoffice_tests::http::{Client, PATIENCE, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -34,7 +34,7 @@ async fn sales_end_at_the_given_time_or_at_the_start() {
     let tag = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200)["version"].to_string();
     let ends = staff.request("PATCH", &format!("/event/{event}")).header("If-Match", format!("\"{tag}\""));
     let _ = staff.send(ends.json(&json!({"sales_end_at": at_second(2)}))).await.expect("an answer").expect(200);
-    let refused = shop::eventually("the end of the sale", PATIENCE, async || {
+    let refused = shop::eventually("the end of the sale", TIMEOUT, async || {
         let reply = shop::hold(&buyer(1), &event, &[1]).await;
         (reply.status != 201 && reply.body["code"] != "seat_unavailable").then_some(reply)
     })
@@ -48,14 +48,14 @@ async fn sales_end_at_the_given_time_or_at_the_start() {
 
     let event = shop::put_on_sale(&staff, &Terms::free(2)).await;
     let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": at_second(5)})).await.expect(200);
-    shop::eventually("the start, which ends the sale", PATIENCE, async || (state(&event).await == "closed").then_some(())).await;
+    shop::eventually("the start, which ends the sale", TIMEOUT, async || (state(&event).await == "closed").then_some(())).await;
     let _ = shop::hold(&buyer(2), &event, &[0]).await.problem(409, "sale_not_on");
     // Past events are neither listed nor found, unless the query asks for them.
     let listed = async |query: &str| {
         let page = cluster().anyone(1).get(&format!("/event?limit=100&{query}")).await.expect(200);
         page["data"].as_array().expect("a list").iter().any(|one| one["id"] == event.as_str())
     };
-    shop::eventually("the event to leave the lists", PATIENCE, async || (!listed("").await).then_some(())).await;
+    shop::eventually("the event to leave the lists", TIMEOUT, async || (!listed("").await).then_some(())).await;
     assert!(listed("from=2020-01-01&to=2030-01-01&sort=start").await);
 }
 

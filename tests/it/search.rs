@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
@@ -16,7 +16,7 @@ async fn an_event_is_found_by_its_words_on_every_node() {
     for node in 1..=3 {
         let client = Client::at(&cluster().url(node));
         for query in ["quixotic", "ZEPHYR%20orchestra", "zephyr%20testville"] {
-            let found = shop::eventually(&format!("node {node} finds {query}"), PATIENCE, async || {
+            let found = shop::eventually(&format!("node {node} finds {query}"), TIMEOUT, async || {
                 let page = client.get(&format!("/event/search/{query}")).await.expect(200);
                 page["data"].as_array().expect("a list").iter().find(|found| found["id"] == event.as_str()).cloned()
             })
@@ -34,7 +34,7 @@ async fn one_word_too_many_still_finds_the_event() {
     let event = shop::put_on_sale(&coordinator(), &Terms { name, ..Terms::free(2) }).await;
     let client = Client::at(&cluster().url(2));
     for query in ["nocturnal%20wireless%20tickets", "cheap%20nocturnal%20wireless", "nocturnal%20wirless%20seats"] {
-        shop::eventually(&format!("{query} to find it first"), PATIENCE, async || {
+        shop::eventually(&format!("{query} to find it first"), TIMEOUT, async || {
             let page = client.get(&format!("/event/search/{query}")).await.expect(200);
             (page["data"][0]["id"] == event.as_str()).then_some(())
         })
@@ -58,7 +58,7 @@ async fn days_are_in_the_time_zone_of_the_event() {
         page["data"].as_array().expect("a list").iter().any(|one| one["id"] == event.as_str())
     };
     for path in ["/event?city=Los%20Angeles", "/event/search/pacific%20dusk?limit=50"] {
-        shop::eventually("the event", PATIENCE, async || holds(path).await.then_some(())).await;
+        shop::eventually("the event", TIMEOUT, async || holds(path).await.then_some(())).await;
         assert!(holds(&format!("{path}&from=2031-05-01&to=2031-05-02")).await, "{path}");
         assert!(!holds(&format!("{path}&from=2031-05-02&to=2031-05-03")).await, "{path}");
     }
@@ -81,9 +81,9 @@ async fn searches_distinguish_events_on_sale() {
         let page = client.get(&format!("/event/search/obsidian?limit=50{query}")).await.expect(200);
         page["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>()
     };
-    shop::eventually("all three", PATIENCE, async || (found("").await.len() == 3).then_some(())).await;
+    shop::eventually("all three", TIMEOUT, async || (found("").await.len() == 3).then_some(())).await;
     let _ = staff.post(&format!("/event/{begun}/postpone"), &json!({"starts_at": crate::gate::at_second(2)})).await.expect(200);
-    shop::eventually("the one that has begun to go", PATIENCE, async || (!found("").await.contains(&begun)).then_some(())).await;
+    shop::eventually("the one that has begun to go", TIMEOUT, async || (!found("").await.contains(&begun)).then_some(())).await;
     assert_eq!(found("&on_sale=true").await, [now]);
     assert!(found("").await.contains(&later));
     let suggested = client.get("/event/suggest?q=obsidian").await.expect(200).to_string();

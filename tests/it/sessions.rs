@@ -1,7 +1,7 @@
 //! Sessions: they work on every node, a refresh token can be used once, and a session that ends is over on every node.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE, new_key};
+use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::people::{PASSWORD, as_person, link, log_in, new_email, refresh, register};
 use boxoffice_tests::shop;
 use serde_json::json;
@@ -19,7 +19,7 @@ async fn writes(person: &Client, node: u64) -> u16 {
 
 /// Waits until a node refuses writes of this user.
 async fn stops_writing(person: &Client, node: u64) {
-    shop::eventually("the node to refuse", PATIENCE, async || (writes(person, node).await == 401).then_some(())).await;
+    shop::eventually("the node to refuse", TIMEOUT, async || (writes(person, node).await == 401).then_some(())).await;
 }
 
 #[tokio::test]
@@ -99,8 +99,8 @@ async fn a_new_password_ends_other_sessions() {
     let _ = refresh(&at(3), &other).await.problem(401, "unauthenticated");
     let _ = log_in(&at(2), &ada.email, PASSWORD).await.problem(401, "bad_credentials");
     let _ = log_in(&at(3), &ada.email, "a better one than that").await.expect(201);
-    let letter = cluster().letter_to(&ada.email).await.expect("a notice");
-    assert!(letter.contains("was changed"), "{letter}");
+    let message = cluster().email_to(&ada.email).await.expect("a notice");
+    assert!(message.contains("was changed"), "{message}");
 }
 
 #[tokio::test]
@@ -132,7 +132,7 @@ async fn after_a_key_rotation_old_tokens_stay_valid() {
     let admin = cluster().client(2, Role::Admin);
     let _ = cluster().client(2, Role::Operator).post("/admin/key/rotate", &json!({})).await.problem(403, "forbidden");
     let rotated = admin.post("/admin/key/rotate", &json!({})).await.expect(200);
-    let new = shop::eventually("another key to sign", PATIENCE, async || {
+    let new = shop::eventually("another key to sign", TIMEOUT, async || {
         Some(log_in(&at(2), &ada.email, PASSWORD).await.expect(201)).filter(|new| head(new) != head(&old))
     })
     .await;
@@ -141,7 +141,7 @@ async fn after_a_key_rotation_old_tokens_stay_valid() {
             let me = as_person(&at(node), session).get("/user").await;
             assert_eq!(me.status, 200, "{}", me.text);
         }
-        shop::eventually("three keys at least", PATIENCE, async || {
+        shop::eventually("three keys at least", TIMEOUT, async || {
             let keys = at(node).get("/.well-known/jwks.json").await.expect(200);
             (keys["keys"].as_array().expect("a list").len() >= 3).then_some(())
         })
@@ -168,7 +168,7 @@ async fn a_token_with_a_revoked_role_cannot_write() {
     let _ = admin.post(&role, &json!({"role": "customer"})).await.expect(200);
     for node in 1..=3 {
         let moved = coordinator.moved_to(&cluster().url(node));
-        shop::eventually("the node to hear of it", PATIENCE, async || {
+        shop::eventually("the node to hear of it", TIMEOUT, async || {
             (moved.post("/performer", &performer).await.status == 401).then_some(())
         })
         .await;

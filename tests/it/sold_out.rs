@@ -2,7 +2,7 @@
 //! back and whichever node gets a copy.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{PATIENCE, new_key};
+use boxoffice_tests::http::{TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -35,7 +35,7 @@ async fn a_refused_hold_never_succeeds_later() {
         }
     }
     let late = buyer(2);
-    shop::eventually("node 2 to know the new round", PATIENCE, async || {
+    shop::eventually("node 2 to know the new round", TIMEOUT, async || {
         let refused = late.post(&path, &only_seat(&first)).await.expect(409);
         (refused["code"] == "sale_round_changed" && refused["sale_round"] == second).then_some(())
     })
@@ -54,7 +54,7 @@ async fn a_node_without_a_quorum_refuses_what_is_sold_out() {
     assert_eq!(shop::seat_states(&winner, &event, 1).await, [1], "node 1 knows the end of the round");
     cluster.kill(2);
     cluster.kill(3);
-    shop::eventually("node 1 to notice that it is alone", PATIENCE, async || {
+    shop::eventually("node 1 to notice that it is alone", TIMEOUT, async || {
         let reply = shop::try_hold(&loser, &event, &[0]).await.expect("an answer");
         (reply.status == 503).then_some(())
     })

@@ -2,7 +2,7 @@
 //! every node, and the owner gets an e-mail that lists what was ended.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{PASSWORD, as_person, confirm, link, log_in, new_email, organiser, refresh, register};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -50,7 +50,7 @@ impl Thief {
             let _ = as_person(&at(node), &self.session).delete("/session?all=true").await.problem(401, "unauthenticated");
         }
         for client in (1..=3).flat_map(|node| self.ways_in(node)) {
-            shop::eventually("tickets to be out of reach", PATIENCE, async || {
+            shop::eventually("tickets to be out of reach", TIMEOUT, async || {
                 (client.get("/user/ticket").await.status == 401).then_some(())
             })
             .await;
@@ -58,7 +58,7 @@ impl Thief {
         assert_eq!(refresh(&at(1), &self.session).await.status, 401);
         let _ =
             at(1).with_token(&self.key).post("/user/email/confirm", &json!({"token": self.change})).await.problem(401, "unauthenticated");
-        let notice = cluster().letter_with(email, "No longer active").await.expect("a notice");
+        let notice = cluster().email_with(email, "No longer active").await.expect("a notice");
         for ended in ["Backdoor", &self.address, "sessions"] {
             assert!(notice.contains(ended), "{ended} is missing in {notice}");
         }
@@ -120,7 +120,7 @@ async fn access_created_during_its_revocation_is_revoked_too() {
     for thief in thieves {
         for key in thief.await.expect("the thief gives up") {
             let client = at(1).with_token(&key);
-            shop::eventually("the key to be refused", PATIENCE, async || (client.get("/user/ticket").await.status == 401).then_some(()))
+            shop::eventually("the key to be refused", TIMEOUT, async || (client.get("/user/ticket").await.status == 401).then_some(()))
                 .await;
         }
     }
@@ -162,7 +162,7 @@ async fn offers_and_webhooks_of_a_thief_end_too() {
     let friend = register(&at(3), "mallory").await;
     let _ = thief.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend.email})).await.expect(201);
     let mallory = as_person(&at(3), &log_in(&at(3), &friend.email, PASSWORD).await.expect(201));
-    let offer = cluster().letter_with(&friend.email, "A ticket is waiting").await.expect("the offer");
+    let offer = cluster().email_with(&friend.email, "A ticket is waiting").await.expect("the offer");
     let token = boxoffice_tests::people::token(&offer, "tickets").expect("a link");
     let _ = mallory.post("/user/email/confirm", &json!({"token": token})).await.expect(200);
 
@@ -171,7 +171,7 @@ async fn offers_and_webhooks_of_a_thief_end_too() {
     let owner = as_person(&at(1), &log_in(&at(1), &person.email, NEW_PASSWORD).await.expect(201));
     assert_eq!(owner.get(&format!("/user/ticket/{ticket}")).await.expect(200)["state"], "issued");
     assert_eq!(owner.get(&format!("/webhook/{hook}")).await.expect(200)["active"], false);
-    let notice = cluster().letter_with(&person.email, "Your password was changed").await.expect("a notice");
+    let notice = cluster().email_with(&person.email, "Your password was changed").await.expect("a notice");
     for ended in ["thief.example", "ticket offers"] {
         assert!(notice.contains(ended), "{ended} is missing in {notice}");
     }
@@ -188,7 +188,7 @@ async fn open_change_feeds_end_too() {
     let program = at(3).with_token(key["key"].as_str().expect("a key"));
     let mut streams = Vec::new();
     for client in [thief, program] {
-        let stream = client.request("GET", &format!("/changes?follow=true&after=now&event={event}")).timeout(3 * PATIENCE).send().await;
+        let stream = client.request("GET", &format!("/changes?follow=true&after=now&event={event}")).timeout(3 * TIMEOUT).send().await;
         streams.push(stream.expect("an answer").error_for_status().expect("a stream"));
     }
     let ended = owner.send(owner.request("DELETE", "/session?all=true")).await.expect("an answer");

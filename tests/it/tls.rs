@@ -10,7 +10,7 @@ use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tls::files::PeerFiles;
@@ -52,7 +52,7 @@ async fn speak(files: PeerFiles, own: &str) -> Vec<u8> {
         stream.write_all(HTTP2).await?;
         stream.read(&mut answer).await
     };
-    let length = timeout(PATIENCE, talk).await.expect("an answer, or the end").unwrap_or(0);
+    let length = timeout(TIMEOUT, talk).await.expect("an answer, or the end").unwrap_or(0);
     answer.truncate(length);
     answer
 }
@@ -60,7 +60,7 @@ async fn speak(files: PeerFiles, own: &str) -> Vec<u8> {
 /// Waits until node 1 of the shared cluster has counted another refusal.
 async fn counted(reason: &str, before: f64) {
     let more = async || (refusals(reason).await > before).then_some(());
-    shop::eventually("the refusal to be counted", PATIENCE, more).await;
+    shop::eventually("the refusal to be counted", TIMEOUT, more).await;
 }
 
 /// 28: the port between nodes accepts only nodes of this cluster.
@@ -74,7 +74,7 @@ async fn nobody_but_a_node_of_this_cluster_reaches_the_port_of_the_nodes() {
     let mut plain = TcpStream::connect(cluster().peer_address(1)).await.expect("the port is open");
     plain.write_all(HTTP2).await.expect("sent");
     let mut answer = Vec::new();
-    let _ = timeout(PATIENCE, plain.read_to_end(&mut answer)).await.expect("the end");
+    let _ = timeout(TIMEOUT, plain.read_to_end(&mut answer)).await.expect("the end");
     assert!(answer.len() < 20, "a TLS alert at most: {answer:?}");
     counted("handshake", before).await;
 
@@ -138,9 +138,9 @@ async fn a_buyer_uses_https_while_certificates_are_replaced() {
         for of in ["peers", "clients"] {
             let left = format!("boxoffice_certificate_seconds_left{{of=\"{of}\"}}");
             let taken = async || (metric(&cluster, node, &left).await < 21.0 * 86_400.0).then_some(());
-            shop::eventually("the new certificate", PATIENCE, taken).await;
+            shop::eventually("the new certificate", TIMEOUT, taken).await;
         }
-        shop::eventually("a warning", PATIENCE, async || cluster.log(node).contains("expires in 19 days").then_some(())).await;
+        shop::eventually("a warning", TIMEOUT, async || cluster.log(node).contains("expires in 19 days").then_some(())).await;
     }
     for (seat, node) in (1..=3).zip(1..=3) {
         let buyer = buyer.moved_to(&cluster.url(node));
@@ -160,7 +160,7 @@ async fn plain_http_is_cut_off(cluster: &Cluster) {
     let mut plain = TcpStream::connect(cluster.address(1)).await.expect("the port is open");
     plain.write_all(b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n").await.expect("sent");
     let mut answer = Vec::new();
-    let _ = timeout(PATIENCE, plain.read_to_end(&mut answer)).await.expect("it is closed");
+    let _ = timeout(TIMEOUT, plain.read_to_end(&mut answer)).await.expect("it is closed");
     assert!(!answer.starts_with(b"HTTP"), "{}", String::from_utf8_lossy(&answer));
     assert_eq!(cluster.anyone(1).get("/healthz").await.status, 200);
 }

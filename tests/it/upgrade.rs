@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::check;
 use boxoffice_tests::cluster::Cluster;
-use boxoffice_tests::http::{Client, PATIENCE, new_key};
+use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
@@ -71,14 +71,14 @@ impl Stage<'_> {
     async fn is_new(&self) {
         let mut seat = 0;
         for node in 1..=self.cluster.size() {
-            shop::eventually("the level to rise", PATIENCE, async || {
+            shop::eventually("the level to rise", TIMEOUT, async || {
                 let (level, supported) = self.levels(node).await;
                 (level == supported).then_some(())
             })
             .await;
-            shop::eventually("the new rule", PATIENCE, async || self.has_new_rule(node).await.then_some(())).await;
+            shop::eventually("the new rule", TIMEOUT, async || self.has_new_rule(node).await.then_some(())).await;
             for reason in NEW {
-                let done = shop::eventually("what is new", PATIENCE, async || {
+                let done = shop::eventually("what is new", TIMEOUT, async || {
                     Some(self.ask_for_new(node, seat, reason).await).filter(|reply| reply.status != 503)
                 });
                 let done = done.await;
@@ -103,7 +103,7 @@ fn new_features_are_used_once_all_nodes_support_them() {
     let (enough, bought) = (AtomicBool::new(false), AtomicU64::new(0));
     let progress = || {
         let wanted = bought.load(Ordering::Relaxed) + 3;
-        runtime.block_on(shop::eventually("purchases", PATIENCE, async || (bought.load(Ordering::Relaxed) >= wanted).then_some(())));
+        runtime.block_on(shop::eventually("purchases", TIMEOUT, async || (bought.load(Ordering::Relaxed) >= wanted).then_some(())));
     };
     std::thread::scope(|scope| {
         let buyer = scope.spawn(|| {
@@ -134,7 +134,7 @@ fn the_way_back_is_closed(cluster: &Cluster, runtime: &tokio::runtime::Runtime, 
     cluster.stop(3).expect("it stops in order");
     cluster.install(3, false);
     cluster.spawn(3).expect("it starts");
-    runtime.block_on(shop::eventually("node 3 to give up", PATIENCE, async || cluster.has_died(3).then_some(())));
+    runtime.block_on(shop::eventually("node 3 to give up", TIMEOUT, async || cluster.has_died(3).then_some(())));
     assert!(cluster.log(3).contains("install a newer version"), "{}", cluster.log(3));
     let free = SEATS - 1;
     let _ = runtime.block_on(shop::buy(&cluster.client(1, Role::Customer), event, free));

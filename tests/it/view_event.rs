@@ -1,7 +1,7 @@
 //! "Users can view events": `GET /event` lists popular events, `GET /event/{id}` shows one.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
@@ -12,7 +12,7 @@ async fn an_event_is_shown_on_every_node_without_logging_in() {
     let event = shop::put_on_sale(&coordinator(), &Terms { name: "The Shown Event".into(), ..Terms::free(4).priced(1250) }).await;
     for node in 1..=3 {
         // Other nodes learn about the sale slightly later.
-        let shown = shop::eventually("the event on sale", PATIENCE, async || {
+        let shown = shop::eventually("the event on sale", TIMEOUT, async || {
             let reply = Client::at(&cluster().url(node)).get(&format!("/event/{event}?expand=venue")).await;
             assert!(reply.header("boxoffice-revision").is_some(), "an answer says which revision it shows");
             Some(reply.expect(200)).filter(|shown| shown["sale"]["state"] == "on_sale")

@@ -34,9 +34,9 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
 
     let refund = json!({"reason": "The buyer is ill."});
     let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &refund).await.expect(201);
-    let letter = cluster().letter_with(&email, "Seats for Turandot are held for you").await.expect("a letter about the offer");
+    let message = cluster().email_with(&email, "Seats for Turandot are held for you").await.expect("an e-mail about the offer");
     for words in ["One seat is held for you", "Test Hall, Testville", "Total: 25.50 EUR", "/#/tickets"] {
-        assert!(letter.contains(words), "{words:?} is missing in {letter}");
+        assert!(message.contains(words), "{words:?} is missing in {message}");
     }
     let _ = shop::hold(&buyer(1), &event, &[0]).await.problem(409, "seat_unavailable");
     assert_eq!(ben.get(&path).await.expect(200)["position"], 1, "the next person goes on waiting");
@@ -64,6 +64,6 @@ async fn an_offer_ends_with_the_sale_and_its_revocation_is_mailed() {
     let entry = ada.get(&format!("{path}?consistency=linearizable")).await.expect(200);
     assert!(entry["offer"]["expires_at"].as_str().is_some_and(|end| end < at_second(910).as_str()), "{entry}");
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
-    let letter = cluster().letter_with(&email, "Seats for Otello are no longer held").await.expect("an e-mail");
-    assert!(letter.contains("The event is cancelled."), "{letter}");
+    let message = cluster().email_with(&email, "Seats for Otello are no longer held").await.expect("an e-mail");
+    assert!(message.contains("The event is cancelled."), "{message}");
 }

@@ -8,7 +8,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options, skip};
 use boxoffice_tests::faketime;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{PASSWORD, as_person, log_in, register};
 use boxoffice_tests::shop::{self, Terms};
 use jiff::{Timestamp, ToSpan as _};
@@ -32,7 +32,7 @@ async fn a_clock_that_is_off_by_an_hour_affects_neither_sessions_nor_payments() 
         for to in 1..=3 {
             // A node that has just started may know only one other clock, and cannot decide which of the two is wrong.
             let knows = async || (as_person(&at(to), &session).get("/user").await.status == 200).then_some(());
-            shop::eventually(&format!("node {to} to take a session of node {from}"), PATIENCE, knows).await;
+            shop::eventually(&format!("node {to} to take a session of node {from}"), TIMEOUT, knows).await;
             let made = as_person(&at(to), &session).post("/key", &json!({"name": format!("{from}-{to}"), "scopes": ["book"]})).await;
             assert_eq!(made.status, 201, "logged in at {from}, wrote at {to}: {}", made.text);
         }

@@ -21,9 +21,9 @@ use crate::shop::{self, Terms};
 /// The longest pause of booking after a fault.
 pub const GAP_MAX: Duration = Duration::from_secs(4);
 /// The longest pause that tests allow.
-pub const GAP_PATIENCE: Duration = Duration::from_secs(60);
+pub const GAP_TIMEOUT: Duration = Duration::from_secs(60);
 /// The timeout of a round.
-const ROUND_PATIENCE: Duration = Duration::from_secs(120);
+const ROUND_TIMEOUT: Duration = Duration::from_secs(120);
 /// The maximum number of seats of an event.
 const SEATS_MAX: u32 = 150_000;
 
@@ -183,7 +183,7 @@ impl Campaign {
         let wanted = progress.sold() + (self.rate * 0.8) as u64;
         let since = Instant::now();
         while progress.sold() < wanted {
-            ensure!(since.elapsed() < ROUND_PATIENCE, "bookings do not continue: {} sold", progress.sold());
+            ensure!(since.elapsed() < ROUND_TIMEOUT, "bookings do not continue: {} sold", progress.sold());
             std::thread::sleep(Duration::from_millis(10));
         }
         Ok(())

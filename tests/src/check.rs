@@ -12,7 +12,7 @@ use crate::http::Client;
 use crate::shop;
 
 /// The timeout until replicas and tickets are up to date.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A digest that is equal on all nodes.
 #[derive(Clone, Debug)]
@@ -57,7 +57,7 @@ async fn group_agrees(nodes: &[Client], group: u32) -> Result<Agreement, String>
         }
     }
     let mut seen = Vec::new();
-    while since.elapsed() < PATIENCE {
+    while since.elapsed() < TIMEOUT {
         let mut newest = Vec::new();
         for node in nodes {
             newest.push(digest(node, group, None).await.map_or(0, |(index, _)| index));
@@ -145,7 +145,7 @@ async fn tickets_of(client: &Client, event: &str, wanted: &[u32]) -> Vec<u64> {
         let valid = tickets.iter().filter(|ticket| ticket["state"] == "issued" && ticket["event"] == event);
         let seats: Vec<u64> = valid.filter_map(|ticket| ticket["seat"]["index"].as_u64()).collect();
         let missing = wanted.iter().any(|&seat| !seats.contains(&u64::from(seat)));
-        if !missing || since.elapsed() > PATIENCE {
+        if !missing || since.elapsed() > TIMEOUT {
             return seats;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;

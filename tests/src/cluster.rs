@@ -1,8 +1,8 @@
 //! A cluster of real `boxoffice serve` processes. Each has its own port, data folder and log file.
 
 mod crash;
+mod emails;
 mod growth;
-mod letters;
 
 use std::fs::{self, File};
 use std::io::Read;
@@ -36,7 +36,7 @@ pub use crate::requirements::{has_program, is_required, skip};
 use crate::{binary, drand, faketime, readiness, shop};
 
 /// The timeout until a node is ready, on a busy machine with an unoptimised build.
-const READY_PATIENCE: Duration = Duration::from_secs(120);
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The options of a cluster.
 #[derive(Clone, Debug)]
@@ -341,7 +341,7 @@ impl Cluster {
         let Some(mut child) = self.take(node) else { return Ok(()) };
         process::signal(&child, Signal::Terminate);
         let since = Instant::now();
-        while since.elapsed() < READY_PATIENCE {
+        while since.elapsed() < READY_TIMEOUT {
             if let Some(status) = child.try_wait()? {
                 ensure!(status.success(), "node {node} exited with {status}");
                 return Ok(());
@@ -413,7 +413,7 @@ impl Cluster {
         let since = Instant::now();
         for node in 1..=self.options.nodes {
             while self.is_running(node)? && !self.is_ready(node) {
-                ensure!(since.elapsed() < READY_PATIENCE, "node {node} is not ready:\n{}", tail(&self.log(node)));
+                ensure!(since.elapsed() < READY_TIMEOUT, "node {node} is not ready:\n{}", tail(&self.log(node)));
                 std::thread::sleep(Duration::from_millis(20));
             }
         }
@@ -442,7 +442,7 @@ impl Cluster {
                     return Ok(node);
                 }
             }
-            ensure!(since.elapsed() < READY_PATIENCE, "group {group} has no leader");
+            ensure!(since.elapsed() < READY_TIMEOUT, "group {group} has no leader");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }

@@ -18,7 +18,7 @@ use crate::cluster::Cluster;
 use crate::shop::{self, Terms};
 
 /// The timeout of a step.
-const PATIENCE: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(300);
 /// The time without changes before, between and after the steps.
 const CALM: Duration = Duration::from_secs(8);
 /// The maximum number of seats of the event.
@@ -138,7 +138,7 @@ async fn until(cluster: &Cluster, node: u64, is_so: impl Fn(&Value) -> bool) -> 
         if member.as_ref().is_some_and(&is_so) {
             return Ok(());
         }
-        ensure!(since.elapsed() < PATIENCE, "node {node} is still {member:?}");
+        ensure!(since.elapsed() < TIMEOUT, "node {node} is still {member:?}");
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }

@@ -11,7 +11,7 @@ use reqwest::header::HeaderMap;
 use serde_json::Value;
 
 /// The timeout of anything that happens in the background, on a busy machine with an unoptimised build.
-pub const PATIENCE: Duration = Duration::from_secs(120);
+pub const TIMEOUT: Duration = Duration::from_secs(120);
 /// The timeout of one response. Nodes respond within seconds, but the machine may be slow.
 const ANSWER_MAX: Duration = Duration::from_secs(30);
 /// The pause between two attempts.
@@ -147,7 +147,7 @@ impl Client {
         loop {
             let Some(copy) = request.try_clone() else { return self.send_once(request).await };
             match self.send_once(copy).await {
-                Ok(reply) if reply.is_undecided() && since.elapsed() < PATIENCE => eprintln!("retrying after: {}", reply.text),
+                Ok(reply) if reply.is_undecided() && since.elapsed() < TIMEOUT => eprintln!("retrying after: {}", reply.text),
                 Err(error) if !is_lost => {
                     eprintln!("retrying after: {error:?}");
                     is_lost = true;

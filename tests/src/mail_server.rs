@@ -17,7 +17,7 @@ pub struct MailServer {
 
 #[derive(Default)]
 struct Kept {
-    letters: Mutex<Vec<String>>,
+    messages: Mutex<Vec<String>>,
     /// How many more e-mails are refused temporarily.
     refusals: AtomicUsize,
 }
@@ -53,8 +53,8 @@ impl MailServer {
 
     /// The accepted e-mails, with their headers.
     #[must_use]
-    pub fn letters(&self) -> Vec<String> {
-        self.kept.letters.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn messages(&self) -> Vec<String> {
+        self.kept.messages.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
@@ -70,15 +70,15 @@ async fn serve(stream: TcpStream, kept: Arc<Kept>) -> std::io::Result<()> {
         let answer = match line.split_whitespace().next().unwrap_or_default().to_uppercase().as_str() {
             "DATA" => {
                 stream.write_all(b"354 go on\r\n").await?;
-                let mut letter = String::new();
-                while !letter.ends_with("\r\n.\r\n") {
-                    if stream.read_line(&mut letter).await? == 0 {
+                let mut message = String::new();
+                while !message.ends_with("\r\n.\r\n") {
+                    if stream.read_line(&mut message).await? == 0 {
                         return Ok(());
                     }
                 }
                 let refuses = kept.refusals.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok();
                 if !refuses {
-                    kept.letters.lock().unwrap_or_else(PoisonError::into_inner).push(letter);
+                    kept.messages.lock().unwrap_or_else(PoisonError::into_inner).push(message);
                 }
                 if refuses { "451 try again later\r\n" } else { "250 kept\r\n" }
             }

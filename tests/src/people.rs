@@ -80,8 +80,8 @@ pub async fn refresh(client: &Client, session: &Value) -> Reply {
 /// # Panics
 /// When there is no e-mail with such a link.
 pub async fn link(cluster: &Cluster, address: &str, kind: &str) -> String {
-    let letter = cluster.letter_with(address, &format!("/#/{kind}/")).await.unwrap_or_else(|error| panic!("{error}"));
-    token(&letter, kind).unwrap_or_else(|| panic!("no link to {kind} in {letter}"))
+    let message = cluster.email_with(address, &format!("/#/{kind}/")).await.unwrap_or_else(|error| panic!("{error}"));
+    token(&message, kind).unwrap_or_else(|| panic!("no link to {kind} in {message}"))
 }
 
 /// The token of the first link of this kind in a text.

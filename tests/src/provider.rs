@@ -18,7 +18,7 @@ use crate::ports::free_ports;
 use crate::process::{self, Signal};
 
 /// The timeout until it listens, on a busy machine with an unoptimised build.
-const READY_PATIENCE: Duration = Duration::from_secs(60);
+const READY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A sandbox provider. Dropping it kills the process.
 pub struct Provider {
@@ -110,7 +110,7 @@ impl Provider {
         let mut child = process::spawn(command).context("cannot start the sandbox provider")?;
         let since = Instant::now();
         while TcpStream::connect(&self.address).is_err() {
-            let over = child.try_wait()?.is_some() || since.elapsed() > READY_PATIENCE;
+            let over = child.try_wait()?.is_some() || since.elapsed() > READY_TIMEOUT;
             ensure!(!over, "the sandbox provider does not start: {}", fs::read_to_string(self.folder.join("log")).unwrap_or_default());
             std::thread::sleep(Duration::from_millis(5));
         }

@@ -114,9 +114,9 @@ pub fn proof(partner_key: &str, name: &str) -> Value {
 
 /// The code in an e-mail to a person who wants to join.
 #[must_use]
-pub fn code_in(letter: &str) -> Option<&str> {
+pub fn code_in(message: &str) -> Option<&str> {
     let is_code = |line: &&str| line.len() == 11 && line.as_bytes()[5] == b' ';
-    letter.lines().map(str::trim).find(is_code)
+    message.lines().map(str::trim).find(is_code)
 }
 
 /// HMAC-SHA-256.

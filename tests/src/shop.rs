@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use boxoffice_bench::{house, verify};
 use serde_json::{Value, json};
 
-use crate::http::{Client, PATIENCE, Reply, new_key};
+use crate::http::{Client, Reply, TIMEOUT, new_key};
 
 /// The provider's token of a card that always succeeds.
 pub const CARD_THAT_PAYS: &str = "pm_test_ok";
@@ -101,7 +101,7 @@ pub async fn pay_with(buyer: &Client, path: &str, method: &str) -> Reply {
 /// # Panics
 /// When the operation takes too long.
 pub async fn post_until_done(client: &Client, path: &str, key: &str, body: &Value) -> Reply {
-    eventually(&format!("the end of POST {path}"), PATIENCE, async || {
+    eventually(&format!("the end of POST {path}"), TIMEOUT, async || {
         let reply = client.post_with(path, key, body).await;
         let is_under_way = reply.status == 202 && reply.body["next_action"]["url"].is_null();
         (!is_under_way).then_some(reply)
@@ -128,7 +128,7 @@ pub async fn insist(client: &Client, urls: &[String], path: &str, body: &Value) 
         match client.moved_to(url).try_post(path, &key, body).await {
             Ok(reply) if !reply.is_retryable() => return reply,
             other => {
-                assert!(since.elapsed() < PATIENCE, "POST {path} has no definite outcome: {other:?}");
+                assert!(since.elapsed() < TIMEOUT, "POST {path} has no definite outcome: {other:?}");
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         }
@@ -156,7 +156,7 @@ pub async fn seat_states(client: &Client, event: &str, seats: u32) -> Vec<u8> {
 /// # Panics
 /// When there is none in time.
 pub async fn sale_round(client: &Client, event: &str) -> Value {
-    eventually("the event to have a sale round", PATIENCE, async || {
+    eventually("the event to have a sale round", TIMEOUT, async || {
         let map = client.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200);
         map.get("sale_round").cloned()
     })
@@ -177,7 +177,7 @@ pub async fn tickets(buyer: &Client) -> (Vec<Value>, bool) {
     let since = Instant::now();
     loop {
         let listed = tickets_now(buyer).await;
-        if listed.1 || since.elapsed() > PATIENCE {
+        if listed.1 || since.elapsed() > TIMEOUT {
             return listed;
         }
     }
@@ -248,13 +248,13 @@ pub async fn is_quick(what: &str, within: Duration, mut attempt: impl AsyncFnMut
 ///
 /// # Panics
 /// When there is none in time. `what` describes the expected event.
-pub async fn eventually<T>(what: &str, patience: Duration, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
+pub async fn eventually<T>(what: &str, timeout: Duration, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
     let since = Instant::now();
     loop {
         if let Some(answer) = ask().await {
             return answer;
         }
-        assert!(since.elapsed() < patience, "waited {patience:?} for: {what}");
+        assert!(since.elapsed() < timeout, "waited {timeout:?} for: {what}");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }

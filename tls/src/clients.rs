@@ -19,10 +19,10 @@ const HTTP: &[u8] = b"http/1.1";
 
 /// Accepts TLS connections from clients. The certificate is reloaded when its files change.
 pub struct Clients {
-    live: Live<Made>,
+    live: Live<Loaded>,
 }
 
-struct Made {
+struct Loaded {
     server: Arc<ServerConfig>,
     own: Certificate,
 }
@@ -55,14 +55,14 @@ impl Clients {
     }
 }
 
-fn make(files: &KeyFiles) -> Result<Made, TlsError> {
+fn make(files: &KeyFiles) -> Result<Loaded, TlsError> {
     let (chain, key) = (read_certificates(&files.certificate)?, read_key(&files.key)?);
     let own = Certificate::read(&chain[0])?;
     let unfit = |error: rustls::Error| TlsError::Unfit(format!("{}: {}", files.certificate.display(), explain(&error)));
     let builder = ServerConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]).map_err(unfit)?;
     let mut server = builder.with_no_client_auth().with_single_cert(chain, key).map_err(unfit)?;
     server.alpn_protocols = vec![HTTP.to_vec()];
-    Ok(Made { server: Arc::new(server), own })
+    Ok(Loaded { server: Arc::new(server), own })
 }
 
 /// Describes an error of rustls.

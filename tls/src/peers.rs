@@ -28,11 +28,11 @@ const HTTP2: &[u8] = b"h2";
 
 /// Connects nodes over mutual TLS. Certificates are reloaded when their files change.
 pub struct Peers {
-    live: Live<Made>,
+    live: Live<Loaded>,
 }
 
 /// The state that is loaded from the files.
-struct Made {
+struct Loaded {
     server: Arc<ServerConfig>,
     client: Arc<ClientConfig>,
     verifier: Arc<dyn ClientCertVerifier>,
@@ -49,7 +49,7 @@ pub struct Shown {
 }
 
 /// Reports reloaded certificates.
-pub struct Renewals(watch::Receiver<Arc<Made>>);
+pub struct Renewals(watch::Receiver<Arc<Loaded>>);
 
 impl Peers {
     /// Loads the files of the node with this name.
@@ -144,7 +144,7 @@ impl fmt::Debug for Peers {
     }
 }
 
-fn make(files: &PeerFiles, name: &str) -> Result<Made, TlsError> {
+fn make(files: &PeerFiles, name: &str) -> Result<Loaded, TlsError> {
     let (chain, key) = (read_certificates(&files.own.certificate)?, read_key(&files.own.key)?);
     let (file, ca) = (files.own.certificate.display(), files.ca.display());
     let own = Certificate::read(&chain[0])?;
@@ -169,7 +169,7 @@ fn make(files: &PeerFiles, name: &str) -> Result<Made, TlsError> {
     let mut client = builder.with_root_certificates(roots).with_client_auth_cert(chain, key).map_err(refuse)?;
     client.alpn_protocols = vec![HTTP2.to_vec()];
     client.resumption = Resumption::disabled();
-    Ok(Made { server: Arc::new(server), client: Arc::new(client), verifier, own, authorities })
+    Ok(Loaded { server: Arc::new(server), client: Arc::new(client), verifier, own, authorities })
 }
 
 type Trust = (Arc<RootCertStore>, Arc<dyn ClientCertVerifier>);

@@ -126,7 +126,7 @@ test("people learn their real chances", () => {
   assert.match(told(at("0100000000000000"), { free: 0 }).text, /^Nothing is left at the moment/);
   assert.match(told(at("0100000000000000"), { sale: "scheduled", state: "ready" }).text, /Seats go on sale at 18 Dec, 20:00\.$/);
   assert.match(told(at("0100000000000000"), { state: "paused" }).text, /Nobody loses their place\.$/);
-  assert.equal(told(at("8000000000000063")).title, "You are number 9,899,970", "whoever came late is behind the draw");
+  assert.equal(told(at("8000000000000063")).title, "You are number 9,899,970", "late joiners are behind the draw");
 });
 
 test("people learn what they can do", () => {
@@ -282,7 +282,7 @@ test("a link that is not valid changes nothing", async () => {
   seen.close();
 });
 
-test("after a restore, whoever joined after the backup joins again", async () => {
+test("after a restore, anyone who joined after the backup joins again", async () => {
   const own = (number) => new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(number)[1], life: 0 } })]]);
   const restored = { state: "joining", distinct: 0, incarnation: 1, kept: 7 };
   for (const [number, joins] of [[6, 0], [7, 1]]) {

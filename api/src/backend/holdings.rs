@@ -30,7 +30,7 @@ pub trait Tickets: Send + Sync + 'static {
 /// Transfers of tickets.
 #[async_trait]
 pub trait Transfers: Send + Sync + 'static {
-    /// Offers a ticket of the caller to an e-mail address. Its code stops working at once. `letter` = whether to send an e-mail to that
+    /// Offers a ticket of the caller to an e-mail address. Its code stops working at once. `notify` = whether to send an e-mail to that
     /// address.
     async fn offer_ticket(
         &self,
@@ -39,7 +39,7 @@ pub trait Transfers: Send + Sync + 'static {
         request: Request,
         ticket: TicketId,
         to: String,
-        letter: bool,
+        notify: bool,
     ) -> Answer<Written<Transfer>>;
     /// Gives an unused ticket of the caller a new code, so that copies of the old one no longer admit.
     async fn reissue_ticket(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>>;

@@ -22,7 +22,7 @@ pub struct QueueView {
     pub early: u64,
     /// Different people in the draw; 0 before it.
     pub distinct: u64,
-    /// Whoever has a lower position may enter.
+    /// People with a lower position may enter.
     pub threshold: u64,
     /// Whether the draw waits for a value of its beacon that should be published.
     pub beacon_late: bool,

@@ -24,7 +24,7 @@ use crate::check::moment;
 pub use verify::{OwnPlace, QueueAudit};
 
 /// How long a part of a long download is requested again after a failure.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The pause before that.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -43,7 +43,7 @@ pub struct PublishedQueue {
     /// The root of the tree over the join list.
     #[serde(deserialize_with = "parsed")]
     pub root: Hash,
-    /// Whoever has a lower position may enter.
+    /// People with a lower position may enter.
     #[serde(deserialize_with = "position")]
     pub threshold: u64,
     /// Rises when the cluster is restored from a backup.
@@ -193,7 +193,7 @@ impl Client {
                 people.truncate(count as usize);
                 return Ok(people);
             }
-            if begun.elapsed() > PATIENCE {
+            if begun.elapsed() > TIMEOUT {
                 return Err(ClientError::Answer(format!("tile {tile} has {} people instead of {count}", people.len())));
             }
             // The node is behind the one that sent the state.
@@ -206,7 +206,7 @@ impl Client {
         let begun = Instant::now();
         loop {
             match self.get_bytes(path).await {
-                Err(error) if error.is_worth_another_try() && begun.elapsed() < PATIENCE => sleep(PAUSE).await,
+                Err(error) if error.is_worth_another_try() && begun.elapsed() < TIMEOUT => sleep(PAUSE).await,
                 settled => return settled,
             }
         }

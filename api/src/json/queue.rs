@@ -23,7 +23,7 @@ pub const PARTNER_NAME_BYTES_MAX: usize = 200;
 #[serde(deny_unknown_fields)]
 #[allow(missing_docs)] // The names are those of the API.
 pub struct QueueBody {
-    /// When early joining ends. Whoever joins later follows the draw.
+    /// When early joining ends. Later joiners follow the draw.
     #[schemars(with = "Rfc3339")]
     pub closes_at: String,
     /// The accepted proofs of identity. The default is `account` and `mail`.
@@ -139,7 +139,7 @@ pub struct QueueOut {
     early: u64,
     /// Different people in the draw; 0 before it.
     distinct: u64,
-    /// Whoever has a lower position may enter.
+    /// People with a lower position may enter.
     threshold: Text<Position>,
     /// Whether the draw waits for its public random value, which is late.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -335,7 +335,7 @@ pub struct QueuePlaceOut {
     early: bool,
     /// The `incarnation` of the queue in which the number was given.
     incarnation: u64,
-    /// Present once it is known. Everyone can compute it from the draw. Whoever may bypass the queue has 0.
+    /// Present once it is known. Everyone can compute it from the draw. Anyone who may bypass the queue has 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     position: Option<Text<Position>>,
 }

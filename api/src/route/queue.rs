@@ -34,7 +34,7 @@ const FOREVER: HeaderValue = HeaderValue::from_static("public, max-age=31536000,
 pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
     let now_us = edge.config.now_us();
-    // Whoever asks for a certain freshness does not get an older page.
+    // A request for a certain freshness does not get an older page.
     let is_any_recent = matches!(call.freshness, None | Some(Freshness::Local));
     if let Some(page) = edge.queues.get(event, now_us).filter(|_| is_any_recent) {
         return Ok(page.response(&call.parts.headers));
@@ -107,7 +107,7 @@ fn mail(edge: &Edge, call: &Call, event: EventId, draw: &DrawView, body: &QueueP
     let mut check = Check::default();
     let email = user::email_field(&mut check, body.email.as_deref().unwrap_or_default());
     check.done()?;
-    // Whoever may bypass the queue gets a code, too, even if the queue does not accept this proof from others.
+    // Anyone who may bypass the queue gets a code, too, even if the queue does not accept this proof from others.
     if let Some(code) = &body.code {
         let person = edge.passes.person(event, Subject::Email(&email));
         let is_right = edge.passes.is_code(event, &email, code);

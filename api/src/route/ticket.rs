@@ -105,8 +105,8 @@ pub async fn offer(edge: Arc<Edge>, call: Call) -> Outcome {
     let body: TransferBody = json::parse(&call.body)?;
     let to = email(&body.to).ok_or_else(|| HttpProblem::field("/to", "invalid", "must be an e-mail address of at most 254 bytes"))?;
     // One e-mail leads to all offers for its recipient. Above the limit, the offer is made without another e-mail.
-    let letter = edge.limits.mail_for("offer", &to, call.address).is_ok();
-    let done = edge.backend.offer_ticket(call.context(), caller, request, ticket, to, letter).await?;
+    let notify = edge.limits.mail_for("offer", &to, call.address).is_ok();
+    let done = edge.backend.offer_ticket(call.context(), caller, request, ticket, to, notify).await?;
     let mut response = json::written(StatusCode::CREATED, &done, &TransferOut::new(&done.value, done.revision));
     headers::set_location(&mut response, &format!("/user/ticket/{ticket}"));
     Ok(response)

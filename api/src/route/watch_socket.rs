@@ -20,7 +20,7 @@ const PROTOCOL: &str = "boxoffice.seat.v1";
 /// Largest message that a client may send, in bytes.
 const MESSAGE_BYTES_MAX: usize = 4096;
 /// Timeout for the client's first subscribe message, and for sending one message to it.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 const PING_EVERY: Duration = Duration::from_secs(20);
 /// The connection ends when nothing arrives for this long.
 const SILENCE: Duration = Duration::from_secs(60);
@@ -78,7 +78,7 @@ impl Reader {
     async fn run(mut self) {
         if let End::Close(code, reason) = self.talk().await {
             let frame = CloseFrame { code, reason: Utf8Bytes::from_static(reason) };
-            let _ = timeout(PATIENCE, self.socket.send(Message::Close(Some(frame)))).await;
+            let _ = timeout(TIMEOUT, self.socket.send(Message::Close(Some(frame)))).await;
         }
     }
 
@@ -88,7 +88,7 @@ impl Reader {
     }
 
     async fn converse(&mut self) -> Result<std::convert::Infallible, End> {
-        let since = match timeout(PATIENCE, self.asked()).await {
+        let since = match timeout(TIMEOUT, self.asked()).await {
             Ok(asked) => asked?,
             Err(_) => return Err(End::Close(SLOW, "no subscribe message")),
         };
@@ -158,7 +158,7 @@ impl Reader {
     }
 
     async fn send(&mut self, message: Message) -> Result<(), End> {
-        match timeout(PATIENCE, self.socket.send(message)).await {
+        match timeout(TIMEOUT, self.socket.send(message)).await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) => Err(End::Gone),
             Err(_) => Err(End::Close(SLOW, "client too slow")),

@@ -93,8 +93,8 @@ async fn many_strangers_cannot_flood_a_mailbox_with_codes() {
         let asked = edge.send("POST", &path("/pass"), &[&from], &body).await;
         assert_eq!(asked.status, 202, "{}", asked.text);
     }
-    let letters = edge.fake.writes().iter().filter(|call| call.starts_with("mail_queue_code")).count();
-    assert_eq!(letters, 2, "all e-mails have the same code");
+    let emails = edge.fake.writes().iter().filter(|call| call.starts_with("mail_queue_code")).count();
+    assert_eq!(emails, 2, "all e-mails have the same code");
 }
 
 #[tokio::test]

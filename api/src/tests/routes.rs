@@ -396,5 +396,5 @@ async fn a_map_is_rendered_once_until_something_changes() {
     assert_eq!((&changed.json["states"], changed.header("boxoffice-revision")), (&json!("JAAAAAA="), "3:102"));
     let linear = edge.get(&format!("{path}?consistency=linearizable")).await;
     assert_eq!((&linear.text, linear.header("cache-control")), (&changed.text, "private, no-store"));
-    assert_eq!(reads(), before + 1, "nothing changed since: the same bytes serve whoever asks for more");
+    assert_eq!(reads(), before + 1, "nothing has changed, so the cached page is fresh enough");
 }

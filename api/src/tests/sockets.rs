@@ -336,12 +336,11 @@ async fn slow_and_huge_requests_are_ended() {
     let mut quick = config();
     quick.header_timeout = Duration::from_millis(200);
     quick.body_timeout = Duration::from_millis(200);
-    let impatient = Server::start(quick).await;
-    let slow = impatient.raw(b"GET /healthz HT", "").await;
+    let strict = Server::start(quick).await;
+    let slow = strict.raw(b"GET /healthz HT", "").await;
     assert!(slow.is_empty() || slow.starts_with("HTTP/1.1 408"), "{slow}");
-    let body = impatient
-        .raw(b"POST /session HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 50\r\n\r\n{", "instance")
-        .await;
+    let body =
+        strict.raw(b"POST /session HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 50\r\n\r\n{", "instance").await;
     assert!(body.starts_with("HTTP/1.1 408") && body.contains("request_timeout"), "{body}");
     // A server with the default timeouts, because a busy machine may send these requests slowly.
     let server = Server::start(config()).await;

@@ -18,7 +18,7 @@ const LOOK: Duration = Duration::from_millis(100);
 
 /// The backups that were created during a run.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Made {
+pub struct BackupCount {
     pub count: u64,
     /// Their total size.
     pub bytes: u64,
@@ -29,7 +29,7 @@ pub struct Made {
 /// A thread that creates one backup after the other.
 pub struct Backups {
     stop: Arc<AtomicBool>,
-    thread: JoinHandle<anyhow::Result<Made>>,
+    thread: JoinHandle<anyhow::Result<BackupCount>>,
 }
 
 impl Backups {
@@ -50,14 +50,14 @@ impl Backups {
     ///
     /// # Errors
     /// When a backup failed.
-    pub fn end(self) -> anyhow::Result<Made> {
+    pub fn end(self) -> anyhow::Result<BackupCount> {
         self.stop.store(true, Ordering::Relaxed);
         self.thread.join().map_err(|_| anyhow::anyhow!("the backup thread panicked"))?
     }
 }
 
-async fn make(client: &Client, stop: &AtomicBool) -> anyhow::Result<Made> {
-    let mut made = Made::default();
+async fn make(client: &Client, stop: &AtomicBool) -> anyhow::Result<BackupCount> {
+    let mut made = BackupCount::default();
     while !stop.load(Ordering::Relaxed) {
         let begun = Instant::now();
         let asked = client.post("/backup", &json!({}), &format!("bench-{:032x}", new_id::entropy())).await?;

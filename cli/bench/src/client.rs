@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::connection::{Connection, Lost};
 
 /// The timeout of a call, including its retries.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A client of one node.
 pub struct Client {
@@ -64,7 +64,7 @@ impl Client {
         serde_json::from_slice(&answer).with_context(|| format!("cannot read the response to {method} {path}"))
     }
 
-    /// Repeats a request with the same key until the response is definite or `PATIENCE` is over.
+    /// Repeats a request with the same key until the response is definite or `TIMEOUT` is over.
     async fn exchange(&mut self, method: &str, path: &str, body: Option<&Value>) -> anyhow::Result<Vec<u8>> {
         let body = body.map(ToString::to_string).unwrap_or_default();
         self.calls += 1;
@@ -80,14 +80,14 @@ impl Client {
         );
         let since = Instant::now();
         loop {
-            match self.connection.exchange(request.as_bytes(), PATIENCE).await {
+            match self.connection.exchange(request.as_bytes(), TIMEOUT).await {
                 Ok(reply) if (200..300).contains(&reply.status) => return Ok(reply.body.to_vec()),
                 Ok(reply) if !matches!(reply.status, 429 | 503 | 504) => {
                     let text = String::from_utf8_lossy(reply.body);
                     bail!("{method} {path} at {} returned {}: {text}", self.address, reply.status);
                 }
-                Err(Lost::NotSent) if since.elapsed() > PATIENCE => bail!("cannot connect to {}", self.address),
-                _ if since.elapsed() > PATIENCE => bail!("{method} {path} at {} has no definite outcome", self.address),
+                Err(Lost::NotSent) if since.elapsed() > TIMEOUT => bail!("cannot connect to {}", self.address),
+                _ if since.elapsed() > TIMEOUT => bail!("{method} {path} at {} has no definite outcome", self.address),
                 _ => tokio::time::sleep(Duration::from_millis(50)).await,
             }
         }

@@ -30,7 +30,7 @@ use boxoffice_node::new_id;
 pub const NUMBER: &str = "################";
 
 /// The timeout of a response.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 /// The name of the bare handler's threads.
 const BARE: &str = "bare-handler";
 
@@ -135,7 +135,7 @@ impl Bench {
     /// # Errors
     /// When the configuration cannot be read.
     pub fn open(args: &CompareArgs) -> anyhow::Result<Self> {
-        boxoffice_node::files::take_what_is_granted();
+        boxoffice_node::files::raise_limit();
         let endpoints: Vec<String> = args.endpoint.iter().cloned().collect();
         let cluster = Cluster::open(&args.config, &endpoints)?;
         let threads = cluster.config.threads.on(boxoffice_node::scheduling::cores()).http;
@@ -236,7 +236,7 @@ async fn ask(address: &str, requests: &[String], subject: &Subject, length: Dura
 
 async fn fetch(address: &str, request: &[u8], status: u16) -> anyhow::Result<FixedAnswer> {
     let mut connection = Connection::new(address.to_owned());
-    match connection.exchange(request, PATIENCE).await {
+    match connection.exchange(request, TIMEOUT).await {
         Ok(reply) if reply.status == status => {
             let (body, mut headers) = (Bytes::copy_from_slice(reply.body), connection.headers());
             // The HTTP library writes these.
@@ -266,7 +266,7 @@ async fn repeat(address: String, request: String, status: u16, varying: Varying,
         if let Some((at, varied)) = &varied {
             varied.write(&mut request, *at, varying.numbers.replace(varying.numbers.get().wrapping_add(1)));
         }
-        match connection.exchange(&request, PATIENCE).await {
+        match connection.exchange(&request, TIMEOUT).await {
             Ok(reply) if reply.status == status => times.record(u64::try_from(since.elapsed().as_micros())?)?,
             Ok(reply) => {
                 let text = String::from_utf8_lossy(reply.body);

@@ -13,7 +13,7 @@ const READ_BYTES: usize = 16 * 1024;
 /// A longer head is not from a boxoffice node.
 const HEAD_BYTES_MAX: usize = 64 * 1024;
 /// The timeout of connecting.
-const CONNECT_PATIENCE: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Why there is no response.
 #[derive(Debug, PartialEq, Eq)]
@@ -49,9 +49,9 @@ impl Connection {
     ///
     /// # Errors
     /// [`Lost`] says whether the request may have taken effect.
-    pub async fn exchange(&mut self, request: &[u8], patience: Duration) -> Result<Reply<'_>, Lost> {
+    pub async fn exchange(&mut self, request: &[u8], time_limit: Duration) -> Result<Reply<'_>, Lost> {
         if self.stream.is_none() {
-            match timeout(CONNECT_PATIENCE, TcpStream::connect(&self.address)).await {
+            match timeout(CONNECT_TIMEOUT, TcpStream::connect(&self.address)).await {
                 Ok(Ok(stream)) => {
                     stream.set_nodelay(true).map_err(|_| Lost::NotSent)?;
                     self.stream = Some(stream);
@@ -59,7 +59,7 @@ impl Connection {
                 _ => return Err(Lost::NotSent),
             }
         }
-        match timeout(patience, self.converse(request)).await {
+        match timeout(time_limit, self.converse(request)).await {
             Ok(Ok(head)) => Ok(Reply { status: head.status, body: &self.inbox[head.bytes..head.bytes + head.body] }),
             _ => {
                 self.stream = None;

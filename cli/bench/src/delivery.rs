@@ -16,7 +16,7 @@ use super::setup::Cluster;
 const BUYERS_APART: Duration = Duration::from_millis(100);
 const READS_APART: Duration = Duration::from_millis(100);
 /// The timeout of a delivery.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The longest times from the response to a payment until another node shows the purchase.
 #[derive(Clone, Copy, Debug, Default)]
@@ -53,7 +53,7 @@ pub async fn measure(cluster: &Cluster, event: &str, seats: u32, buyer: u32, pro
 /// Waits until a list is not empty. Returns the time since the payment.
 async fn listed(client: &mut Client, path: &str, paid: Instant) -> anyhow::Result<Duration> {
     while client.get(path).await?["data"][0].is_null() {
-        ensure!(paid.elapsed() < PATIENCE, "a purchase does not appear in {path}");
+        ensure!(paid.elapsed() < TIMEOUT, "a purchase does not appear in {path}");
         sleep(READS_APART).await;
     }
     Ok(paid.elapsed())
@@ -67,7 +67,7 @@ pub async fn finish(operator: &mut Client, group: GroupId) -> anyhow::Result<()>
     let (since, metric) = (Instant::now(), format!("boxoffice_outbox_waiting_records{{group=\"{}\"}}", group.0));
     let waits = |line: &str| line.starts_with(&metric) && !line.ends_with(" 0.0");
     while String::from_utf8_lossy(&operator.bytes("/metrics").await?).lines().any(waits) {
-        ensure!(since.elapsed() < PATIENCE, "the outbox is not empty after {} s", PATIENCE.as_secs());
+        ensure!(since.elapsed() < TIMEOUT, "the outbox is not empty after {} s", TIMEOUT.as_secs());
         sleep(BUYERS_APART).await;
     }
     Ok(())

@@ -17,7 +17,7 @@ use boxoffice_api::client::{IMPORT_BATCH, ImportTerms};
 use boxoffice_node::new_id;
 
 /// The timeout until the last events are on sale.
-const PATIENCE: Duration = Duration::from_secs(600);
+const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Arguments.
 #[derive(Args, Debug)]
@@ -85,7 +85,7 @@ async fn until_on_sale(client: &Client, word: &str, all: &[Listing], begun: Inst
             println!("all on sale and found after {:.1} s", begun.elapsed().as_secs_f64());
             return Ok(());
         }
-        if begun.elapsed() > PATIENCE {
+        if begun.elapsed() > TIMEOUT {
             bail!("only {total} of {} events are on sale", all.len());
         }
         tokio::time::sleep(Duration::from_millis(200)).await;

@@ -12,7 +12,6 @@
 //!   from its recorded inputs.
 
 pub mod backups;
-pub mod chance;
 pub mod client;
 pub mod compare;
 pub mod connection;
@@ -31,6 +30,7 @@ pub mod read;
 pub mod record;
 pub mod refuse;
 pub mod report;
+pub mod rng;
 pub mod rush;
 pub mod scan;
 pub mod search;

@@ -35,9 +35,9 @@ use super::{Output, verify};
 use boxoffice_node::new_id;
 
 /// The timeout until all sockets are open.
-const OPEN_PATIENCE: Duration = Duration::from_secs(180);
+const OPEN_TIMEOUT: Duration = Duration::from_secs(180);
 /// The timeout after the last sale until a reader's map equals the ledger's.
-const END_PATIENCE: Duration = Duration::from_secs(30);
+const END_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of sockets that a thread opens concurrently.
 const OPENING_MAX: usize = 64;
 /// Concurrent buyers.
@@ -118,7 +118,7 @@ struct Run {
 /// # Errors
 /// When the cluster cannot be reached or prepared, or not all sockets can be opened.
 pub fn run(args: &LiveArgs) -> anyhow::Result<bool> {
-    boxoffice_node::files::take_what_is_granted();
+    boxoffice_node::files::raise_limit();
     let cluster = Cluster::open(&args.config, &args.endpoint)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let run = measure(&cluster, &runtime, args)?;
@@ -200,7 +200,7 @@ fn wait_ready(readers: &Readers, sockets: usize) -> anyhow::Result<()> {
         if readers.lost.load(Ordering::Relaxed) > 0 {
             bail!("a socket could not be opened: {}", readers.reasons.lock().first().cloned().unwrap_or_default());
         }
-        if readers.began.elapsed() > OPEN_PATIENCE {
+        if readers.began.elapsed() > OPEN_TIMEOUT {
             bail!("only {} of {sockets} sockets were open in time", readers.ready.load(Ordering::Relaxed));
         }
         std::thread::sleep(Duration::from_millis(20));
@@ -231,7 +231,7 @@ fn read_all(readers: &Arc<Readers>, share: usize) -> anyhow::Result<Part> {
     Ok(Rc::into_inner(part).context("a reader is still running")?.into_inner())
 }
 
-/// One reader, from the handshake until its map equals the final state of the ledger or `END_PATIENCE` is over.
+/// One reader, from the handshake until its map equals the final state of the ledger or `END_TIMEOUT` is over.
 async fn watch(readers: &Readers, part: &RefCell<Part>, opening: &tokio::sync::Semaphore) -> anyhow::Result<()> {
     let mut end = readers.end.clone();
     let mut map = Watched::default();
@@ -251,7 +251,7 @@ async fn watch(readers: &Readers, part: &RefCell<Part>, opening: &tokio::sync::S
             ended = end.wait_for(Option::is_some) => break ended.ok().and_then(|states| states.clone()).unwrap_or_default(),
         }
     };
-    let until = tokio::time::Instant::now() + END_PATIENCE;
+    let until = tokio::time::Instant::now() + END_TIMEOUT;
     while map.differences(&states) > 0 {
         match tokio::time::timeout_at(until, socket.next()).await {
             Ok(text) => take(&mut map, text?, readers, part)?,

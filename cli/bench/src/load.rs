@@ -16,12 +16,12 @@ use hdrhistogram::Histogram;
 use tokio::task::LocalSet;
 use tokio::time::sleep_until;
 
-use super::chance::Chance;
 use super::connection::{Reply, text_field};
+use super::rng::Rng;
 use super::sender::Sender;
 
 /// How long a client retries a request without a definite response.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// The longest pause before a retry. It is short, so that interruptions are measured precisely.
 const BACK_OFF: Duration = Duration::from_millis(25);
 
@@ -63,7 +63,7 @@ pub enum Arrivals {
     /// This many per second, over all clients.
     Open(f64),
     /// The same, but a buyer gives up if their hold gets 503. The next one asks for that seat.
-    Impatient(f64),
+    OpenWithoutRetry(f64),
 }
 
 /// The progress of a run. It can be read during the run.
@@ -243,7 +243,7 @@ struct Client {
     unsold: Option<u32>,
     request: Vec<u8>,
     keys: u64,
-    chance: Chance,
+    rng: Rng,
 }
 
 impl Client {
@@ -256,7 +256,7 @@ impl Client {
             unsold: None,
             request: Vec::with_capacity(1024),
             keys: 0,
-            chance: Chance::new(number as u64 ^ workload.run),
+            rng: Rng::new(number as u64 ^ workload.run),
             workload,
             progress,
             tally,
@@ -267,7 +267,7 @@ impl Client {
     async fn work(mut self) {
         self.round = self.read_round().await;
         while let Some(begun) = self.next_start().await {
-            if self.chance.draw() % 100 < self.workload.refused_percent
+            if self.rng.draw() % 100 < self.workload.refused_percent
                 && let Some(taken) = self.some_sold_seat()
             {
                 self.try_taken(taken, begun).await;
@@ -282,7 +282,7 @@ impl Client {
     async fn next_start(&self) -> Option<Instant> {
         let start = match self.workload.arrivals {
             Arrivals::Closed => Instant::now(),
-            Arrivals::Open(rate) | Arrivals::Impatient(rate) => {
+            Arrivals::Open(rate) | Arrivals::OpenWithoutRetry(rate) => {
                 let arrival = self.progress.next_arrival.fetch_add(1, Ordering::Relaxed);
                 let due = self.progress.began + Duration::from_secs_f64(arrival as f64 / rate);
                 let end = self.workload.at_most.map_or(due, |limit| self.progress.began + limit);
@@ -299,14 +299,14 @@ impl Client {
     /// The event's sale round. Without it, holds work, too.
     async fn read_round(&mut self) -> Option<String> {
         let request = format!("GET /event/{} HTTP/1.1\r\n{}Content-Length: 0\r\n\r\n", self.workload.event, self.fixed);
-        self.sender.send(request.as_bytes(), PATIENCE, |reply| text_field(reply.body, "sale_round").map(str::to_owned)).await?
+        self.sender.send(request.as_bytes(), TIMEOUT, |reply| text_field(reply.body, "sale_round").map(str::to_owned)).await?
     }
 
     async fn hold(&mut self, seat: u32) -> Option<Definite> {
         let path = format!("/event/{}/hold", self.workload.event);
         loop {
             let round = self.round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
-            let gives_up = matches!(self.workload.arrivals, Arrivals::Impatient(_));
+            let gives_up = matches!(self.workload.arrivals, Arrivals::OpenWithoutRetry(_));
             let answer = self.send(&path, &format!("{{\"seats\":[{seat}]{round}}}"), gives_up).await?;
             if answer.text != "sale_round_changed" {
                 return Some(answer);
@@ -385,15 +385,15 @@ impl Client {
             Definite { status: reply.status, text, round: round.map(str::to_owned) }
         };
         self.sender.gives_up = gives_up;
-        let answer = self.sender.send(&self.request, PATIENCE, read).await;
+        let answer = self.sender.send(&self.request, TIMEOUT, read).await;
         self.tally.borrow_mut().retries += std::mem::take(&mut self.sender.retries);
         answer
     }
 
     fn some_sold_seat(&self) -> Option<u32> {
-        let chance = self.chance.draw();
+        let random = self.rng.draw();
         let tally = self.tally.borrow();
-        let place = chance.checked_rem(tally.sales.len() as u64)?;
+        let place = random.checked_rem(tally.sales.len() as u64)?;
         Some(tally.sales[place as usize].seat)
     }
 

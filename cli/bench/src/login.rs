@@ -21,7 +21,7 @@ use super::setup::Cluster;
 use boxoffice_node::new_id;
 
 /// The timeout of a response.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Arguments.
 #[derive(Args, Debug)]
@@ -97,7 +97,7 @@ async fn read(address: &str, token: &str, length: Duration) -> anyhow::Result<Hi
     let begun = Instant::now();
     while begun.elapsed() < length {
         let since = Instant::now();
-        match connection.exchange(request.as_bytes(), PATIENCE).await {
+        match connection.exchange(request.as_bytes(), TIMEOUT).await {
             Ok(reply) if reply.status == 200 => times.record(u64::try_from(since.elapsed().as_micros())?)?,
             Ok(reply) => bail!("GET /event returned {}", reply.status),
             Err(_) => bail!("no response from {address}"),
@@ -142,7 +142,7 @@ async fn post(connection: &mut Connection, address: &str, path: &str, body: &str
         "POST {path} HTTP/1.1\r\nHost: {address}\r\nContent-Type: application/json\r\nIdempotency-Key: {key:032x}\r\n\
          Content-Length: {length}\r\n\r\n{body}"
     );
-    match connection.exchange(request.as_bytes(), PATIENCE).await {
+    match connection.exchange(request.as_bytes(), TIMEOUT).await {
         Ok(reply) if reply.status == status => Ok(()),
         Ok(reply) => bail!("POST {path} returned {}; check that this machine is in trusted_networks", reply.status),
         Err(_) => bail!("no response from {address}"),
@@ -158,7 +158,7 @@ async fn log_in(address: String, storm: Arc<Storm>) -> anyhow::Result<()> {
         let request = format!(
             "POST /session HTTP/1.1\r\nHost: {address}\r\nContent-Type: application/json\r\nContent-Length: {length}\r\n\r\n{body}"
         );
-        match connection.exchange(request.as_bytes(), PATIENCE).await {
+        match connection.exchange(request.as_bytes(), TIMEOUT).await {
             Ok(reply) if reply.status == 401 => storm.checked.fetch_add(1, Ordering::Relaxed),
             Ok(reply) if reply.status == 503 => storm.refused.fetch_add(1, Ordering::Relaxed),
             Ok(reply) => bail!("POST /session returned {}; check that this machine is in trusted_networks", reply.status),

@@ -34,7 +34,7 @@ use super::{EXIT_VIOLATION, Output};
 use boxoffice_node::new_id;
 
 /// The timeout of a response.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The repeating order of reads. Of ten, four are event pages, one is a list, three are seat maps and two are searches.
 const ORDER: [Kind; 10] =
@@ -227,7 +227,7 @@ fn read_all(endpoints: &[String], event: &str, rate: f64, connections: usize, st
                 }
                 let kind = ORDER[(arrival % ORDER.len() as u64) as usize];
                 let request = format!("GET {} HTTP/1.1\r\nHost: boxoffice\r\n\r\n", kind.path(&event, arrival));
-                let outcome = match connection.exchange(request.as_bytes(), PATIENCE).await {
+                let outcome = match connection.exchange(request.as_bytes(), TIMEOUT).await {
                     Ok(reply) if reply.status == 200 => Ok(due.elapsed()),
                     Ok(reply) => Err(reply.status.to_string()),
                     Err(lost) => Err(format!("{lost:?}")),

@@ -88,7 +88,7 @@ struct Bench<'a> {
 /// # Errors
 /// When the cluster cannot be reached, or its state differs from the acknowledged sales.
 pub fn run(args: &OverloadArgs) -> anyhow::Result<()> {
-    boxoffice_node::files::take_what_is_granted();
+    boxoffice_node::files::raise_limit();
     let cluster = Cluster::open(&args.config, &[])?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let mut bench = Bench { args, nodes: cluster.clients(Role::Operator)?, cluster, runtime };
@@ -107,9 +107,9 @@ impl Bench<'_> {
         let clients = self.args.clients;
         let best = self.sell(clients, Arrivals::Closed)?;
         let rate = best.accepted_per_second.max(1.0);
-        let half = self.sell(8 * clients, Arrivals::Impatient(rate / 2.0))?;
+        let half = self.sell(8 * clients, Arrivals::OpenWithoutRetry(rate / 2.0))?;
         let before = self.refusals()?;
-        let twice = self.sell(8 * clients, Arrivals::Impatient(rate * 2.0))?;
+        let twice = self.sell(8 * clients, Arrivals::OpenWithoutRetry(rate * 2.0))?;
         Ok(Round { best, half, twice, refusal_p50_ms: median_ms(&before, &self.refusals()?) })
     }
 

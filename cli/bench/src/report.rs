@@ -6,7 +6,7 @@ use anyhow::Context;
 use hdrhistogram::Histogram;
 use serde_json::{Value, json};
 
-use super::backups::Made;
+use super::backups::BackupCount;
 use super::client::Client;
 use super::delivery::Delays;
 use super::load::Tally;
@@ -98,7 +98,7 @@ pub struct Run {
     /// The CPU time of this process during the run, in microseconds.
     pub own_cpu_us: u64,
     /// The backups that were created during the run.
-    pub backups: Option<Made>,
+    pub backups: Option<BackupCount>,
     /// Differences between the nodes' state and the acknowledged sales.
     pub violations: Vec<String>,
 }

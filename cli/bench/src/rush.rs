@@ -115,7 +115,7 @@ fn speed(text: &str) -> Result<f64, String> {
 /// # Errors
 /// When the cluster cannot be reached or prepared, or a fault cannot be caused.
 pub fn run(args: &RushArgs, config: &Path, own: Option<Arc<dyn Machines>>) -> anyhow::Result<ExitCode> {
-    boxoffice_node::files::take_what_is_granted();
+    boxoffice_node::files::raise_limit();
     let machines = own.or_else(|| args.on_fault.clone().map(|program| Arc::new(Program(program)) as Arc<dyn Machines>));
     ensure!(args.fault.is_empty() || machines.is_some(), "--fault needs --own or --on-fault");
     let cluster = Rc::new(Cluster::open(config, &[])?);

@@ -20,7 +20,7 @@ use super::setup::{self, Cluster};
 use boxoffice_node::new_id;
 
 /// The timeout of a response.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Tickets per order.
 const PARTY: u32 = 8;
@@ -128,7 +128,7 @@ impl Gate {
                  Content-Length: {length}\r\n\r\n{body}"
             );
             let since = Instant::now();
-            match connection.exchange(request.as_bytes(), PATIENCE).await {
+            match connection.exchange(request.as_bytes(), TIMEOUT).await {
                 Ok(reply) if reply.status == 200 => times.record(u64::try_from(since.elapsed().as_micros())?)?,
                 Ok(reply) => bail!("POST /scan returned {}: {}", reply.status, String::from_utf8_lossy(reply.body)),
                 Err(_) => bail!("no response from {address}"),

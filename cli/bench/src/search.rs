@@ -35,7 +35,7 @@ const QUERIES: usize = 5_000;
 /// The index and the library alternate this many times in the closed loop, so that other load on the machine affects both.
 const TURNS: usize = 10;
 /// The timeout until an event is found.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Arguments.
 #[derive(Args, Debug)]
@@ -291,7 +291,7 @@ fn freshness(config: &Path, args: &SearchArgs) -> anyhow::Result<Times> {
             first.post("/event", &body).await?;
             let since = Instant::now();
             while other.get(&format!("/event/search/{word}")).await?["data"].as_array().is_none_or(Vec::is_empty) {
-                if since.elapsed() > PATIENCE {
+                if since.elapsed() > TIMEOUT {
                     bail!("{word} was not found on {}", cluster.endpoints[cluster.endpoints.len() - 1]);
                 }
                 tokio::time::sleep(Duration::from_millis(2)).await;

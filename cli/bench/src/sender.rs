@@ -8,7 +8,7 @@ use tokio::time::sleep;
 use super::connection::{Connection, Lost, Reply, text_field};
 
 /// The timeout of one attempt.
-const TRY_PATIENCE: Duration = Duration::from_secs(8);
+const TRY_TIMEOUT: Duration = Duration::from_secs(8);
 /// The pause before the first retry.
 const BACK_OFF: Duration = Duration::from_millis(25);
 
@@ -33,15 +33,15 @@ impl Sender {
     }
 
     /// Sends a request. Returns what `read` makes of the definite response; `None` if there is none in time.
-    pub async fn send<T>(&mut self, request: &[u8], patience: Duration, read: impl FnOnce(Reply<'_>) -> T) -> Option<T> {
+    pub async fn send<T>(&mut self, request: &[u8], timeout: Duration, read: impl FnOnce(Reply<'_>) -> T) -> Option<T> {
         let (since, mut back_off, mut gives_up) = (Instant::now(), BACK_OFF, self.gives_up);
         loop {
-            let is_unavailable = match self.connections[self.current].exchange(request, TRY_PATIENCE).await {
+            let is_unavailable = match self.connections[self.current].exchange(request, TRY_TIMEOUT).await {
                 Ok(reply) if !is_retryable(reply.status, reply.body) || (gives_up && reply.status == 503) => return Some(read(reply)),
                 Ok(reply) => reply.status == 503,
                 Err(Lost::NotSent | Lost::NoAnswer) => true,
             };
-            if since.elapsed() > patience {
+            if since.elapsed() > timeout {
                 return None;
             }
             if is_unavailable {

@@ -23,7 +23,7 @@ use boxoffice_node::secret;
 const TOKEN_LIFE: Duration = Duration::from_secs(24 * 3600);
 
 /// The timeout until all nodes of a new cluster support sale rounds and queues.
-const LEVEL_PATIENCE: Duration = Duration::from_secs(60);
+const LEVEL_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The addresses of a cluster, and the key to sign tokens for any account.
 pub struct Cluster {
@@ -140,7 +140,7 @@ pub async fn sale_round(client: &mut Client, event: &str) -> anyhow::Result<Stri
         if let Some(round) = page["sale"]["sale_round"].as_str() {
             return Ok(round.to_owned());
         }
-        ensure!(since.elapsed() < LEVEL_PATIENCE, "not all nodes support sale rounds");
+        ensure!(since.elapsed() < LEVEL_TIMEOUT, "not all nodes support sale rounds");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }

@@ -10,7 +10,7 @@ use super::client::Client;
 use super::load::Tally;
 
 /// How long a node may take to catch up with the acknowledged sales.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// All differences, as text.
 ///
@@ -31,7 +31,7 @@ pub async fn check(nodes: &mut [Client], event: &str, seats: usize, tally: &Tall
             let map = client.get(&format!("/event/{event}/seat")).await?;
             let states = states(&map, seats)?;
             let found = differences(&states, &sold, &unknown);
-            if found.is_empty() || since.elapsed() > PATIENCE {
+            if found.is_empty() || since.elapsed() > TIMEOUT {
                 break found;
             }
             tokio::time::sleep(Duration::from_millis(50)).await;

@@ -6,7 +6,7 @@ use super::amounts;
 use super::api_error::ApiError;
 use super::draft::{After, Draft};
 use super::form::Form;
-use super::methods::{self, Fate, Quirk};
+use super::methods::{self, ConfirmResult, Quirk};
 use super::objects;
 use super::record::{Intent, Status};
 
@@ -66,7 +66,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         _ => After::Answer,
     };
     let fate = match method.fate {
-        Fate::Pays if draft.books.faults().strikes("decline", key, 0) => Fate::Declined("generic_decline"),
+        ConfirmResult::Pays if draft.books.faults().strikes("decline", key, 0) => ConfirmResult::Declined("generic_decline"),
         fate => fate,
     };
     settle_fate(draft, &mut intent, fate)
@@ -176,19 +176,19 @@ fn unexpected(draft: &Draft<'_>, intent: &Intent, verb: &str) -> ApiError {
     ApiError::invalid("payment_intent_unexpected_state", &message).with("payment_intent", object)
 }
 
-fn settle_fate(draft: &mut Draft<'_>, intent: &mut Intent, fate: Fate) -> Result<Value, ApiError> {
+fn settle_fate(draft: &mut Draft<'_>, intent: &mut Intent, fate: ConfirmResult) -> Result<Value, ApiError> {
     match fate {
-        Fate::Pays if intent.quirks.contains(&Quirk::Processing) => {
+        ConfirmResult::Pays if intent.quirks.contains(&Quirk::Processing) => {
             intent.status = Status::Processing;
             intent.settles_ms = Some(draft.now_ms + PROCESSING_MS);
             Ok(draft.put_intent(intent, intent.status.event()))
         }
-        Fate::Pays => Ok(authorize(draft, intent)),
-        Fate::Action => {
+        ConfirmResult::Pays => Ok(authorize(draft, intent)),
+        ConfirmResult::Action => {
             intent.status = Status::RequiresAction;
             Ok(draft.put_intent(intent, intent.status.event()))
         }
-        Fate::Declined(decline_code) => {
+        ConfirmResult::Declined(decline_code) => {
             let code = if decline_code == "expired_card" { "expired_card" } else { "card_declined" };
             refuse(intent, code, decline_code);
             let object = draft.put_intent(intent, intent.status.event());

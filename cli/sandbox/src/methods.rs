@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// The result of a confirmation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum ConfirmResult {
     /// The money is reserved.
     Pays,
     /// The payment is declined with this code.
@@ -48,17 +48,17 @@ pub struct Method {
     pub token: &'static str,
     /// Description for people.
     pub note: &'static str,
-    pub fate: Fate,
+    pub fate: ConfirmResult,
     /// A fault in addition.
     pub quirk: Option<Quirk>,
 }
 
 const fn pays(token: &'static str, note: &'static str, quirk: Option<Quirk>) -> Method {
-    Method { token, note, fate: Fate::Pays, quirk }
+    Method { token, note, fate: ConfirmResult::Pays, quirk }
 }
 
 const fn refused(token: &'static str, note: &'static str, code: &'static str) -> Method {
-    Method { token, note, fate: Fate::Declined(code), quirk: None }
+    Method { token, note, fate: ConfirmResult::Declined(code), quirk: None }
 }
 
 /// All methods. Those that start with `pm_card_` have Stripe's names.
@@ -69,8 +69,8 @@ pub const METHODS: [Method; 21] = [
     refused("pm_card_chargeDeclined", "is declined", "generic_decline"),
     refused("pm_test_insufficient_funds", "is declined: insufficient funds", "insufficient_funds"),
     refused("pm_card_chargeDeclinedInsufficientFunds", "is declined: insufficient funds", "insufficient_funds"),
-    Method { token: "pm_test_3ds", note: "pays after the buyer accepts on the provider's page", fate: Fate::Action, quirk: None },
-    Method { token: "pm_card_authenticationRequired", note: "the same", fate: Fate::Action, quirk: None },
+    Method { token: "pm_test_3ds", note: "pays after the buyer accepts on the provider's page", fate: ConfirmResult::Action, quirk: None },
+    Method { token: "pm_card_authenticationRequired", note: "the same", fate: ConfirmResult::Action, quirk: None },
     pays("pm_test_slow", "pays, but the response takes 30 s", Some(Quirk::SlowAnswer)),
     pays("pm_test_lost_answer", "pays, but the response is lost", Some(Quirk::LostAnswer)),
     pays("pm_test_processing", "pays after 2 s of processing", Some(Quirk::Processing)),

@@ -51,8 +51,8 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
         settled(&key, client.post(&format!("/cluster/member/{node}/{verb}"), &json!({}), &key).await)?;
     }
     if !args.undo {
-        let patience = Duration::from_secs(args.wait_s);
-        settle(&client, node, patience, |member| member.leads == 0 && member.votes == 0).await?;
+        let timeout = Duration::from_secs(args.wait_s);
+        settle(&client, node, timeout, |member| member.leads == 0 && member.votes == 0).await?;
     }
     match args.output {
         Output::Table => println!("n{node} is {wanted}"),

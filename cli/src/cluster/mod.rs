@@ -109,7 +109,7 @@ async fn member(client: &Client, node: u64) -> anyhow::Result<Member> {
 }
 
 /// Waits until `is_settled` is true for a node. Prints the number of its groups to stderr whenever it changes.
-async fn settle(client: &Client, node: u64, patience: Duration, is_settled: impl Fn(&Member) -> bool) -> anyhow::Result<Member> {
+async fn settle(client: &Client, node: u64, timeout: Duration, is_settled: impl Fn(&Member) -> bool) -> anyhow::Result<Member> {
     let (begun, mut told) = (Instant::now(), String::new());
     loop {
         let now = member(client, node).await?;
@@ -122,10 +122,10 @@ async fn settle(client: &Client, node: u64, patience: Duration, is_settled: impl
             eprintln!("{text}");
             told = text;
         }
-        if begun.elapsed() >= patience {
+        if begun.elapsed() >= timeout {
             bail!(
                 "not complete after {} s; it continues in the background: check with `boxoffice cluster members -o json`",
-                patience.as_secs()
+                timeout.as_secs()
             );
         }
         tokio::time::sleep(LOOK_EVERY).await;

@@ -12,7 +12,7 @@ use super::NodesArgs;
 use crate::output::{Output, level, table};
 
 /// The timeout of each node. A slower one counts as not answering.
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Queries all nodes, and prints their status.
 ///
@@ -60,7 +60,7 @@ const COLUMNS: [&str; 11] = ["node", "state", "answers", "leads", "votes", "foll
 
 async fn ask(url: &str, token: Option<String>) -> Option<Value> {
     let client = Client::new(vec![url.to_owned()], token).ok()?;
-    timeout(PATIENCE, client.get("/status")).await.ok()?.ok()
+    timeout(TIMEOUT, client.get("/status")).await.ok()?.ok()
 }
 
 /// The newest log index of each group on any node.

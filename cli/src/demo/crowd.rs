@@ -22,7 +22,7 @@ const PACE: Duration = Duration::from_secs(3);
 /// A payment method of the sandbox provider that always succeeds.
 const CARD: &str = "pm_test_ok";
 /// The timeout until a new event is on sale.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Buyers on a cluster that runs on this machine.
 pub struct Crowd<'a> {
@@ -47,7 +47,7 @@ impl<'a> Crowd<'a> {
 
     /// Buys this percentage of the free seats, row by row.
     pub(super) async fn buy_share(&self, event: &DemoEvent, share: usize) -> anyhow::Result<()> {
-        let free = tokio::time::timeout(PATIENCE, self.free(event)).await.context("the event is not on sale")??;
+        let free = tokio::time::timeout(TIMEOUT, self.free(event)).await.context("the event is not on sale")??;
         let wanted = free.len() * share / 100;
         let orders = free[..wanted].chunks(ORDER).map(|seats| async move {
             let buyer = self.buyer()?;

@@ -13,7 +13,7 @@ use crate::connection::Connection;
 use crate::top::sample::Sample;
 
 /// The timeout of each node. A slower one counts as unreachable.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 /// The 99th percentile of the time to sync the log, in seconds.
 const SYNC_WARN_S: f64 = 0.02;
 const SYNC_FAIL_S: f64 = 0.2;
@@ -41,7 +41,7 @@ const REQUESTS_PER_SEAT: f64 = 1.5;
 pub async fn look(connection: &Connection, payments_max: Option<u32>) -> anyhow::Result<Vec<Finding>> {
     let target = connection.target()?;
     let first = connection.client()?;
-    let members = match timeout(PATIENCE, first.members()).await {
+    let members = match timeout(TIMEOUT, first.members()).await {
         Ok(Ok(members)) => members,
         Ok(Err(error)) => return Ok(vec![unreachable("the cluster", &error.to_string())]),
         Err(_) => return Ok(vec![unreachable("the cluster", "no response in time")]),
@@ -50,7 +50,7 @@ pub async fn look(connection: &Connection, payments_max: Option<u32>) -> anyhow:
     let asked = members.map(async |member| {
         let name = format!("n{}", member.node);
         match Client::new(vec![member.http.clone()], target.token.clone()) {
-            Ok(client) => (name, timeout(PATIENCE, ask(&client)).await.unwrap_or_else(|_| Err("no response in time".to_owned()))),
+            Ok(client) => (name, timeout(TIMEOUT, ask(&client)).await.unwrap_or_else(|_| Err("no response in time".to_owned()))),
             Err(error) => (name, Err(error.to_string())),
         }
     });
@@ -64,9 +64,9 @@ pub async fn look(connection: &Connection, payments_max: Option<u32>) -> anyhow:
     }
     let answered: Vec<&Answer> = answers.iter().filter_map(|(_, answer)| answer.as_ref().ok()).collect();
     findings.extend(of_all(&answered));
-    findings.push(backup(timeout(PATIENCE, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
+    findings.push(backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
     if let Some(per_second) = payments_max {
-        let events = timeout(PATIENCE, first.get("/event?available=true&limit=100")).await;
+        let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
         findings.push(payments(events.ok().and_then(Result::ok).as_ref(), per_second));
     }
     Ok(findings)

@@ -197,7 +197,7 @@ impl Seen {
         found
     }
 
-    /// Whoever had a place before somebody else asked for one is before them in the list. Nobody is in the list without having asked.
+    /// Anyone who had a place before somebody else asked for one is before them in the list. Nobody is in the list without having asked.
     fn order(&self, list: &[u128]) -> Vec<Wrong> {
         let (mut found, mut asked) = (Vec::new(), BTreeMap::<u128, &Join>::new());
         for join in &self.joins {

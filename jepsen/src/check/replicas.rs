@@ -6,7 +6,7 @@ use super::{Anomaly, Verdict};
 use crate::cluster::Cluster;
 
 /// The timeout until all replicas have a common index.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Compares the replicas of these nodes, and searches the logs of all nodes for panics.
 pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
@@ -43,7 +43,7 @@ async fn agree(cluster: &Cluster, nodes: &[u64], group: u64) -> Result<(), Optio
     for node in nodes {
         floor = floor.max(digest(*node, "").await.map_or(0, |(index, _)| index));
     }
-    while since.elapsed() < PATIENCE {
+    while since.elapsed() < TIMEOUT {
         let mut newest = Vec::new();
         for node in nodes {
             newest.push(digest(*node, "").await.map_or(0, |(index, _)| index));

@@ -19,7 +19,7 @@ const PAYING: [&str; 9] = [
     "saga.after_refund_sent",
 ];
 /// The timeout until a node reaches a crash point.
-const PATIENCE: Duration = Duration::from_secs(6);
+const TIMEOUT: Duration = Duration::from_secs(6);
 
 impl Nemesis<'_> {
     pub(super) async fn crash(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
@@ -46,7 +46,7 @@ impl Nemesis<'_> {
         let file = self.cluster.crash_file(victim);
         std::fs::write(&file, point)?;
         let since = tokio::time::Instant::now();
-        while since.elapsed() < PATIENCE && self.cluster.is_running(victim) {
+        while since.elapsed() < TIMEOUT && self.cluster.is_running(victim) {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         // The node may have removed it already.

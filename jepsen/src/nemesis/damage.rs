@@ -11,7 +11,7 @@ use super::{Fault, Nemesis};
 use crate::logs;
 
 /// How long a node with damaged data may take to refuse the start.
-const REFUSE_PATIENCE: Duration = Duration::from_secs(20);
+const REFUSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// The unit that a disk writes atomically.
 const SECTOR: usize = 512;
 /// Sectors are damaged only this many bytes before the end of a log. At the end, damage cannot be distinguished from a torn write.
@@ -67,7 +67,7 @@ impl Nemesis<'_> {
     /// Whether a node exits soon after its start.
     async fn refuses(&self, node: u64) -> bool {
         let since = tokio::time::Instant::now();
-        while since.elapsed() < REFUSE_PATIENCE && self.cluster.operators_view(node, "/readyz").await.is_none() {
+        while since.elapsed() < REFUSE_TIMEOUT && self.cluster.operators_view(node, "/readyz").await.is_none() {
             if !self.cluster.is_running(node) {
                 return true;
             }

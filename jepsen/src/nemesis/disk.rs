@@ -147,9 +147,9 @@ impl Nemesis<'_> {
     }
 
     /// Whether a node that must not come back exits or stays unready for this time.
-    pub(super) async fn kept_out(&self, node: u64, patience: Duration) -> bool {
+    pub(super) async fn kept_out(&self, node: u64, timeout: Duration) -> bool {
         let since = tokio::time::Instant::now();
-        while since.elapsed() < patience {
+        while since.elapsed() < timeout {
             if !self.cluster.is_running(node) {
                 return true;
             }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::Nemesis;
 
 /// The timeout of a change of members, on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 impl Nemesis<'_> {
     pub(super) async fn grow_and_shrink(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
@@ -61,7 +61,7 @@ impl Nemesis<'_> {
                     return Ok(());
                 }
             }
-            ensure!(since.elapsed() < PATIENCE, "node {node} is not {what}: {last}");
+            ensure!(since.elapsed() < TIMEOUT, "node {node} is not {what}: {last}");
             tokio::time::sleep(Duration::from_millis(200)).await;
         }
     }

@@ -72,8 +72,8 @@ impl Maps {
         let opened = Frames::open(&shared.cluster.url(node), &self.hall.events[event], map.rev, by_socket).await;
         let Ok(mut frames) = opened else { return tokio::time::sleep(Duration::from_millis(100)).await };
         while !habits.stop.load(Relaxed) {
-            let patience = until.min(tokio::time::Instant::now() + Duration::from_millis(300));
-            let Ok(next) = tokio::time::timeout_at(patience, frames.next()).await else {
+            let deadline = until.min(tokio::time::Instant::now() + Duration::from_millis(300));
+            let Ok(next) = tokio::time::timeout_at(deadline, frames.next()).await else {
                 if tokio::time::Instant::now() >= until {
                     break;
                 }

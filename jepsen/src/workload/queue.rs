@@ -1,5 +1,5 @@
 //! Queues: people join through any node, in several tabs at once, give up before the response arrives, and come back without their pass.
-//! After the draw, they enter when their turn comes, and book. At the end, many come back once more, and the public record is read.
+//! After the draw, they enter when their turn comes, and book. At the end, many join again, and the public record is read.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -112,8 +112,8 @@ impl Client {
     /// Sends a request to these nodes at the same time, each from another tab. Some people give up before the response arrives.
     async fn send(&mut self, write: &Write, nodes: &[u64]) -> Vec<Outcome> {
         let sent = self.tabs.iter_mut().zip(nodes).map(|(tab, node)| {
-            let patience = Duration::from_millis(1 + tab.draw.below(80));
-            let within = tab.draw.percent(10).then_some(patience);
+            let timeout = Duration::from_millis(1 + tab.draw.below(80));
+            let within = tab.draw.percent(10).then_some(timeout);
             tab.once(*node, write, within, value)
         });
         join_all(sent).await
@@ -177,7 +177,7 @@ impl Queues {
         let tabs = 1 + draw.below(3);
         let nodes = client.nodes(tabs);
         let joined = self.join(client, &fan, &nodes).await;
-        // Whoever got no response comes back later.
+        // People who got no response retry later.
         self.fans.lock().unwrap_or_else(PoisonError::into_inner).push(fan.clone());
         client.waiting.push(joined.unwrap_or(fan));
     }

@@ -10,7 +10,7 @@ use crate::cluster::Cluster;
 use crate::history::Position;
 
 /// The timeout of each step, on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// An account.
 #[derive(Clone, Debug)]
@@ -30,7 +30,7 @@ pub async fn insist(cluster: &Cluster, http: &Http, token: Option<&str>, path: &
     let (since, nodes) = (Instant::now(), cluster.nodes());
     let mut last = String::new();
     let mut turn = 0;
-    while since.elapsed() < PATIENCE {
+    while since.elapsed() < TIMEOUT {
         let base = cluster.url(nodes[turn % nodes.len()]);
         turn += 1;
         let method = reqwest::Method::POST;
@@ -73,7 +73,7 @@ pub async fn confirm(cluster: &Cluster, http: &Http, person: &Person, name: &str
 /// Waits for the e-mail to this address and returns the token of its link.
 async fn link(cluster: &Cluster, email: &str) -> Option<String> {
     let since = Instant::now();
-    while since.elapsed() < PATIENCE {
+    while since.elapsed() < TIMEOUT {
         if let Some(link) = mailed_link(cluster, email) {
             return Some(link);
         }
@@ -84,10 +84,10 @@ async fn link(cluster: &Cluster, email: &str) -> Option<String> {
 
 /// Each node stores the e-mails that it sends in its data directory.
 fn mailed_link(cluster: &Cluster, email: &str) -> Option<String> {
-    let letters = (1..=cluster.size()).flat_map(|node| std::fs::read_dir(cluster.data(node).join("mail")).into_iter().flatten().flatten());
-    let mut texts = letters.filter_map(|letter| std::fs::read_to_string(letter.path()).ok());
-    let letter = texts.find(|text| text.contains(&format!("To: {email}\r\n")) && text.contains("/#/email/"))?;
-    letter.split_once("/#/email/")?.1.split_whitespace().next().map(str::to_owned)
+    let messages = (1..=cluster.size()).flat_map(|node| std::fs::read_dir(cluster.data(node).join("mail")).into_iter().flatten().flatten());
+    let mut texts = messages.filter_map(|message| std::fs::read_to_string(message.path()).ok());
+    let message = texts.find(|text| text.contains(&format!("To: {email}\r\n")) && text.contains("/#/email/"))?;
+    message.split_once("/#/email/")?.1.split_whitespace().next().map(str::to_owned)
 }
 
 /// Creates an event on sale, with one row of `seats` seats. Returns its id.

@@ -61,7 +61,7 @@ pub(crate) struct Second {
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub(crate) struct Admission {
-    /// Whoever has a lower position may enter.
+    /// People with a lower position may enter.
     #[n(0)]
     pub(crate) threshold: u64,
     /// The most people whose turn comes in the next second. It falls when the system is slow, and recovers within half a minute.

@@ -4,7 +4,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::free_seats::Board;
+use super::free_seats::FreeSeats;
 use super::lifecycle::not_found;
 use super::pay::wrong;
 use super::promo_codes::refused;
@@ -116,8 +116,8 @@ impl Transaction<'_> {
     }
 
     /// A board on which only the free seats of an allocation are free.
-    pub(crate) fn board_of(&self, number: AllocationIndex) -> Board {
-        Board::of(&self.sale.seating, |seat| self.sale.cells.get(seat.0 as usize) == Some(kept_for(number)))
+    pub(crate) fn board_of(&self, number: AllocationIndex) -> FreeSeats {
+        FreeSeats::of(&self.sale.seating, |seat| self.sale.cells.get(seat.0 as usize) == Some(kept_for(number)))
     }
 
     /// Takes places for a hold, from those on sale or from those kept for an allocation.

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::event::EventSale;
 use super::hold::Buyer;
 use super::lifecycle::{forget_before, not_found};
-use super::pay::Told;
+use super::pay::Decision;
 use super::refund::RefundRequest;
 use super::schedule::Agenda;
 use super::seating_index::SeatingIndex;
@@ -351,7 +351,7 @@ impl SeatLedger {
 }
 
 /// Runs a command about one event's sale.
-fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Told {
+fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
     match command {
         SeatCommand::SetSale { action, .. } => new(tx.move_sale(*action)),
         SeatCommand::Hold { hold, user, choice, expect_total, promo, bounds, .. } => {
@@ -397,7 +397,7 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Told {
 }
 
 /// Runs a command about money.
-fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Told {
+fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
     match command {
         MoneyCommand::Note { order, attempt, reference, action, .. } => tx.note(*order, *attempt, reference, action.as_deref()),
         MoneyCommand::GiveUp { order, attempt, .. } => tx.give_up(*order, *attempt),
@@ -424,6 +424,6 @@ fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Told {
     }
 }
 
-fn new(result: Result<SeatOutcome, Rejection>) -> Told {
+fn new(result: Result<SeatOutcome, Rejection>) -> Decision {
     result.map(|outcome| (outcome, false))
 }

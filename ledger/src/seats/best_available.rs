@@ -16,7 +16,7 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::free_seats::{Board, runs_of};
+use super::free_seats::{FreeSeats, runs_of};
 use super::seating_index::{RowSpan, SeatingIndex};
 use crate::plan::{LevelIndex, SeatIndex, SectionIndex};
 
@@ -57,7 +57,7 @@ struct Block {
 
 /// Two blocks in neighbouring rows. Ordered from best to worst, then by seat number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Halves {
+struct SplitBlocks {
     cost: u64,
     order: (u32, Reverse<u32>, u32),
     front: Block,
@@ -65,7 +65,7 @@ struct Halves {
 }
 
 /// The best seats for the query, ascending; `None` if nothing fits. The board is unchanged on return.
-pub(crate) fn best(seating: &SeatingIndex, board: &mut Board, query: &SeatQuery<'_>) -> Option<Vec<SeatIndex>> {
+pub(crate) fn best(seating: &SeatingIndex, board: &mut FreeSeats, query: &SeatQuery<'_>) -> Option<Vec<SeatIndex>> {
     if let Some(block) = one_block(seating, board, query, query.quantity) {
         return Some(seats_of(&[block]));
     }
@@ -85,7 +85,7 @@ fn seats_of(blocks: &[Block]) -> Vec<SeatIndex> {
 }
 
 /// Steps 1 and 2, or the rule for accessible seats.
-fn one_block(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>, size: u32) -> Option<Block> {
+fn one_block(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, size: u32) -> Option<Block> {
     if query.accessible {
         return accessible_block(seating, board, query, size);
     }
@@ -115,7 +115,7 @@ fn keep_better(best: &mut Option<Block>, block: Block) {
 
 /// Calls `found` for each block of `size` adjacent free ordinary seats of allowed levels in the row. The flag says whether taking the block
 /// leaves a single seat at an end of its run.
-fn windows(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>, row: &RowSpan, size: u32, mut found: impl FnMut(Block, bool)) {
+fn windows(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, row: &RowSpan, size: u32, mut found: impl FnMut(Block, bool)) {
     let bits = |word: usize| board.words(row)[word - row.word as usize] & seating.ordinary[word];
     let mixed = row.level.is_none() && query.levels.is_some();
     runs_of(row, bits, |begin, end| {
@@ -139,7 +139,7 @@ fn windows(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>, row: &R
     });
 }
 
-fn accessible_block(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>, size: u32) -> Option<Block> {
+fn accessible_block(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, size: u32) -> Option<Block> {
     let mut best = None;
     for row in seating.accessible_rows.iter().map(|&number| &seating.rows[number as usize]).filter(|row| query.looks_in(row)) {
         let pool = |word: usize| board.words(row)[word - row.word as usize] & (seating.accessible[word] | seating.companion[word]);
@@ -161,9 +161,9 @@ fn accessible_block(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>
 }
 
 /// Step 3.
-fn two_rows(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>) -> Option<[Block; 2]> {
+fn two_rows(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>) -> Option<[Block; 2]> {
     let (large, small) = (query.quantity.div_ceil(2), query.quantity / 2);
-    let mut best: Option<Halves> = None;
+    let mut best: Option<SplitBlocks> = None;
     for number in board.rows_for(seating, small) {
         let behind = number + 1;
         let Some(next) = seating.rows.get(behind).filter(|next| next.section == seating.rows[number].section) else { continue };
@@ -184,7 +184,7 @@ fn two_rows(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>) -> Opt
     best.map(|halves| [halves.front, halves.back])
 }
 
-fn pair(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>, front: usize, sizes: (u32, u32), best: &mut Option<Halves>) {
+fn pair(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, front: usize, sizes: (u32, u32), best: &mut Option<SplitBlocks>) {
     let (front_row, back_row) = (&seating.rows[front], &seating.rows[front + 1]);
     if board.longest(front) < sizes.0 || board.longest(front + 1) < sizes.1 {
         return;
@@ -195,7 +195,7 @@ fn pair(seating: &SeatingIndex, board: &Board, query: &SeatQuery<'_>, front: usi
     windows(seating, board, query, front_row, sizes.0, |block, _| {
         if let Some(back) = backs.iter().find(|back| in_line(front_row, block, back_row, **back)) {
             let order = (block.first, Reverse(block.size), back.first);
-            let candidate = Halves { cost: block.cost + back.cost, order, front: block, back: *back };
+            let candidate = SplitBlocks { cost: block.cost + back.cost, order, front: block, back: *back };
             if best.as_ref().is_none_or(|kept| candidate < *kept) {
                 *best = Some(candidate);
             }
@@ -215,7 +215,7 @@ fn in_line(front_row: &RowSpan, front: Block, back_row: &RowSpan, back: Block) -
 }
 
 /// Step 4. Chosen parts are marked as taken during the search for the next one, and freed at the end.
-fn in_parts(seating: &SeatingIndex, board: &mut Board, query: &SeatQuery<'_>) -> Option<Vec<SeatIndex>> {
+fn in_parts(seating: &SeatingIndex, board: &mut FreeSeats, query: &SeatQuery<'_>) -> Option<Vec<SeatIndex>> {
     let mut parts: Vec<Block> = Vec::new();
     let mut rest = query.quantity;
     while rest > 0 {
@@ -237,7 +237,7 @@ fn part_sizes(rest: u32) -> impl Iterator<Item = u32> {
     pleasant.chain(any).chain((rest == 1).then_some(1))
 }
 
-fn mark(seating: &SeatingIndex, board: &mut Board, block: Block, free: bool) {
+fn mark(seating: &SeatingIndex, board: &mut FreeSeats, block: Block, free: bool) {
     for seat in block.first..block.first + block.size {
         board.set(seating, SeatIndex(seat), free);
     }

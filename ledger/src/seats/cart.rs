@@ -2,7 +2,7 @@
 //! a cart: the cart worker repeats its commands until they arrive.
 
 use super::lifecycle::not_found;
-use super::pay::{Payment, Told, new_order, wrong};
+use super::pay::{Decision, Payment, new_order, wrong};
 use super::transaction::Transaction;
 use crate::ids::{AttemptId, CartId, HoldId, OrderId, UserId};
 use crate::orders::Actor;
@@ -12,7 +12,7 @@ use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
 
 impl Transaction<'_> {
     /// Pins a hold for a cart. A repeat gets the same answer.
-    pub(crate) fn pin(&mut self, id: HoldId, user: UserId, order: OrderId, cart: CartId, card: Option<u64>) -> Told {
+    pub(crate) fn pin(&mut self, id: HoldId, user: UserId, order: OrderId, cart: CartId, card: Option<u64>) -> Decision {
         if self.is_pinned_by(id, user, cart) {
             return self.pinned(id).map(|outcome| (outcome, true));
         }
@@ -51,7 +51,7 @@ impl Transaction<'_> {
     }
 
     /// Sells what a cart's authorized attempt pays for.
-    pub(crate) fn cart_confirm(&mut self, id: OrderId, cart: CartId, attempt: AttemptId, reference: &str) -> Told {
+    pub(crate) fn cart_confirm(&mut self, id: OrderId, cart: CartId, attempt: AttemptId, reference: &str) -> Decision {
         let order = self.of_cart(id, cart)?;
         if order.state != OrderState::AwaitingPayment {
             return Ok((SeatOutcome::Confirmed(order.confirmation(self.sale.terms.currency)), true));
@@ -69,7 +69,7 @@ impl Transaction<'_> {
     }
 
     /// Returns a hold that the cart does not pay to its owner, or ends it if its time is over.
-    pub(crate) fn cart_release(&mut self, id: OrderId, cart: CartId) -> Told {
+    pub(crate) fn cart_release(&mut self, id: OrderId, cart: CartId) -> Decision {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         let (hold, tries) = (order.hold, order.attempts.len());
         if order.cart != Some(cart) {

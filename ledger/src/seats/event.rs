@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::free_seats::Board;
+use super::free_seats::FreeSeats;
 use super::hashes;
 use super::prices::PriceBook;
 use super::promos::PromoBook;
@@ -47,7 +47,7 @@ pub struct EventSale {
     pub(crate) queue: Option<Arc<Queue>>,
     pub(crate) waitlist: Waitlist,
     // Everything below is derived from the fields above, and not part of snapshots.
-    pub(crate) board: Board,
+    pub(crate) board: FreeSeats,
     pub(crate) sections: Vec<Counts>,
     pub(crate) totals: Counts,
     /// Free seats and places of each level.
@@ -97,7 +97,7 @@ impl EventSale {
             prices: PriceBook::new(&terms),
             queue: None,
             waitlist: Waitlist::default(),
-            board: Board::taken(&seating),
+            board: FreeSeats::taken(&seating),
             sections: Vec::new(),
             totals: Counts::default(),
             free_by_level: Vec::new(),
@@ -289,7 +289,7 @@ impl EventSale {
         let seating = &*self.seating;
         let cells = &self.cells;
         let state = |seat: SeatIndex| cells.state(seat.0 as usize).unwrap_or(SeatState::Killed);
-        self.board = Board::of(seating, |seat| state(seat) == SeatState::Available);
+        self.board = FreeSeats::of(seating, |seat| state(seat) == SeatState::Available);
         self.sections = vec![Counts::default(); usize::from(seating.section_count())];
         self.totals = Counts::default();
         self.free_by_level = vec![0; seating.level_count()];

@@ -12,7 +12,7 @@ const FITS: usize = 8;
 
 /// The free seats of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Board {
+pub(crate) struct FreeSeats {
     /// A set bit is a free seat of any kind. The layout is that of [`SeatingIndex`].
     free: Vec<u64>,
     /// The longest run of free ordinary seats in each row.
@@ -21,7 +21,7 @@ pub(crate) struct Board {
     fits: [Vec<u64>; FITS],
 }
 
-impl Board {
+impl FreeSeats {
     /// A board on which no seat is free.
     pub(crate) fn taken(seating: &SeatingIndex) -> Self {
         let ranks = seating.rows.len().div_ceil(64);
@@ -191,7 +191,7 @@ mod tests {
     fn an_updated_board_equals_one_built_from_scratch() {
         let seating = seating();
         let mut free = vec![false; seating.seat_count() as usize];
-        let mut board = Board::taken(&seating);
+        let mut board = FreeSeats::taken(&seating);
         let mut seed = 11_u64;
         for step in 0..4000 {
             seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -203,7 +203,7 @@ mod tests {
             }
             let ordinary = (0..seating.seat_count()).filter(|&seat| free[seat as usize] && seating.is_ordinary(SeatIndex(seat)));
             assert_eq!(board.ordinary(&seating), ordinary.count() as u32);
-            assert_eq!(board, Board::of(&seating, |seat| free[seat.0 as usize]), "step {step}");
+            assert_eq!(board, FreeSeats::of(&seating, |seat| free[seat.0 as usize]), "step {step}");
             for (number, row) in seating.rows.iter().enumerate() {
                 let (mut longest, mut run) = (0, 0);
                 for place in 0..row.len {

@@ -20,7 +20,7 @@ use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
 use crate::time::{Now, Timestamp};
 
 /// The outcome of a command, and whether the command repeats an earlier one.
-pub(crate) type Told = Result<(SeatOutcome, bool), Rejection>;
+pub(crate) type Decision = Result<(SeatOutcome, bool), Rejection>;
 
 /// How an order is paid when it is sold.
 pub(crate) enum Payment<'a> {
@@ -77,7 +77,7 @@ impl Transaction<'_> {
     }
 
     /// Sells what an authorized attempt pays for.
-    pub(crate) fn confirm(&mut self, order: OrderId, attempt: AttemptId, authorized: u64, reference: &str) -> Told {
+    pub(crate) fn confirm(&mut self, order: OrderId, attempt: AttemptId, authorized: u64, reference: &str) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Authorized)?;
         if authorized != known.total {
             return Err(Rejection::AmountMismatch { expected: known.total });
@@ -100,7 +100,7 @@ impl Transaction<'_> {
     }
 
     /// Records that an attempt failed for good. The buyer can try again, or the hold ends if no attempts or time are left.
-    pub(crate) fn pay_fail(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Told {
+    pub(crate) fn pay_fail(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Failed)?;
         if step == Move::Refused {
             return Err(wrong("the attempt is already authorized and cannot fail"));
@@ -143,7 +143,7 @@ impl Transaction<'_> {
     }
 
     /// Records that the provider's answer was lost. It has no effect once another answer is known.
-    pub(crate) fn pay_unknown(&mut self, order: OrderId, attempt: AttemptId) -> Told {
+    pub(crate) fn pay_unknown(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (_, step) = self.attempt(order, attempt, AttemptState::Unknown)?;
         if step == Move::Moves {
             self.change_attempt(order, |attempt| attempt.state = AttemptState::Unknown);
@@ -152,7 +152,7 @@ impl Transaction<'_> {
     }
 
     /// Records the provider's reference of an attempt, and the URL at which the buyer must act. A late message changes nothing.
-    pub(crate) fn note(&mut self, order: OrderId, attempt: AttemptId, reference: &str, action: Option<&str>) -> Told {
+    pub(crate) fn note(&mut self, order: OrderId, attempt: AttemptId, reference: &str, action: Option<&str>) -> Decision {
         let to = if action.is_some() { AttemptState::RequiresAction } else { AttemptState::Unknown };
         let (known, step) = self.attempt(order, attempt, to)?;
         let last = known.attempts.last().filter(|last| last.id == attempt && last.is_live());
@@ -178,7 +178,7 @@ impl Transaction<'_> {
     }
 
     /// Decides to cancel an attempt. It can never be confirmed afterwards.
-    pub(crate) fn give_up(&mut self, order: OrderId, attempt: AttemptId) -> Told {
+    pub(crate) fn give_up(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         match self.attempt(order, attempt, AttemptState::Cancelling)?.1 {
             Move::Repeat => Ok((SeatOutcome::Done, true)),
             Move::Refused => Err(wrong("the attempt is already authorized")),
@@ -198,7 +198,7 @@ impl Transaction<'_> {
     }
 
     /// Records that the money was captured.
-    pub(crate) fn captured(&mut self, order: OrderId, attempt: AttemptId) -> Told {
+    pub(crate) fn captured(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         match self.attempt(order, attempt, AttemptState::Captured)?.1 {
             Move::Repeat => Ok((SeatOutcome::Done, true)),
             Move::Refused => Err(wrong("the attempt was never authorized")),

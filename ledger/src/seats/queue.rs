@@ -126,7 +126,7 @@ pub struct QueueEntry {
 /// The stage of a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QueueState {
-    /// Whoever joins now takes part in the draw.
+    /// Anyone who joins now takes part in the draw.
     Joining,
     /// Early joining has ended, and the draw has not taken place.
     Drawing,
@@ -219,7 +219,7 @@ impl Queue {
         self.draw.as_ref().map_or(0, |draw| draw.distinct)
     }
 
-    /// Whoever has a lower position may enter. It never falls.
+    /// People with a lower position may enter. It never falls.
     #[must_use]
     pub fn threshold(&self) -> u64 {
         self.admission.threshold
@@ -262,7 +262,7 @@ impl Queue {
         self.seed().map(|seed| Positions::new(&seed).of(person))
     }
 
-    /// The position with which a person enters; `None` until it is known. Whoever bypasses the queue comes before everyone.
+    /// The position with which a person enters; `None` until it is known. Anyone who bypasses the queue comes before everyone.
     #[must_use]
     pub fn entry_position(&self, person: PersonId, number: u64) -> Option<u64> {
         if self.bypasses.contains(person) { Some(0) } else { self.position(person, number) }

@@ -4,7 +4,7 @@ use alloc::sync::Arc;
 
 use super::event::EventSale;
 use super::lifecycle::not_found;
-use super::pay::{Told, wrong};
+use super::pay::{Decision, wrong};
 use super::queue::{Closing, Draw, Queue, QueueEntry, QueueStep, hash_bypass, hash_entry, hash_queue};
 use super::transaction::Transaction;
 use super::waitlist::{NO_PLACE, Waiting};
@@ -16,17 +16,17 @@ use crate::outcome::{Rejection, SeatOutcome};
 use crate::queue::{Commitment, FIRST_LATE, QueueAction, QueueReason, QueueSession, QueueTerms, REJOIN_TIME, SESSIONS_MAX};
 use crate::states::SaleState;
 
-const DONE: Told = Ok((SeatOutcome::Done, false));
+const DONE: Decision = Ok((SeatOutcome::Done, false));
 
 /// The command was carried out before.
-const DONE_BEFORE: Told = Ok((SeatOutcome::Done, true));
+const DONE_BEFORE: Decision = Ok((SeatOutcome::Done, true));
 
 fn refused(reason: QueueReason) -> Rejection {
     Rejection::QueueRefused { reason }
 }
 
 impl Transaction<'_> {
-    pub(crate) fn queue_command(&mut self, command: &QueueCommand) -> Told {
+    pub(crate) fn queue_command(&mut self, command: &QueueCommand) -> Decision {
         match command {
             QueueCommand::Create { terms, commitment, .. } => self.create_queue(terms, *commitment),
             QueueCommand::Join { people, .. } => self.join(people),
@@ -86,7 +86,7 @@ impl Transaction<'_> {
         }
     }
 
-    fn create_queue(&mut self, terms: &QueueTerms, commitment: Commitment) -> Told {
+    fn create_queue(&mut self, terms: &QueueTerms, commitment: Commitment) -> Decision {
         self.can_still_sell()?;
         if self.sale.queue.is_some() {
             return Err(wrong("the event already has a queue"));
@@ -98,7 +98,7 @@ impl Transaction<'_> {
         DONE
     }
 
-    fn join(&mut self, people: &[PersonId]) -> Told {
+    fn join(&mut self, people: &[PersonId]) -> Decision {
         self.can_still_sell()?;
         let queue = self.queue()?;
         let (first, early) = (queue.list.count(), queue.closing.is_none());
@@ -110,7 +110,7 @@ impl Transaction<'_> {
         Ok((SeatOutcome::Joined { first, early }, false))
     }
 
-    fn close_queue(&mut self) -> Told {
+    fn close_queue(&mut self) -> Decision {
         if self.queue()?.closing.is_some() {
             return DONE_BEFORE;
         }
@@ -126,7 +126,7 @@ impl Transaction<'_> {
         DONE
     }
 
-    fn draw(&mut self, draw: Draw) -> Told {
+    fn draw(&mut self, draw: Draw) -> Decision {
         let queue = self.queue()?;
         if queue.draw.as_ref() == Some(&draw) {
             return DONE_BEFORE;
@@ -144,14 +144,14 @@ impl Transaction<'_> {
         DONE
     }
 
-    fn admit(&mut self, is_slow: bool) -> Told {
+    fn admit(&mut self, is_slow: bool) -> Decision {
         self.is_due(QueueStep::Admit)?;
         let (crowd, now) = (self.sale.crowd(self.queue()?, is_slow), self.now.steady);
         self.change_queue(|queue| queue.admission.step(now, &queue.terms, &crowd));
         DONE
     }
 
-    fn control_queue(&mut self, action: QueueAction) -> Told {
+    fn control_queue(&mut self, action: QueueAction) -> Decision {
         let queue = self.queue()?;
         if let QueueAction::Bypass(person) = action {
             if queue.bypasses.contains(person) {
@@ -168,7 +168,7 @@ impl Transaction<'_> {
         DONE
     }
 
-    fn queue_restored(&mut self, commitment: Commitment) -> Told {
+    fn queue_restored(&mut self, commitment: Commitment) -> Decision {
         if commitment.incarnation <= self.queue()?.incarnation().0 {
             return DONE_BEFORE;
         }
@@ -183,7 +183,7 @@ impl Transaction<'_> {
         DONE
     }
 
-    fn enter(&mut self, person: PersonId, number: u64, user: UserId) -> Told {
+    fn enter(&mut self, person: PersonId, number: u64, user: UserId) -> Decision {
         let queue = self.queue()?;
         if let Some(session) = queue.session(user, self.now).or_else(|| queue.session_of(person, self.now)) {
             return self.go_on(session, user);
@@ -214,7 +214,7 @@ impl Transaction<'_> {
 
     /// A person with an open session enters again. If they use another account now, such as that of a guest on another device, the session
     /// moves to it, unless the previous account holds seats. Each move takes a second of the session, so nobody can add records forever.
-    fn go_on(&mut self, session: QueueSession, user: UserId) -> Told {
+    fn go_on(&mut self, session: QueueSession, user: UserId) -> Decision {
         let queue = self.queue()?;
         let (joined, threshold, second) = (queue.list.count(), queue.admission.threshold, queue.admission.second);
         let moves = session.user != user && self.sale.user_count(session.user).held == 0;
@@ -228,7 +228,7 @@ impl Transaction<'_> {
         self.let_in(QueueEntry { user, joined, threshold, second, until: last.until - 1, has_held: false, ..last })
     }
 
-    fn let_in(&mut self, entry: QueueEntry) -> Told {
+    fn let_in(&mut self, entry: QueueEntry) -> Decision {
         let mut place = 0;
         self.change_queue(|queue| {
             queue.admission.enter();

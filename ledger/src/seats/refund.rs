@@ -9,7 +9,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::lifecycle::{may_act, not_found};
-use super::pay::{Told, wrong};
+use super::pay::{Decision, wrong};
 use super::records::Cell;
 use super::transaction::Transaction;
 use crate::change::{Change, TicketChange};
@@ -195,16 +195,16 @@ impl Transaction<'_> {
     }
 
     /// Records that the provider paid a refund.
-    pub(crate) fn refund_done(&mut self, order: OrderId, refund: RefundId) -> Told {
+    pub(crate) fn refund_done(&mut self, order: OrderId, refund: RefundId) -> Decision {
         self.end_refund(order, refund, RefundState::Done, "")
     }
 
     /// Records that the provider rejected a refund for good. Its amount can be refunded again.
-    pub(crate) fn refund_failed(&mut self, order: OrderId, refund: RefundId, code: &str) -> Told {
+    pub(crate) fn refund_failed(&mut self, order: OrderId, refund: RefundId, code: &str) -> Decision {
         self.end_refund(order, refund, RefundState::Failed, code)
     }
 
-    fn end_refund(&mut self, id: OrderId, refund: RefundId, state: RefundState, code: &str) -> Told {
+    fn end_refund(&mut self, id: OrderId, refund: RefundId, state: RefundState, code: &str) -> Decision {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         let known = order.refund(refund).ok_or_else(|| not_found("refund"))?;
         if known.state != RefundState::Requested {
@@ -232,7 +232,7 @@ impl Transaction<'_> {
     }
 
     /// Records that the reservation of a fully refunded order was voided. Its refunds are done, because no money was captured.
-    pub(crate) fn voided(&mut self, order: OrderId, attempt: AttemptId) -> Told {
+    pub(crate) fn voided(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Voided)?;
         match step {
             Move::Repeat => return Ok((SeatOutcome::Done, true)),
@@ -246,7 +246,7 @@ impl Transaction<'_> {
     }
 
     /// Records that the reserved money could not be captured. Voids the tickets and frees their seats.
-    pub(crate) fn capture_failed(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Told {
+    pub(crate) fn capture_failed(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::CaptureFailed)?;
         match step {
             Move::Repeat => return Ok((SeatOutcome::Done, true)),
@@ -284,7 +284,7 @@ impl Transaction<'_> {
     }
 
     /// Records a dispute, or its new state.
-    pub(crate) fn dispute(&mut self, order: OrderId, dispute: &str, state: DisputeState, amount: u64) -> Told {
+    pub(crate) fn dispute(&mut self, order: OrderId, dispute: &str, state: DisputeState, amount: u64) -> Decision {
         let known = self.sale.orders.get(&order).ok_or_else(|| not_found("order"))?;
         let place = known.disputes.iter().position(|one| &*one.id == dispute);
         match place {

@@ -11,7 +11,7 @@
 
 use alloc::vec::Vec;
 
-use super::free_seats::{Board, runs_of};
+use super::free_seats::{FreeSeats, runs_of};
 use super::seating_index::{RowSpan, SeatingIndex};
 use crate::plan::SeatIndex;
 
@@ -22,7 +22,7 @@ pub(crate) const ALTERNATIVES_MAX: usize = 3;
 const ALTERNATIVE_ROWS: usize = 64;
 
 /// Single seats that the choice would leave, ascending. `chosen` is ascending, and all of it is free.
-pub(crate) fn orphans(seating: &SeatingIndex, board: &Board, chosen: &[SeatIndex]) -> Vec<SeatIndex> {
+pub(crate) fn orphans(seating: &SeatingIndex, board: &FreeSeats, chosen: &[SeatIndex]) -> Vec<SeatIndex> {
     let mut alone = Vec::new();
     by_row(seating, chosen, |row, taken| {
         let bits = |word: usize| board.words(row)[word - row.word as usize] & seating.ordinary[word];
@@ -47,7 +47,7 @@ pub(crate) fn orphans(seating: &SeatingIndex, board: &Board, chosen: &[SeatIndex
 }
 
 /// Accessible seats that the choice would leave without a companion seat, ascending. `chosen` is ascending, and all of it is free.
-pub(crate) fn deserted(seating: &SeatingIndex, board: &Board, chosen: &[SeatIndex]) -> Vec<SeatIndex> {
+pub(crate) fn deserted(seating: &SeatingIndex, board: &FreeSeats, chosen: &[SeatIndex]) -> Vec<SeatIndex> {
     let mut alone = Vec::new();
     if seating.accessible_rows.is_empty() {
         return alone;
@@ -79,7 +79,7 @@ pub(crate) fn deserted(seating: &SeatingIndex, board: &Board, chosen: &[SeatInde
 /// Up to [`ALTERNATIVES_MAX`] blocks with the same number of free ordinary seats in the same section. Nearer rows come first. Each row
 /// gives at most one block: the one most in line with the request. No block leaves a single seat, unless its run has exactly one seat more.
 /// `wanted` is ascending and not empty.
-pub(crate) fn alternatives(seating: &SeatingIndex, board: &Board, wanted: &[SeatIndex]) -> Vec<Vec<SeatIndex>> {
+pub(crate) fn alternatives(seating: &SeatingIndex, board: &FreeSeats, wanted: &[SeatIndex]) -> Vec<Vec<SeatIndex>> {
     let size = wanted.len() as u32;
     let middle = wanted[wanted.len() / 2];
     let home = seating.row(middle);
@@ -100,7 +100,7 @@ pub(crate) fn alternatives(seating: &SeatingIndex, board: &Board, wanted: &[Seat
         .collect()
 }
 
-fn nearest_block(seating: &SeatingIndex, board: &Board, row: &RowSpan, size: u32, aim: i64) -> Option<u32> {
+fn nearest_block(seating: &SeatingIndex, board: &FreeSeats, row: &RowSpan, size: u32, aim: i64) -> Option<u32> {
     let bits = |word: usize| board.words(row)[word - row.word as usize] & seating.ordinary[word];
     let mut best: Option<(u64, u32)> = None;
     runs_of(row, bits, |begin, end| {

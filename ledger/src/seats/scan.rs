@@ -4,7 +4,7 @@
 //! does not count as an entry.
 
 use super::lifecycle::not_found;
-use super::pay::Told;
+use super::pay::Decision;
 use super::tickets::{
     CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, OTHER_GATES, SCANS_MAX, hash_conflict, hash_entry, hash_gate, hash_scan,
 };
@@ -17,7 +17,7 @@ use crate::time::Timestamp;
 
 impl Transaction<'_> {
     /// Scans a ticket. A scan that was recorded before, perhaps while its gate was offline, is not counted again.
-    pub(crate) fn scan(&mut self, scan: &Scan) -> Told {
+    pub(crate) fn scan(&mut self, scan: &Scan) -> Decision {
         let gate = self.gate_of(scan)?;
         let at = scan.offline_at.unwrap_or(self.now.at);
         let known = scan.claim.map(|claim| claim.ticket).filter(|&ticket| self.sale.issued(ticket).is_some());

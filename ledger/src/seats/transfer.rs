@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::lifecycle::not_found;
-use super::pay::{Told, wrong};
+use super::pay::{Decision, wrong};
 use super::tickets::{Holder, hash_holder};
 use super::transaction::Transaction;
 use crate::change::TicketChange;
@@ -22,7 +22,7 @@ use crate::tickets::{OFFER_TTL, TicketAction, TicketOffer, TicketOutcome, Ticket
 
 impl Transaction<'_> {
     /// Runs a command about a ticket or a gate.
-    pub(crate) fn ticket_action(&mut self, action: &TicketAction) -> Told {
+    pub(crate) fn ticket_action(&mut self, action: &TicketAction) -> Decision {
         let moved = match action {
             TicketAction::Scan(scan) => return self.scan(scan),
             TicketAction::SetGate { gate, users, is_closed } => self.set_gate(gate, users, *is_closed),

@@ -13,7 +13,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use super::event::EventSale;
 use super::hold::{Buyer, Picked};
 use super::lifecycle::not_found;
-use super::pay::{Told, wrong};
+use super::pay::{Decision, wrong};
 use super::queue::Queue;
 use super::records::OFFER_TIME;
 use super::transaction::Transaction;
@@ -190,7 +190,7 @@ impl EventSale {
 
 impl Transaction<'_> {
     /// Adds a buyer for whom nothing is on sale. A buyer who is on the list keeps their place, or gets a better one.
-    pub(crate) fn join_waitlist(&mut self, new: Waiting, bounds: HoldBounds) -> Told {
+    pub(crate) fn join_waitlist(&mut self, new: Waiting, bounds: HoldBounds) -> Decision {
         self.sale_is_on(bounds.sales_end)?;
         let known = self.sale.waitlist.buyers.get(&new.user).copied();
         if known.is_some_and(|known| known.offer.is_some()) {
@@ -214,7 +214,7 @@ impl Transaction<'_> {
     }
 
     /// Removes a buyer, and releases the seats that they are offered.
-    pub(crate) fn leave_waitlist(&mut self, user: UserId) -> Told {
+    pub(crate) fn leave_waitlist(&mut self, user: UserId) -> Decision {
         let entry = self.sale.waitlist.buyers.get(&user).copied().ok_or_else(|| not_found("waiting list entry"))?;
         match entry.offer {
             Some(hold) => drop(self.release(hold, Actor::User(user))?),
@@ -235,7 +235,7 @@ impl Transaction<'_> {
         position
     }
 
-    /// Lets nobody use this place again. Whoever waits with it comes after everyone who has one.
+    /// Lets nobody use this place again. Anyone who waits with it comes after everyone who has one.
     pub(crate) fn use_up_place(&mut self, position: u64) {
         let Some(user) = self.sale.waitlist.places.get(&position).and_then(|place| place.user) else { return };
         self.set_place(position, Some(ListedPlace { position, user: None }));

@@ -149,11 +149,7 @@ impl Run {
             prop_assert!(!order.is_confirmed() || paid == order.total, "{:?}", order);
             prop_assert!(order.refunded <= order.total, "{:?}", order);
             let left: u64 = order.tickets.iter().filter(|ticket| !ticket.void).map(|ticket| ticket.price).sum();
-            prop_assert!(
-                !order.is_confirmed() || order.total - order.refunded == left,
-                "whole refunds give back what was paid: {:?}",
-                order
-            );
+            prop_assert!(!order.is_confirmed() || order.total - order.refunded == left, "full refunds return what was paid: {:?}", order);
             if let Some(applied) = order.promo.as_ref().filter(|_| order.is_confirmed()) {
                 let code = CODES.iter().position(|code| *code == &*applied.code).unwrap();
                 uses[code] += 1;

@@ -14,7 +14,7 @@ use super::format::{BaseNote, End, Entries, Head, Logged, Manifest, Part, Round,
 use super::reading::{Stored, read_round};
 use super::seal::{self, Sealed};
 use super::status::{Running, Standing};
-use super::target::{Pace, Target, aside};
+use super::target::{Target, Throttle, aside};
 
 /// Maximum size of the entries in a round, and in one frame of it.
 const ROUND_BYTES: usize = 16 * 1024 * 1024;
@@ -75,12 +75,12 @@ pub async fn make(target: &Target, about: &About, backup: BackupId, cut: &Cut, r
 }
 
 /// A full backup that does not exist yet, because its manifest is missing.
-pub struct Begun {
+pub struct PendingBackup {
     chain: Chain,
     manifest: Manifest,
 }
 
-impl Begun {
+impl PendingBackup {
     /// Adds the log up to this cut, and then the manifest.
     ///
     /// # Errors
@@ -98,7 +98,7 @@ impl Begun {
 ///
 /// # Errors
 /// See [`make`].
-pub async fn begin(target: &Target, about: &About, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<Begun> {
+pub async fn begin(target: &Target, about: &About, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<PendingBackup> {
     let groups = cut.groups.len() as u32;
     reading.standing.change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));
     let (mut bases, mut next) = (Vec::new(), BTreeMap::new());
@@ -129,7 +129,7 @@ pub async fn begin(target: &Target, about: &About, backup: BackupId, cut: &Cut, 
         bases,
         first_round: first.hash.to_vec(),
     };
-    Ok(Begun { chain, manifest })
+    Ok(PendingBackup { chain, manifest })
 }
 
 async fn put_base(target: &Target, backup: BackupId, group: GroupId, base: Base, cut: &Cut, reading: &Reading) -> anyhow::Result<BaseNote> {
@@ -137,7 +137,7 @@ async fn put_base(target: &Target, backup: BackupId, group: GroupId, base: Base,
     let at_us = time_of(stamp, cut.until_us, cut.read_us);
     let reading = reading.clone();
     let fill = move |writer: &mut seal::ObjectWriter<'_>| {
-        let mut pace = Pace::new(reading.mib_per_second);
+        let mut pace = Throttle::new(reading.mib_per_second);
         for frame in base.frames()? {
             let frame = frame?;
             writer.frame(&frame)?;
@@ -204,7 +204,8 @@ impl Chain {
     async fn add_round(&mut self, target: &Target, cut: &Cut, number: u64) -> anyhow::Result<Sealed> {
         let (round, frames) = self.collect(cut, number).await?;
         let place = name::round(self.backup, number);
-        let (named, key, first, mut pace) = (place.clone(), target.key().cloned(), round.encode_to_vec(), Pace::new(self.mib_per_second));
+        let (named, key, first, mut pace) =
+            (place.clone(), target.key().cloned(), round.encode_to_vec(), Throttle::new(self.mib_per_second));
         let seal = move || {
             let frames = frames.into_iter().map(|entries| {
                 let frame = entries.encode_to_vec();
@@ -227,7 +228,7 @@ impl Chain {
     /// Reads the entries of the next round.
     async fn collect(&self, cut: &Cut, number: u64) -> anyhow::Result<(Round, Vec<Entries>)> {
         let (mut parts, mut frames, mut room, mut whole) = (Vec::new(), Vec::new(), ROUND_BYTES, true);
-        let mut pace = Pace::new(self.mib_per_second);
+        let mut pace = Throttle::new(self.mib_per_second);
         for (group, reach) in &cut.groups {
             let Some(&first) = self.next.get(group) else { bail!("{} has no group {group}", self.backup) };
             let mut next = first;

@@ -11,7 +11,7 @@ use boxoffice_ledger::queue::{pack, unpack};
 
 use super::format::name;
 use super::seal::{ObjectReader, ObjectWriter};
-use super::target::{Pace, Target};
+use super::target::{Target, Throttle};
 use crate::join_list::{ID_BYTES, JoinLists, is_tile};
 
 /// A queue in the replayed state of a backup.
@@ -42,7 +42,7 @@ pub async fn add(
     read: impl Fn(u64) -> io::Result<Vec<PersonId>> + Send + 'static,
 ) -> anyhow::Result<()> {
     let fill = move |writer: &mut ObjectWriter<'_>| {
-        let mut pace = Pace::new(mib_per_second);
+        let mut pace = Throttle::new(mib_per_second);
         for tile in 0..tree.count().div_ceil(TILE) {
             let ids = read(tile)?;
             if !is_tile(&ids, tile, &tree) {

@@ -134,7 +134,7 @@ impl<M: Machine> Replay for Group<M> {
     }
 
     fn freeze(&self) -> Box<dyn Frozen> {
-        Box::new(Still(self.machine.clone()))
+        Box::new(FrozenMachine(self.machine.clone()))
     }
 }
 
@@ -150,9 +150,9 @@ impl<M> Group<M> {
 }
 
 /// A ledger that is written as a snapshot.
-struct Still<M>(M);
+struct FrozenMachine<M>(M);
 
-impl<M: Machine> Frozen for Still<M> {
+impl<M: Machine> Frozen for FrozenMachine<M> {
     fn write(&mut self, sink: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
         let mut outcome = Ok(());
         self.0.write_snapshot(&mut |frame| {

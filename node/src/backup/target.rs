@@ -230,13 +230,13 @@ pub fn read_key(path: &Path) -> anyhow::Result<Key> {
 }
 
 /// Limits the rate of work by letting its thread sleep.
-pub struct Pace {
+pub struct Throttle {
     bytes_per_second: u64,
     begun: Instant,
     bytes: u64,
 }
 
-impl Pace {
+impl Throttle {
     /// Starts now.
     pub fn new(mib_per_second: u32) -> Self {
         Self { bytes_per_second: u64::from(mib_per_second.max(1)) * 1024 * 1024, begun: Instant::now(), bytes: 0 }

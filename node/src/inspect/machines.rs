@@ -17,7 +17,7 @@ use crate::replica::now_of;
 
 /// A group's ledger, with its position in the log.
 #[derive(Clone, Debug, Default)]
-pub struct Stood<M> {
+pub struct LedgerAt<M> {
     pub machine: M,
     /// Index of the last entry that was applied.
     pub index: u64,
@@ -28,9 +28,9 @@ pub struct Stood<M> {
 /// The ledgers of a cluster.
 #[derive(Default)]
 pub struct Machines {
-    pub catalog: Stood<CatalogLedger>,
-    pub events: BTreeMap<GroupId, Stood<SeatLedger>>,
-    pub users: BTreeMap<GroupId, Stood<AccountLedger>>,
+    pub catalog: LedgerAt<CatalogLedger>,
+    pub events: BTreeMap<GroupId, LedgerAt<SeatLedger>>,
+    pub users: BTreeMap<GroupId, LedgerAt<AccountLedger>>,
 }
 
 impl Machines {
@@ -71,9 +71,9 @@ pub fn counts_of(dir: &DataDir, said: Option<GroupCounts>) -> anyhow::Result<Gro
 ///
 /// # Errors
 /// When the files are damaged, were written by a newer version, or do not go back to `until`.
-pub fn replay<M: Machine>(dir: &DataDir, group: GroupId, until: Until) -> anyhow::Result<Stood<M>> {
+pub fn replay<M: Machine>(dir: &DataDir, group: GroupId, until: Until) -> anyhow::Result<LedgerAt<M>> {
     let mut replay = dir.replay(group, until)?;
-    let mut stood = Stood { machine: M::default(), index: replay.begins().0, applied: 0 };
+    let mut stood = LedgerAt { machine: M::default(), index: replay.begins().0, applied: 0 };
     if let Some(frames) = replay.frames()? {
         stood.machine = read(frames).with_context(|| format!("cannot read the snapshot of group {group}"))?;
     }

@@ -17,7 +17,7 @@ const RECENT: Duration = Duration::from_secs(1);
 
 /// By event and tile.
 #[derive(Default)]
-pub struct Sending(Mutex<BTreeMap<(EventId, u64), Sent>>);
+pub struct TileCache(Mutex<BTreeMap<(EventId, u64), Sent>>);
 
 #[derive(Clone)]
 struct Sent {
@@ -25,7 +25,7 @@ struct Sent {
     ids: Weak<[u8]>,
 }
 
-impl Sending {
+impl TileCache {
     /// The bytes of a tile, if a client is receiving it. An incomplete one may lack those who joined in the last second.
     pub fn get(&self, event: EventId, tile: u64, is_complete: bool) -> Option<Bytes> {
         let Sent { read_at, ids } = self.0.lock().get(&(event, tile)).cloned()?;

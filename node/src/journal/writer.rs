@@ -19,11 +19,11 @@ const ROUND_MAX: usize = 1024;
 const REST: Duration = Duration::from_millis(10);
 
 /// Rows of each group that are not written yet.
-type Gathered = BTreeMap<GroupId, Vec<JournalRow>>;
+type PendingRows = BTreeMap<GroupId, Vec<JournalRow>>;
 
 /// Runs until the journal is dropped.
 pub fn run(items: &Receiver<Item>, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>, waker: &watch::Sender<u64>) {
-    let mut gathered = Gathered::new();
+    let mut gathered = PendingRows::new();
     while let Ok(first) = items.recv() {
         let mut waited_for = false;
         for item in std::iter::once(first).chain(items.try_iter().take(ROUND_MAX)) {
@@ -47,7 +47,7 @@ fn write(group: GroupId, rows: &mut Vec<JournalRow>, journals: &BTreeMap<GroupId
     rows.clear();
 }
 
-fn take(item: Item, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>, gathered: &mut Gathered) {
+fn take(item: Item, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJournal>>>, gathered: &mut PendingRows) {
     let group = item.group();
     let rows = gathered.entry(group).or_default();
     // Everything except an entry without a gap concerns the rows before it, so these are written first.

@@ -25,8 +25,8 @@ impl FileMailer {
 
 #[async_trait]
 impl Mailer for FileMailer {
-    async fn send(&self, letter: Email) -> io::Result<()> {
-        let (dir, text) = (self.dir.clone(), message(&self.from, &letter)?);
+    async fn send(&self, email: Email) -> io::Result<()> {
+        let (dir, text) = (self.dir.clone(), message(&self.from, &email)?);
         tokio::task::spawn_blocking(move || write(&dir, &text)).await.map_err(io::Error::other)?
     }
 }
@@ -47,14 +47,14 @@ fn write(dir: &Path, text: &str) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mail::letters;
+    use crate::mail::templates;
 
     #[tokio::test]
     async fn an_email_becomes_a_complete_file() {
         let dir = std::env::temp_dir().join(format!("boxoffice-mail-{}", new_id::entropy()));
         let mailer = FileMailer::new(dir.clone(), "tickets@example.org".into());
-        mailer.send(letters::reset("ada@example.org".into(), "https://x/#/reset/abc")).await.unwrap();
-        mailer.send(letters::access_ended("bob@example.org".into(), letters::PASSWORD_CHANGED, &[], &[])).await.unwrap();
+        mailer.send(templates::reset("ada@example.org".into(), "https://x/#/reset/abc")).await.unwrap();
+        mailer.send(templates::access_ended("bob@example.org".into(), templates::PASSWORD_CHANGED, &[], &[])).await.unwrap();
         let names: Vec<PathBuf> = fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
         assert!(names.len() == 2 && names.iter().all(|name| name.extension().is_some_and(|kind| kind == "eml")), "{names:?}");
         let mut texts = names.iter().map(|name| fs::read_to_string(name).unwrap());

@@ -15,18 +15,18 @@ const WORD_BYTES_MAX: usize = 45;
 ///
 /// # Errors
 /// [`io::ErrorKind::InvalidInput`] for a control character in a header.
-pub fn message(from: &str, letter: &Email) -> io::Result<String> {
-    if [from, &letter.to, &letter.subject].iter().any(|line| line.chars().any(char::is_control)) {
+pub fn message(from: &str, email: &Email) -> io::Result<String> {
+    if [from, &email.to, &email.subject].iter().any(|line| line.chars().any(char::is_control)) {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, "control character in an e-mail header"));
     }
     let date = jiff::Timestamp::now().strftime("%a, %d %b %Y %H:%M:%S +0000");
     let host = from.rsplit_once('@').map_or("localhost", |(_, host)| host);
-    let body = letter.text.replace('\n', "\r\n");
+    let body = email.text.replace('\n', "\r\n");
     Ok(format!(
         "From: {from}\r\nTo: {}\r\nSubject: {}\r\nDate: {date}\r\nMessage-ID: <{:032x}@{host}>\r\nMIME-Version: 1.0\r\n\
          Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\nAuto-Submitted: auto-generated\r\n\r\n{body}",
-        letter.to,
-        words(&letter.subject),
+        email.to,
+        words(&email.subject),
         new_id::entropy(),
     ))
 }
@@ -52,8 +52,8 @@ mod tests {
 
     #[test]
     fn headers_cannot_be_forged() {
-        let letter = Email { to: "a@b\r\nBcc: all@b".into(), subject: "x".into(), text: String::new() };
-        assert!(message("c@d", &letter).is_err());
+        let email = Email { to: "a@b\r\nBcc: all@b".into(), subject: "x".into(), text: String::new() };
+        assert!(message("c@d", &email).is_err());
     }
 
     #[test]

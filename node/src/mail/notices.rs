@@ -16,7 +16,7 @@ const TICKETS_MAX: usize = 1000;
 
 /// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has the same news. `tickets` is the link to
 /// their tickets.
-pub fn letter(notice: &Notice, ledger: &AccountLedger, event: &EventView, tickets: &str) -> Option<Email> {
+pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, tickets: &str) -> Option<Email> {
     let account = ledger.user(notice.user)?;
     let (name, is_cancelled) = (&event.event.name, is_cancelled(event));
     let order = |order: OrderId| ledger.order(notice.user, order);
@@ -73,7 +73,7 @@ pub fn letter(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
             let text = "The organiser changed an event that you have tickets for. Your tickets stay valid. These are the current details:";
             (format!("Changed: {name}"), format!("{text}\n\n{}{with}", facts(event)))
         }
-        // The other e-mails are in `letters`.
+        // The other e-mails are in `templates`.
         _ => return None,
     };
     let text = format!("{text}\nYour tickets: {tickets}\n");

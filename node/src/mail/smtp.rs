@@ -40,11 +40,11 @@ impl SmtpMailer {
 
 #[async_trait]
 impl Mailer for SmtpMailer {
-    async fn send(&self, letter: Email) -> io::Result<()> {
+    async fn send(&self, email: Email) -> io::Result<()> {
         let invalid = |error: lettre::address::AddressError| io::Error::new(io::ErrorKind::InvalidInput, error);
-        let (from, to) = (self.from.parse().map_err(io::Error::other)?, letter.to.parse().map_err(invalid)?);
+        let (from, to) = (self.from.parse().map_err(io::Error::other)?, email.to.parse().map_err(invalid)?);
         let envelope = Envelope::new(Some(from), vec![to]).map_err(io::Error::other)?;
-        let text = message(&self.from, &letter)?;
+        let text = message(&self.from, &email)?;
         match self.server.send_raw(&envelope, text.as_bytes()).await {
             Ok(_) => Ok(()),
             Err(error) if error.is_permanent() => Err(io::Error::new(io::ErrorKind::PermissionDenied, error)),

@@ -1,7 +1,7 @@
 //! Paces the requests of this node to the payment provider. Requests that a buyer waits for are urgent. The others, such as captures and
-//! refunds, are patient: only one of them at a time competes with the urgent ones.
+//! refunds, run in the background: only one of them at a time competes with the urgent ones.
 //!
-//! The number of concurrent patient requests follows the provider. It grows while responses are quick, and is halved when the provider
+//! The number of concurrent background requests follows the provider. It grows while responses are quick, and is halved when the provider
 //! refuses requests because there are too many, or does not respond.
 
 use std::sync::atomic::Ordering::Relaxed;
@@ -21,11 +21,11 @@ const WAIT_MAX: Duration = Duration::from_secs(5);
 /// An urgent request that waits longer than this is late.
 const LATE: Duration = Duration::from_secs(1);
 
-/// The number of concurrent patient requests at first, and at most.
-const PATIENT_FIRST: usize = 24;
-const PATIENT_MAX: usize = 512;
+/// The number of concurrent background requests at first, and at most.
+const BACKGROUND_FIRST: usize = 24;
+const BACKGROUND_MAX: usize = 512;
 
-/// The number grows when as many requests were answered within this time. Below [`PATIENT_FIRST`], it also grows while responses are slow.
+/// The number grows when as many requests were answered within this time. Below [`BACKGROUND_FIRST`], it also grows with slow responses.
 const QUICK: Duration = Duration::from_secs(1);
 
 /// How long the number does not grow after the provider has refused a request.
@@ -42,16 +42,16 @@ pub struct Pacer {
     /// When the next request is due. Requests wait in line for the lock.
     next: tokio::sync::Mutex<Instant>,
     urgent: Semaphore,
-    /// Patient requests wait in line here before the first of them waits for `next`.
-    patient: tokio::sync::Mutex<()>,
-    /// A patient request has ended.
+    /// Background requests wait in line here before the first of them waits for `next`.
+    background: tokio::sync::Mutex<()>,
+    /// A background request has ended.
     ended: Notify,
     window: Mutex<Window>,
     refused: AtomicU64,
     late: AtomicU64,
 }
 
-/// The number of concurrent patient requests.
+/// The number of concurrent background requests.
 struct Window {
     running: usize,
     most: usize,
@@ -77,9 +77,9 @@ impl Window {
             return;
         }
         let now = Instant::now();
-        let can_grow = self.most < PATIENT_FIRST || now - self.since < QUICK;
+        let can_grow = self.most < BACKGROUND_FIRST || now - self.since < QUICK;
         if can_grow && now >= self.grows_at {
-            self.most = (self.most + self.most.div_ceil(4)).min(PATIENT_MAX);
+            self.most = (self.most + self.most.div_ceil(4)).min(BACKGROUND_MAX);
         }
         (self.answered, self.since) = (0, now);
     }
@@ -102,13 +102,13 @@ impl Pacer {
     #[must_use]
     pub fn new(per_second: Option<u32>) -> Self {
         let now = Instant::now();
-        let window = Window { running: 0, most: PATIENT_FIRST, answered: 0, since: now, halved_at: None, grows_at: now };
+        let window = Window { running: 0, most: BACKGROUND_FIRST, answered: 0, since: now, halved_at: None, grows_at: now };
         Self {
             interval: per_second.and_then(|count| Duration::from_secs(1).checked_div(count)),
             nodes: AtomicU32::new(1),
             next: tokio::sync::Mutex::new(now),
             urgent: Semaphore::new(URGENT_MAX),
-            patient: tokio::sync::Mutex::new(()),
+            background: tokio::sync::Mutex::new(()),
             ended: Notify::new(),
             window: Mutex::new(window),
             refused: AtomicU64::new(0),
@@ -121,8 +121,8 @@ impl Pacer {
         self.nodes.store(u32::try_from(count).unwrap_or(u32::MAX).max(1), Relaxed);
     }
 
-    /// How many patient requests may run at once. Further ones wait.
-    pub fn patient_max(&self) -> usize {
+    /// How many background requests may run at once. Further ones wait.
+    pub fn background_max(&self) -> usize {
         self.window.lock().most
     }
 
@@ -146,9 +146,9 @@ impl Pacer {
         permit.map(|permit| Turn { pacer: self, permit: Some(permit), sent_at: Instant::now() })
     }
 
-    /// Waits until a patient request may be sent.
-    pub async fn patient(&self) -> Turn<'_> {
-        let _first = self.patient.lock().await;
+    /// Waits until a background request may be sent.
+    pub async fn background(&self) -> Turn<'_> {
+        let _first = self.background.lock().await;
         while !self.has_started() {
             self.ended.notified().await;
         }
@@ -191,7 +191,7 @@ impl Turn<'_> {
             }
             // How long an authorization takes depends on the buyer's bank, too.
             _ if self.permit.is_some() => {}
-            None | Some(500..) => window.lock().halve(self.sent_at, PATIENT_FIRST, Duration::ZERO),
+            None | Some(500..) => window.lock().halve(self.sent_at, BACKGROUND_FIRST, Duration::ZERO),
             Some(_) => window.lock().note_answer(),
         }
     }
@@ -222,14 +222,14 @@ mod tests {
     }
 
     async fn capture_in(time: Duration, pacer: &Pacer, status: Option<u16>) {
-        let turn = pacer.patient().await;
+        let turn = pacer.background().await;
         sleep(time).await;
         turn.end(status);
     }
 
     /// Runs as many captures at once as the pacer allows.
     async fn burst(pacer: &Pacer, status: Option<u16>) {
-        join_all((0..pacer.patient_max()).map(|_| capture(pacer, status))).await;
+        join_all((0..pacer.background_max()).map(|_| capture(pacer, status))).await;
     }
 
     /// With 24 captures at once, this would take 14 minutes.
@@ -238,7 +238,7 @@ mod tests {
         let (pacer, begun) = (Pacer::new(None), Instant::now());
         let mut running = FuturesUnordered::new();
         for _ in 0..51_600 {
-            while running.len() >= pacer.patient_max() {
+            while running.len() >= pacer.background_max() {
                 running.next().await;
             }
             running.push(capture(&pacer, Some(200)));
@@ -246,29 +246,29 @@ mod tests {
         while running.next().await.is_some() {}
         let took = begun.elapsed();
         assert!(took > Duration::from_secs(40) && took < Duration::from_secs(60), "{took:?}");
-        assert_eq!((pacer.patient_max(), pacer.limited()), (PATIENT_MAX, (0, 0)));
+        assert_eq!((pacer.background_max(), pacer.limited()), (BACKGROUND_MAX, (0, 0)));
     }
 
     #[tokio::test(start_paused = true)]
     async fn fewer_captures_run_after_refusals_and_lost_responses() {
         let pacer = Pacer::new(None);
         burst(&pacer, Some(200)).await;
-        assert_eq!(pacer.patient_max(), 30);
+        assert_eq!(pacer.background_max(), 30);
         burst(&pacer, None).await;
-        assert_eq!(pacer.patient_max(), PATIENT_FIRST, "single lost responses do not stop the captures");
+        assert_eq!(pacer.background_max(), BACKGROUND_FIRST, "single lost responses do not stop the captures");
         burst(&pacer, Some(429)).await;
-        assert_eq!((pacer.patient_max(), pacer.limited()), (12, (24, 0)), "requests that fail together count once");
+        assert_eq!((pacer.background_max(), pacer.limited()), (12, (24, 0)), "requests that fail together count once");
         burst(&pacer, None).await;
-        assert_eq!(pacer.patient_max(), 12);
+        assert_eq!(pacer.background_max(), 12);
         for _ in 0..8 {
             burst(&pacer, Some(429)).await;
         }
-        assert_eq!(pacer.patient_max(), 1);
+        assert_eq!(pacer.background_max(), 1);
         burst(&pacer, Some(200)).await;
-        assert_eq!(pacer.patient_max(), 1, "the number does not grow at once");
+        assert_eq!(pacer.background_max(), 1, "the number does not grow at once");
         sleep(CALM).await;
         burst(&pacer, Some(200)).await;
-        assert_eq!(pacer.patient_max(), 2);
+        assert_eq!(pacer.background_max(), 2);
     }
 
     #[tokio::test(start_paused = true)]
@@ -277,12 +277,12 @@ mod tests {
         for _ in 0..5 {
             burst(&pacer, Some(429)).await;
         }
-        assert_eq!(pacer.patient_max(), 1);
+        assert_eq!(pacer.background_max(), 1);
         sleep(CALM).await;
         for _ in 0..20 {
-            join_all((0..pacer.patient_max()).map(|_| capture_in(2 * QUICK, &pacer, Some(200)))).await;
+            join_all((0..pacer.background_max()).map(|_| capture_in(2 * QUICK, &pacer, Some(200)))).await;
         }
-        assert_eq!(pacer.patient_max(), PATIENT_FIRST);
+        assert_eq!(pacer.background_max(), BACKGROUND_FIRST);
     }
 
     #[tokio::test(start_paused = true)]

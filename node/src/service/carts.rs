@@ -18,7 +18,7 @@ use boxoffice_ledger::states::{AttemptState, HoldState};
 use boxoffice_raft::crash_point;
 
 pub use drive::is_owned;
-use steps::Went;
+use steps::StepResult;
 
 use super::booking::belongs;
 use super::events::invalid;
@@ -121,8 +121,8 @@ impl Service {
         let (value, revision) = match state {
             AttemptState::RequiresAction => {
                 match self.tell_cart(&cart, CartCommand::Payment { attempt: left, news: PaymentNews::GiveUp }).await {
-                    Went::Moved(moved) => *moved,
-                    Went::Waits | Went::NoAnswer => return Err(refusal),
+                    StepResult::Moved(moved) => *moved,
+                    StepResult::Waits | StepResult::NoAnswer => return Err(refusal),
                 }
             }
             AttemptState::Cancelling | AttemptState::Failed => (cart, revision),

@@ -19,7 +19,7 @@ use boxoffice_ledger::time::Timestamp;
 
 use super::events::{bad_cursor, invalid, need};
 use super::{Applied, Service, asked, refused};
-use crate::mail::letters;
+use crate::mail::templates;
 use crate::new_id;
 
 /// The slot in the ids of venues and performers, which are all in the catalog.
@@ -98,8 +98,8 @@ impl Catalog for Service {
         let owner = self.account_now(cx, owner).await?.ok_or(Failure::NotFound("user"))?;
         let from = self.account_now(cx, caller.user).await?;
         let from = from.as_ref().map_or("The cluster's staff", |account| &account.email);
-        let letter = letters::correction(owner.email.to_string(), &venue.name, from, &text);
-        self.mailer.send(letter).await.map_err(|_| Failure::Overloaded(5000))
+        let message = templates::correction(owner.email.to_string(), &venue.name, from, &text);
+        self.mailer.send(message).await.map_err(|_| Failure::Overloaded(5000))
     }
 
     /// Writes the chunks of the plan first, then the venue with the plan's hash.

@@ -33,7 +33,7 @@ pub struct Scope<'a> {
 }
 
 /// The result of reading a part of a group's changes.
-pub struct Stretch {
+pub struct ChangeBatch {
     /// The matching changes, in order.
     pub items: Vec<ChangeView>,
     /// The position up to which all changes were read.
@@ -124,8 +124,8 @@ impl Service {
     }
 
     /// Reads a group's changes after a position, until `limit` of them match or there are no more.
-    pub async fn stretch(&self, cx: Context, after: ChangeId, scope: &Scope<'_>, limit: usize) -> Answer<Result<Stretch, Gone>> {
-        let mut stretch = Stretch { items: Vec::new(), next: after, is_end: false };
+    pub async fn stretch(&self, cx: Context, after: ChangeId, scope: &Scope<'_>, limit: usize) -> Answer<Result<ChangeBatch, Gone>> {
+        let mut stretch = ChangeBatch { items: Vec::new(), next: after, is_end: false };
         for _ in 0..READS_MAX {
             let (place, applied, feed) = (stretch.next, self.applied(GroupId(after.group)), self.feed.clone());
             let read = tokio::task::spawn_blocking(move || feed.journal().read(place, applied, READ_BYTES)).await;
@@ -144,7 +144,7 @@ impl Service {
                 }
             }
             if is_end {
-                return Ok(Ok(Stretch { is_end: true, ..stretch }));
+                return Ok(Ok(ChangeBatch { is_end: true, ..stretch }));
             }
         }
         Ok(Ok(stretch))

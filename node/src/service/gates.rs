@@ -50,7 +50,7 @@ impl Gates for Service {
         };
         let claim = Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch };
         let ScanInput { gate, nonce, direction, .. } = input;
-        let made = Made { event: &event, gate: &gate, nonce: &nonce, direction, claim: Some(claim), offline_at: None, by };
+        let made = GateScan { event: &event, gate: &gate, nonce: &nonce, direction, claim: Some(claim), offline_at: None, by };
         let applied = self.ticket_write(cx, event.id, made.request(), made.action()).await?;
         let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else { return Err(Failure::Unknown) };
         // The seat of an issued ticket never changes, so this replica is good enough even if it is slightly behind.
@@ -80,7 +80,7 @@ impl Gates for Service {
             let wave = (from..from + apart).map(|at| {
                 let OfflineScan { nonce, at: scanned_at, direction, code } = &scans[at];
                 let (offline_at, claim) = (Some(*scanned_at), claims[at]);
-                let made = Made { event: &event, gate: &gate, nonce, direction: *direction, claim, offline_at, by };
+                let made = GateScan { event: &event, gate: &gate, nonce, direction: *direction, claim, offline_at, by };
                 self.ticket_write(cx, event.id, made.request_of(code), made.action())
             });
             for done in futures::future::join_all(wave).await {
@@ -180,7 +180,7 @@ impl Service {
 }
 
 /// A scan by a gate.
-struct Made<'a> {
+struct GateScan<'a> {
     event: &'a Event,
     gate: &'a str,
     nonce: &'a str,
@@ -190,14 +190,14 @@ struct Made<'a> {
     by: Option<UserId>,
 }
 
-impl Made<'_> {
+impl GateScan<'_> {
     /// The same for every retry of this scan, on any node. Another code with the same nonce gives the same id with another fingerprint,
     /// which the ledger refuses.
     fn request(&self) -> Request {
         self.request_of("")
     }
 
-    /// Like [`Made::request`]; `code` distinguishes codes that could not be verified.
+    /// Like [`GateScan::request`]; `code` distinguishes codes that could not be verified.
     fn request_of(&self, code: &str) -> Request {
         let kind: &[u8] = if self.offline_at.is_some() { b"offline" } else { b"online" };
         let id = self.hash(&[kind, self.gate.as_bytes(), self.nonce.as_bytes()]);

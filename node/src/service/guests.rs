@@ -14,7 +14,7 @@ use super::accounts::shown;
 use super::identity::done_by_link;
 use super::{Service, refused};
 use crate::credentials::{Kind, Named};
-use crate::mail::{Email, Unsent, letters, notices};
+use crate::mail::{Email, Unsent, notices, templates};
 use crate::new_id;
 
 /// Maximum number of a guest's orders in one e-mail.
@@ -105,7 +105,7 @@ impl Service {
     /// When the e-mail could not be written or sent.
     pub async fn mail_new_orders(&self, cx: Context, user: UserId) -> Result<bool, Unsent> {
         let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
-        self.mailer.send(self.guest_letter(cx, &account, letters::ORDERED, account.invited).await?).await?;
+        self.mailer.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;
         Ok(true)
     }
 
@@ -115,23 +115,23 @@ impl Service {
     }
 
     /// The e-mails to the guests with this address, with the links to their tickets.
-    pub(super) async fn guest_letters(&self, cx: Context, email: &str) -> Answer<Vec<Email>> {
+    pub(super) async fn guest_emails(&self, cx: Context, email: &str) -> Answer<Vec<Email>> {
         let mut guests: Vec<Account> = Vec::new();
         for accounts in self.users.values() {
             guests.extend(accounts.read().guests_at(email).take(GUESTS_MAX).cloned());
         }
         guests.sort_by_key(|guest| std::cmp::Reverse(guest.opened_at));
-        let mut letters = Vec::new();
+        let mut messages = Vec::new();
         for guest in guests.iter().take(GUESTS_MAX) {
-            letters.push(self.guest_letter(cx, guest, letters::ASKED, 0).await?);
+            messages.push(self.guest_email(cx, guest, templates::ASKED, 0).await?);
         }
-        Ok(letters)
+        Ok(messages)
     }
 
     /// The e-mail to a guest with the link to their tickets, and all orders except the first `after`.
-    pub(super) async fn guest_letter(&self, cx: Context, guest: &Account, reason: letters::Reason, after: u32) -> Answer<Email> {
+    pub(super) async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> Answer<Email> {
         let link = self.guest_link(cx, guest).await?;
-        Ok(letters::guest_tickets(guest.email.to_string(), reason, &link, &self.orders_after(guest, after)?))
+        Ok(templates::guest_tickets(guest.email.to_string(), reason, &link, &self.orders_after(guest, after)?))
     }
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all access.

@@ -30,11 +30,11 @@ impl Service {
     ///
     /// # Errors
     /// [`Failure::Overloaded`] when too many e-mails are waiting.
-    pub(super) fn mail_for_crowd(&self, letter: Email) -> Answer<()> {
+    pub(super) fn mail_for_crowd(&self, message: Email) -> Answer<()> {
         if self.links_asked.capacity() <= self.links_asked.max_capacity() / 2 {
             return Err(Failure::Overloaded(5000));
         }
-        self.mail_soon(LinkRequest::Written(letter))
+        self.mail_soon(LinkRequest::Written(message))
     }
 
     /// Mails a link. Returns false if there is no account with the address. Runs in a worker, so that its duration reveals nothing to the
@@ -43,14 +43,14 @@ impl Service {
     /// # Errors
     /// When the e-mail could not be written or sent.
     pub async fn mail_link(&self, cx: Context, link: &LinkRequest) -> Result<bool, Unsent> {
-        let letters: Vec<Email> = match link {
-            LinkRequest::Password(email) => self.reset_letter(cx, email).await?.into_iter().collect(),
-            LinkRequest::Tickets(email) => self.guest_letters(cx, email).await?,
-            LinkRequest::Written(letter) => vec![letter.clone()],
+        let messages: Vec<Email> = match link {
+            LinkRequest::Password(email) => self.reset_email(cx, email).await?.into_iter().collect(),
+            LinkRequest::Tickets(email) => self.guest_emails(cx, email).await?,
+            LinkRequest::Written(message) => vec![message.clone()],
         };
-        let is_known = !letters.is_empty();
-        for letter in letters {
-            self.mailer.send(letter).await?;
+        let is_known = !messages.is_empty();
+        for message in messages {
+            self.mailer.send(message).await?;
         }
         Ok(is_known)
     }

@@ -12,13 +12,13 @@ use super::Service;
 use super::events::{invalid, need};
 
 /// How long an upload may wait for a CPU, no matter how long its transfer took.
-const DRAW_PATIENCE: Duration = Duration::from_secs(5);
+const DRAW_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[async_trait]
 impl MediaLibrary for Service {
     async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> Answer<StoredMedia> {
         need(caller, Role::Coordinator)?;
-        let stored = self.media.add(cx.deadline.max(Instant::now() + DRAW_PATIENCE), upload).await?;
+        let stored = self.media.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
         tracing::info!(user = %caller.user, image = %stored.hash, bytes = stored.bytes, "image uploaded");
         Ok(stored)
     }

@@ -73,7 +73,7 @@ use crate::passwords::Passwords;
 use crate::payment::PaymentProvider;
 use crate::payment::pacer::Pacer;
 use crate::replica::Replica;
-use crate::search_index::Searching;
+use crate::search_index::SearchIndex;
 use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
 pub use backups::{BackupJobs, fresh_id as fresh_backup_id};
@@ -109,7 +109,7 @@ pub struct Service {
     pub feed: Arc<Feed>,
     /// Events in each order in which they are listed.
     pub popular: Popular,
-    pub search: Searching,
+    pub search: SearchIndex,
     /// Names of venues and performers, for imports.
     pub names: parking_lot::Mutex<Names>,
     pub media: Arc<Library>,
@@ -142,7 +142,7 @@ pub struct Service {
     /// Sends e-mails.
     pub mailer: Arc<dyn Mailer>,
     /// E-mails about changes that a group may send per minute.
-    pub letters_per_minute: u32,
+    pub emails_per_minute: u32,
     /// Base URL of links in e-mails, without a slash at its end.
     pub links: String,
     /// Links that people asked for. A worker mails them.

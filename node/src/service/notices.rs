@@ -13,7 +13,7 @@ use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::webhooks::Webhook;
 
 use super::{Service, context_of_system};
-use crate::mail::{Email, Unsent, letters, notices};
+use crate::mail::{Email, Unsent, notices, templates};
 
 /// Maximum number of items in an e-mail about what was set up with an account.
 const LISTED_MAX: usize = 30;
@@ -24,27 +24,27 @@ impl Service {
     /// # Errors
     /// When the e-mail could not be written or sent.
     pub async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, Unsent> {
-        let Some(letter) = self.letter(group, notice).await? else { return Ok(false) };
-        self.mailer.send(letter).await?;
+        let Some(message) = self.render(group, notice).await? else { return Ok(false) };
+        self.mailer.send(message).await?;
         Ok(true)
     }
 
-    async fn letter(&self, group: GroupId, notice: &Notice) -> Answer<Option<Email>> {
+    async fn render(&self, group: GroupId, notice: &Notice) -> Answer<Option<Email>> {
         let account = self.accounts(group)?.read().user(notice.user).cloned();
         let Some(account) = account else { return Ok(None) };
         let cx = context_of_system();
         // The e-mail must include the change that it reports, which this node may not have applied yet.
         self.barrier(cx, CATALOG).await?;
-        let Some(event) = notice.event else { return self.letter_about_account(cx, notice, &account).await };
+        let Some(event) = notice.event else { return self.email_about_account(cx, notice, &account).await };
         // The event's group cancels the sale first, and the catalog follows.
         self.barrier(cx, self.event_group(event)).await?;
         match self.event_view(event) {
-            Some(event) => self.letter_about_event(cx, group, notice, &account, &event).await,
+            Some(event) => self.email_about_event(cx, group, notice, &account, &event).await,
             None => Ok(None),
         }
     }
 
-    async fn letter_about_event(
+    async fn email_about_event(
         &self,
         cx: Context,
         group: GroupId,
@@ -59,7 +59,7 @@ impl Service {
                 let offer = accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer.clone());
                 let stands = offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
                 let link = format!("{}/#/tickets/{}", self.links, self.address_token(&to));
-                Ok(stands.then(|| letters::ticket_offered(to, &notices::facts(event), &link)))
+                Ok(stands.then(|| templates::ticket_offered(to, &notices::facts(event), &link)))
             }
             News::SeatsHeld(hold) => {
                 let held = self.seats(event.event.id)?.read().hold(event.event.id, hold);
@@ -67,14 +67,14 @@ impl Service {
                 Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
             }
             News::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
-            News::OfferWithdrawn(_) => Ok(Some(letters::offer_withdrawn(to, &notices::facts(event)))),
+            News::OfferWithdrawn(_) => Ok(Some(templates::offer_withdrawn(to, &notices::facts(event)))),
             News::OfferExpired(ticket) => self.offer_expired(notice, ticket, to, event),
             _ => {
                 let tickets = match account.role {
                     Role::Guest => self.guest_link(cx, account).await?,
                     _ => format!("{}/#/tickets", self.links),
                 };
-                Ok(notices::letter(notice, &accounts.read(), event, &tickets))
+                Ok(notices::render(notice, &accounts.read(), event, &tickets))
             }
         }
     }
@@ -91,27 +91,27 @@ impl Service {
         let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at) else { return Ok(None) };
         let (facts, tickets) = (notices::facts(event), format!("{}/#/tickets", self.links));
         Ok(Some(match &notice.to {
-            Some(_) => letters::offer_expired(to, &facts),
-            None => letters::own_offer_expired(to, &offer.to, &facts, &tickets),
+            Some(_) => templates::offer_expired(to, &facts),
+            None => templates::own_offer_expired(to, &offer.to, &facts, &tickets),
         }))
     }
 
-    async fn letter_about_account(&self, cx: Context, notice: &Notice, account: &Account) -> Answer<Option<Email>> {
+    async fn email_about_account(&self, cx: Context, notice: &Notice, account: &Account) -> Answer<Option<Email>> {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.
-            News::AccessEnded(_) if account.role == Role::Guest => self.guest_letter(cx, account, letters::ENDED, 0).await?,
+            News::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
             News::AccessEnded(ended) => self.access_ended(to, account, ended),
-            News::OfferMade { receiver } => letters::offer_made(to, receiver, &format!("{}/#/account", self.links)),
-            News::EmailChangeAsked { email } => letters::email_changes(to, email),
-            News::WebhookDisabled(webhook) => letters::webhook_given_up(to, &webhook.to_string()),
+            News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/#/account", self.links)),
+            News::EmailChangeAsked { email } => templates::email_changes(to, email),
+            News::WebhookDisabled(webhook) => templates::webhook_given_up(to, &webhook.to_string()),
             _ => return Ok(None),
         }))
     }
 
     fn access_ended(&self, to: String, account: &Account, ended: &AccessEnded) -> Email {
         let AccessEnded { has_new_password, sessions, keys, email_change, had_reset_links, offers } = ended;
-        let why = if *has_new_password { letters::PASSWORD_CHANGED } else { letters::LOGGED_OUT };
+        let why = if *has_new_password { templates::PASSWORD_CHANGED } else { templates::LOGGED_OUT };
         let mut list = Vec::new();
         list.extend((*sessions > 0).then(|| format!("sessions on other devices ({sessions})")));
         list.extend(keys.iter().map(|name| format!("the API key \"{name}\"")));
@@ -119,7 +119,7 @@ impl Service {
         list.extend(had_reset_links.then(|| "links to set a new password".to_owned()));
         list.extend((*offers > 0).then(|| format!("ticket offers that were not accepted yet ({offers})")));
         list.extend(self.paused_webhooks(account.id).iter().map(|hook| format!("the webhook to {}, until you enable it again", hook.url)));
-        letters::access_ended(to, why, &list, &self.set_up_by(account))
+        templates::access_ended(to, why, &list, &self.set_up_by(account))
     }
 
     /// An account's webhooks that may no longer be called.

@@ -26,7 +26,7 @@ use crate::payment::{Charge, Seen, Standing};
 const WRITE_TIME: Duration = Duration::from_secs(2);
 
 /// A payment that this request handles.
-struct Begun {
+struct ActivePayment {
     cx: Context,
     subject: Subject,
     info: HoldInfo,
@@ -34,7 +34,7 @@ struct Begun {
     replayed: bool,
 }
 
-impl Begun {
+impl ActivePayment {
     fn written(&self, value: Payment, revision: Revision) -> Written<Payment> {
         Written { value, revision, replayed: self.replayed }
     }
@@ -76,7 +76,7 @@ impl Checkout for Service {
             SeatOutcome::Confirmed(confirmation) => Ok(Written { value: Payment::Confirmed(confirmation), revision, replayed }),
             SeatOutcome::Paying(info) => {
                 let order = info.order.unwrap_or(order);
-                let begun = Begun { cx, subject: Subject { event, order, attempt }, info, revision, replayed };
+                let begun = ActivePayment { cx, subject: Subject { event, order, attempt }, info, revision, replayed };
                 // These futures are large, and free orders do not need them.
                 if replayed { Box::pin(self.rejoin(begun)).await } else { Box::pin(self.authorize(begun, method)).await }
             }
@@ -143,7 +143,7 @@ impl Service {
     }
 
     /// Authorizes the payment at the provider, and records the answer.
-    async fn authorize(&self, begun: Begun, method: String) -> Answer<Written<Payment>> {
+    async fn authorize(&self, begun: ActivePayment, method: String) -> Answer<Written<Payment>> {
         let charge = Charge {
             attempt: begun.subject.attempt,
             order: begun.subject.order.to_string(),
@@ -169,7 +169,7 @@ impl Service {
     }
 
     /// Records the provider's answer: the order is confirmed, its seats are held again, or the payment is still pending.
-    async fn settle(&self, begun: Begun, (standing, reference): Seen) -> Answer<Written<Payment>> {
+    async fn settle(&self, begun: ActivePayment, (standing, reference): Seen) -> Answer<Written<Payment>> {
         let Subject { event, order, attempt } = begun.subject;
         let total = begun.info.total;
         let (state, action, command) = match &standing {
@@ -216,7 +216,7 @@ impl Service {
     }
 
     /// Handles a retry of a payment: returns the result of the attempt, or continues it.
-    async fn rejoin(&self, begun: Begun) -> Answer<Written<Payment>> {
+    async fn rejoin(&self, begun: ActivePayment) -> Answer<Written<Payment>> {
         let Subject { event, order, attempt } = begun.subject;
         self.barrier(begun.cx, self.event_group(event)).await?;
         let order = self.seats(event)?.read().order(event, order).ok_or(Failure::NotFound("order"))?.order;

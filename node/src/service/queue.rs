@@ -29,11 +29,11 @@ use super::events::{bad_cursor, invalid};
 use super::{Applied, Service, asked, refused};
 use crate::blocking::blocking;
 use crate::join_list::{ID_BYTES, JoinLists, is_kept};
-use crate::mail::letters;
+use crate::mail::templates;
 pub use joins::{Join, Joins};
 
 /// How late the beacon's value can be before people are told.
-const BEACON_PATIENCE: Millis = Millis::from_secs(30);
+const BEACON_GRACE: Millis = Millis::from_secs(30);
 
 /// What a node can tell a person who wants to enter.
 enum Turn {
@@ -187,7 +187,7 @@ impl Queues for Service {
         // The browser does not send the part after the # to any server.
         let address: String = form_urlencoded::byte_serialize(email.as_bytes()).collect();
         let link = format!("{}/event/{event}/wait#email={address}&code={code}", self.links);
-        self.mail_for_crowd(letters::queue_code(email, &name, &code, &link))
+        self.mail_for_crowd(templates::queue_code(email, &name, &code, &link))
     }
 
     async fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Answer<QueuePlace> {
@@ -351,7 +351,7 @@ impl Service {
         if numbers.is_none() || queue.incarnation().0 != incarnation {
             return Err(Failure::Overloaded(1_000));
         }
-        // Whoever joined now would still take part in the draw.
+        // Anyone who joined now would still take part in the draw.
         if queue.state() == QueueState::Joining && now >= queue.terms().closes_at {
             return Err(Failure::Overloaded(CLOSE_DELAY.0));
         }
@@ -440,7 +440,7 @@ fn place_in(queue: &Queue, person: PersonId, numbers: &[u64], incarnation: u64) 
 /// Whether the draw waits for a value of its beacon that should be published.
 fn lacks_beacon(queue: &Queue, now: Timestamp) -> bool {
     let is_waiting = queue.state() == QueueState::Drawing && queue.terms().beacon.is_some();
-    is_waiting && queue.closing().is_some_and(|closing| closing.at.plus(BEACON_DELAY).plus(BEACON_PATIENCE) <= now)
+    is_waiting && queue.closing().is_some_and(|closing| closing.at.plus(BEACON_DELAY).plus(BEACON_GRACE) <= now)
 }
 
 fn draw_view(queue: &Queue) -> DrawView {

@@ -33,14 +33,14 @@ impl Transfers for Service {
         request: Request,
         ticket: TicketId,
         to: String,
-        letter: bool,
+        notify: bool,
     ) -> Answer<Written<Transfer>> {
         let account = self.own_account_now(cx, caller).await?;
         if *account.email == *to {
             return Err(invalid("/to", "own_address", "the ticket already belongs to you"));
         }
         let event = self.event_of_ticket(cx, ticket).await?;
-        let is_silent = (!letter).then_some(true);
+        let is_silent = (!notify).then_some(true);
         let action = TicketAction::Offer { ticket, user: caller.user, to: to.clone(), is_silent };
         let applied = self.ticket_write(cx, event, request, action).await?;
         match applied.outcome {

@@ -41,7 +41,7 @@ const LIST_PAUSE: Duration = Duration::from_secs(5);
 
 /// State of the worker while this node leads.
 #[derive(Default)]
-struct Duty {
+struct LeaderState {
     target: Option<Target>,
     chain: Option<Chain>,
     /// Whether it has looked for an existing backup to extend.
@@ -55,7 +55,7 @@ struct Duty {
 }
 
 pub async fn run(service: Arc<Service>) {
-    let mut duty = Duty::default();
+    let mut duty = LeaderState::default();
     warn_of_own_disk(&service);
     loop {
         tokio::time::sleep(LOOK).await;
@@ -63,7 +63,7 @@ pub async fn run(service: Arc<Service>) {
         if !leads_catalog(&service) {
             if duty.next.is_some() {
                 stand_down(&service);
-                duty = Duty::default();
+                duty = LeaderState::default();
             }
             continue;
         }
@@ -123,7 +123,7 @@ fn stand_down(service: &Service) {
     service.backups.standing.change(|now| (now.since_us, now.chain, now.running) = (None, None, None));
 }
 
-impl Duty {
+impl LeaderState {
     async fn round(&mut self, service: &Service, asked: Option<BackupId>) -> anyhow::Result<()> {
         if self.target.is_none() {
             self.target = Some(Target::of_config(&service.backups.config, &service.backups.data_dir)?);

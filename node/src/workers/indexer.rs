@@ -16,7 +16,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
-use boxoffice_search::{Availability, EventDoc, LocalDay, Prints, SearchError};
+use boxoffice_search::{Availability, EventDoc, Fingerprints, LocalDay, SearchError};
 
 use super::{PAUSE, wake};
 use crate::event_lists::local_time;
@@ -41,11 +41,11 @@ const FAILURES_MAX: u32 = 10;
 const CATCH_UP: Duration = Duration::from_secs(30);
 
 /// The fingerprints of each event in the index.
-type Told = BTreeMap<u128, Prints>;
+type Indexed = BTreeMap<u128, Fingerprints>;
 
 struct Indexer {
     service: Arc<Service>,
-    told: Told,
+    told: Indexed,
     /// Events of which only sales figures changed.
     owed: BTreeSet<EventId>,
     figures_at: Instant,
@@ -59,7 +59,8 @@ pub async fn run(service: Arc<Service>) {
     while group.applied() == 0 || (service.search.index.position() > Some(group.applied()) && started.elapsed() < CATCH_UP) {
         waker().await;
     }
-    let mut indexer = Indexer { service: Arc::clone(&service), told: Told::new(), owed: BTreeSet::new(), figures_at: started, failures: 0 };
+    let mut indexer =
+        Indexer { service: Arc::clone(&service), told: Indexed::new(), owed: BTreeSet::new(), figures_at: started, failures: 0 };
     let mut everything = true;
     loop {
         // Read the position before the catalog: the index may have newer changes than its position says, but must not lack any.
@@ -132,7 +133,7 @@ impl Indexer {
         }
         let service = Arc::clone(&self.service);
         let compared = tokio::task::spawn_blocking(move || -> Result<_, SearchError> {
-            let told: Told = index.prints()?.into_iter().collect();
+            let told: Indexed = index.prints()?.into_iter().collect();
             let mut gone: BTreeSet<u128> = told.keys().copied().collect();
             let mut upserts = Vec::new();
             for event in documents(&service) {
@@ -162,8 +163,8 @@ impl Indexer {
     /// Rebuilds the index. The old one serves until the new one is complete.
     async fn build(&mut self, position: u64) -> Result<bool, SearchError> {
         let service = Arc::clone(&self.service);
-        let built = tokio::task::spawn_blocking(move || -> Result<Told, SearchError> {
-            let mut told = Told::new();
+        let built = tokio::task::spawn_blocking(move || -> Result<Indexed, SearchError> {
+            let mut told = Indexed::new();
             let events = documents(&service).inspect(|event| {
                 told.insert(event.id, event.prints());
             });
@@ -176,7 +177,7 @@ impl Indexer {
 
     async fn write(&mut self, upserts: Vec<EventDoc>, deletes: Vec<u128>, position: u64) -> Result<(), SearchError> {
         let index = self.service.search.index.clone();
-        let prints: Vec<(u128, Prints)> = upserts.iter().map(|event| (event.id, event.prints())).collect();
+        let prints: Vec<(u128, Fingerprints)> = upserts.iter().map(|event| (event.id, event.prints())).collect();
         let gone = deletes.clone();
         let written = tokio::task::spawn_blocking(move || {
             // Until the last part is written, the index keeps its old position.

@@ -23,7 +23,7 @@ const RETRY: Duration = Duration::from_secs(10);
 const MISSES_MAX: u32 = 6;
 
 /// How long a node may take to send a tile.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Pause while a list gets the people of the last entries.
 const MOMENT: Duration = Duration::from_millis(10);
@@ -142,7 +142,7 @@ async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &A
     let (peers, mut have_answered) = (service.raft.blob_peers(), true);
     for peer in peers.others() {
         for tile in wrong.clone() {
-            let Ok(found) = peers.read(peer, tile_name(event, tile), 0, PATIENCE).await else {
+            let Ok(found) = peers.read(peer, tile_name(event, tile), 0, TIMEOUT).await else {
                 // It would not answer for the other tiles either, and each takes as long.
                 have_answered = false;
                 break;

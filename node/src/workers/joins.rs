@@ -39,7 +39,7 @@ async fn add_all(service: &Service, event: EventId, mut joins: Vec<Join>) {
     for Join { person, answer, .. } in joins {
         // Perhaps another node added them before. A node that is behind does not know that place yet, so they ask again.
         let place = places.next().flatten().ok_or(Failure::Unknown);
-        // Whoever gave up does not need an answer.
+        // The request may have timed out.
         let _ = answer.send(failed.get(&person).cloned().map_or(place, Err));
     }
 }

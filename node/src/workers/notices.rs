@@ -23,7 +23,7 @@ const LOOKED_AT: usize = 200;
 
 pub async fn run(service: Arc<Service>, group: GroupId, mail: Mail) {
     let mut round = Round { group, mail, tries: Retries::default(), done: BTreeSet::new() };
-    let rest = Duration::from_secs(60) * AT_ONCE as u32 / service.letters_per_minute.max(1);
+    let rest = Duration::from_secs(60) * AT_ONCE as u32 / service.emails_per_minute.max(1);
     loop {
         tokio::time::sleep(PAUSE).await;
         loop {

@@ -130,7 +130,7 @@ impl Job {
 
 /// The retry schedule of all jobs.
 #[derive(Default)]
-struct Patience {
+struct Schedule {
     entries: BTreeMap<Key, Entry>,
     running: Running,
 }
@@ -139,12 +139,12 @@ struct Patience {
 #[derive(Clone, Copy, Default)]
 struct Running {
     urgent: usize,
-    patient: usize,
+    background: usize,
 }
 
 impl Running {
     fn of(&mut self, is_urgent: bool) -> &mut usize {
-        if is_urgent { &mut self.urgent } else { &mut self.patient }
+        if is_urgent { &mut self.urgent } else { &mut self.background }
     }
 }
 
@@ -158,9 +158,9 @@ struct Entry {
     is_urgent: bool,
 }
 
-impl Patience {
-    /// The jobs that are due and may run. Marks them as running. `patient_max` limits those that are not urgent.
-    fn due(&mut self, jobs: Vec<Job>, patient_max: usize, now: Instant, steady: Steady) -> Vec<Job> {
+impl Schedule {
+    /// The jobs that are due and may run. Marks them as running. `background_max` limits those that are not urgent.
+    fn due(&mut self, jobs: Vec<Job>, background_max: usize, now: Instant, steady: Steady) -> Vec<Job> {
         let mut due = Vec::new();
         for job in jobs {
             let (stage, free_at, is_urgent) = (job.stage(), job.free_at(steady), job.is_urgent());
@@ -169,7 +169,7 @@ impl Patience {
             if entry.stage != stage && !entry.is_running {
                 *entry = fresh();
             }
-            let (running, most) = (self.running.of(is_urgent), if is_urgent { URGENT_MAX } else { patient_max });
+            let (running, most) = (self.running.of(is_urgent), if is_urgent { URGENT_MAX } else { background_max });
             if !entry.is_running && entry.next <= now && *running < most {
                 entry.is_running = true;
                 *running += 1;
@@ -210,21 +210,21 @@ impl Patience {
     }
 
     /// When the next job is due. Jobs that wait for others to complete are not included, because that starts a new pass anyway.
-    fn next(&self, patient_max: usize) -> Option<Instant> {
-        let Running { urgent, patient } = self.running;
-        let has_room = |entry: &Entry| if entry.is_urgent { urgent < URGENT_MAX } else { patient < patient_max };
+    fn next(&self, background_max: usize) -> Option<Instant> {
+        let Running { urgent, background } = self.running;
+        let has_room = |entry: &Entry| if entry.is_urgent { urgent < URGENT_MAX } else { background < background_max };
         self.entries.values().filter(|entry| !entry.is_running && has_room(entry)).map(|entry| entry.next).min()
     }
 }
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let mut patience = Patience::default();
+    let mut schedule = Schedule::default();
     let mut running: FuturesUnordered<BoxFuture<'static, (Key, Step)>> = FuturesUnordered::new();
     let (mut looked_at, mut looks, mut has_moved) = (Instant::now(), 0_u64, false);
     loop {
-        let (is_full, now) = (patience.running.urgent >= URGENT_MAX, Instant::now());
-        let patient_max = service.pacer.patient_max();
-        let next = if has_moved { Some(now) } else { patience.next(patient_max) };
+        let (is_full, now) = (schedule.running.urgent >= URGENT_MAX, Instant::now());
+        let background_max = service.pacer.background_max();
+        let next = if has_moved { Some(now) } else { schedule.next(background_max) };
         let pause = next.map_or(PAUSE, |next| next.saturating_duration_since(now).min(PAUSE));
         let waker = service.feed.wakers(group).map(|wakers| &wakers.attempts);
         let rung = async {
@@ -240,23 +240,23 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             biased;
             () = rung => {}
             Some((key, step)) = running.next(), if !running.is_empty() => {
-                patience.done(key, step, Instant::now());
+                schedule.done(key, step, Instant::now());
                 has_moved |= step == Step::Moved;
                 continue;
             }
         }
         (looked_at, has_moved) = (Instant::now(), false);
         if !leads(&service, group) {
-            patience.entries.retain(|_, entry| entry.is_running);
+            schedule.entries.retain(|_, entry| entry.is_running);
             continue;
         }
         looks += 1;
-        let owed = if looks.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_OFTEN + patience.running.patient };
+        let owed = if looks.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_OFTEN + schedule.running.background };
         let jobs = jobs(&service, group, owed);
         if jobs.iter().filter(|job| !job.is_urgent()).count() < owed {
-            patience.forget_others(&jobs);
+            schedule.forget_others(&jobs);
         }
-        for job in patience.due(jobs, patient_max, Instant::now(), service.steady(group)) {
+        for job in schedule.due(jobs, background_max, Instant::now(), service.steady(group)) {
             let (service, key) = (Arc::clone(&service), job.key());
             running.push(async move { (key, job.step(&service).await) }.boxed());
         }
@@ -304,25 +304,25 @@ mod tests {
     const AT: Steady = Steady(AT_MS * 1000);
 
     /// How many captures and refunds may run.
-    const PATIENT_MAX: usize = 24;
+    const BACKGROUND_MAX: usize = 24;
 
-    fn count(patience: &mut Patience, job: Job, now: Instant) -> usize {
-        patience.due(vec![job], PATIENT_MAX, now, AT).len()
+    fn count(schedule: &mut Schedule, job: Job, now: Instant) -> usize {
+        schedule.due(vec![job], BACKGROUND_MAX, now, AT).len()
     }
 
     #[test]
     fn jobs_without_progress_are_retried_less_and_less_often() {
         for (step, most) in [(Step::Waits, WAIT_MAX), (Step::NoAnswer, NO_ANSWER_MAX.1)] {
-            let (mut patience, mut now) = (Patience::default(), Instant::now());
+            let (mut schedule, mut now) = (Schedule::default(), Instant::now());
             let job = || Job::Backlog(EventId(1));
             let mut waits = Vec::new();
             for _ in 0..=LOST_TRIES {
-                assert_eq!(count(&mut patience, job(), now), 1);
-                assert_eq!(count(&mut patience, job(), now), 0, "it runs already");
-                patience.done(job().key(), step, now);
-                let next = patience.next(PATIENT_MAX).unwrap();
+                assert_eq!(count(&mut schedule, job(), now), 1);
+                assert_eq!(count(&mut schedule, job(), now), 0, "it runs already");
+                schedule.done(job().key(), step, now);
+                let next = schedule.next(BACKGROUND_MAX).unwrap();
                 waits.push(next - now);
-                assert_eq!(count(&mut patience, job(), now), 0, "it waits");
+                assert_eq!(count(&mut schedule, job(), now), 0, "it waits");
                 now = next;
             }
             let last = *waits.last().unwrap();
@@ -330,73 +330,73 @@ mod tests {
             if step == Step::NoAnswer {
                 assert!(waits[..LOST_TRIES as usize].iter().sum::<Duration>() < Duration::from_secs(35), "{waits:?}");
             }
-            assert_eq!(count(&mut patience, job(), now), 1);
-            patience.done(job().key(), Step::Moved, now);
-            assert_eq!(count(&mut patience, job(), now), 1, "what comes after it is due at once");
+            assert_eq!(count(&mut schedule, job(), now), 1);
+            schedule.done(job().key(), Step::Moved, now);
+            assert_eq!(count(&mut schedule, job(), now), 1, "what comes after it is due at once");
         }
     }
 
     #[test]
     fn a_provider_that_answers_again_is_asked_soon() {
-        let (mut patience, now) = (Patience::default(), Instant::now());
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
         let job = || Job::Backlog(EventId(1));
         for _ in 0..20 {
-            patience.due(vec![job()], PATIENT_MAX, now + Duration::from_secs(3600), AT);
-            patience.done(job().key(), Step::NoAnswer, now);
+            schedule.due(vec![job()], BACKGROUND_MAX, now + Duration::from_secs(3600), AT);
+            schedule.done(job().key(), Step::NoAnswer, now);
         }
-        assert_eq!(count(&mut patience, job(), now + Duration::from_secs(3600)), 1);
-        patience.done(job().key(), Step::Waits, now);
-        assert_eq!(patience.next(PATIENT_MAX), Some(now + RETRY));
+        assert_eq!(count(&mut schedule, job(), now + Duration::from_secs(3600)), 1);
+        schedule.done(job().key(), Step::Waits, now);
+        assert_eq!(schedule.next(BACKGROUND_MAX), Some(now + RETRY));
     }
 
     #[test]
     fn a_job_at_a_new_stage_is_due_at_once() {
-        let (mut patience, now) = (Patience::default(), Instant::now());
-        assert_eq!(count(&mut patience, attempt(1, AttemptState::Unknown, 0), now), 1);
-        patience.done(Key::Attempt(AttemptId(1)), Step::Waits, now);
-        assert_eq!(count(&mut patience, attempt(1, AttemptState::Unknown, 0), now), 0);
-        assert_eq!(count(&mut patience, attempt(1, AttemptState::Authorized, 0), now), 1);
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 1);
+        schedule.done(Key::Attempt(AttemptId(1)), Step::Waits, now);
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 0);
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Authorized, 0), now), 1);
     }
 
     #[test]
     fn a_fresh_attempt_belongs_to_its_request() {
-        let (mut patience, now) = (Patience::default(), Instant::now());
-        assert_eq!(count(&mut patience, attempt(1, AttemptState::Created, AT_MS), now), 0);
-        let free = patience.next(PATIENT_MAX).unwrap() - now;
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Created, AT_MS), now), 0);
+        let free = schedule.next(BACKGROUND_MAX).unwrap() - now;
         assert!(free > Duration::from_secs(8) && free <= Duration::from_secs(11), "{free:?}");
-        assert_eq!(count(&mut patience, attempt(2, AttemptState::Created, AT_MS - EDGE_OWNS_MS - 1), now), 1);
-        assert_eq!(count(&mut patience, attempt(3, AttemptState::Unknown, AT_MS), now), 1);
+        assert_eq!(count(&mut schedule, attempt(2, AttemptState::Created, AT_MS - EDGE_OWNS_MS - 1), now), 1);
+        assert_eq!(count(&mut schedule, attempt(3, AttemptState::Unknown, AT_MS), now), 1);
     }
 
     #[test]
     fn captures_and_pinned_seats_do_not_wait_for_each_other() {
-        let (mut patience, now) = (Patience::default(), Instant::now());
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
         let captures = || (0..100).map(|number| attempt(number, AttemptState::Authorized, 0));
         let pinned = || (200..300).map(|number| attempt(number, AttemptState::Unknown, 0));
-        let first = patience.due(captures().collect(), PATIENT_MAX, now, AT);
-        assert_eq!(first.len(), PATIENT_MAX);
-        let second = patience.due(captures().chain(pinned()).collect(), PATIENT_MAX, now, AT);
+        let first = schedule.due(captures().collect(), BACKGROUND_MAX, now, AT);
+        assert_eq!(first.len(), BACKGROUND_MAX);
+        let second = schedule.due(captures().chain(pinned()).collect(), BACKGROUND_MAX, now, AT);
         assert_eq!(second.len(), URGENT_MAX);
         assert!(second.iter().all(Job::is_urgent));
-        assert_eq!(patience.next(PATIENT_MAX), None, "all others wait for these, not for time");
-        patience.done(first[0].key(), Step::Moved, now);
-        assert_eq!(patience.next(PATIENT_MAX), Some(now));
-        assert_eq!(patience.due(captures().collect(), PATIENT_MAX, now, AT).len(), 1);
-        assert_eq!(patience.due(captures().collect(), 2 * PATIENT_MAX, now, AT).len(), PATIENT_MAX, "the provider is quick");
+        assert_eq!(schedule.next(BACKGROUND_MAX), None, "all others wait for these, not for time");
+        schedule.done(first[0].key(), Step::Moved, now);
+        assert_eq!(schedule.next(BACKGROUND_MAX), Some(now));
+        assert_eq!(schedule.due(captures().collect(), BACKGROUND_MAX, now, AT).len(), 1);
+        assert_eq!(schedule.due(captures().collect(), 2 * BACKGROUND_MAX, now, AT).len(), BACKGROUND_MAX, "the provider is quick");
     }
 
     #[test]
     fn concurrency_is_limited_and_complete_jobs_are_removed() {
-        let (mut patience, now) = (Patience::default(), Instant::now());
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
         let jobs = |range: std::ops::Range<u128>| range.map(|number| attempt(number, AttemptState::Unknown, 0)).collect::<Vec<_>>();
         let all = URGENT_MAX as u128 + 5;
-        assert_eq!(patience.due(jobs(0..all), PATIENT_MAX, now, AT).len(), URGENT_MAX);
-        (0..5).for_each(|number| patience.done(Key::Attempt(AttemptId(number)), Step::Moved, now));
-        assert_eq!(patience.due(jobs(5..all), PATIENT_MAX, now, AT).len(), 5);
-        (5..all).for_each(|number| patience.done(Key::Attempt(AttemptId(number)), Step::Waits, now));
-        patience.forget_others(&jobs(8..9));
-        assert_eq!(patience.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);
-        patience.forget_others(&[]);
-        assert!(patience.entries.is_empty());
+        assert_eq!(schedule.due(jobs(0..all), BACKGROUND_MAX, now, AT).len(), URGENT_MAX);
+        (0..5).for_each(|number| schedule.done(Key::Attempt(AttemptId(number)), Step::Moved, now));
+        assert_eq!(schedule.due(jobs(5..all), BACKGROUND_MAX, now, AT).len(), 5);
+        (5..all).for_each(|number| schedule.done(Key::Attempt(AttemptId(number)), Step::Waits, now));
+        schedule.forget_others(&jobs(8..9));
+        assert_eq!(schedule.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);
+        schedule.forget_others(&[]);
+        assert!(schedule.entries.is_empty());
     }
 }

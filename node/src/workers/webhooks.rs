@@ -38,12 +38,12 @@ const PAUSE_MS: u64 = 1_000;
 const PAUSE_MS_MAX: u64 = 3_600_000;
 
 /// For each webhook its cursor, and the position up to which no later change matches.
-type Ahead = Arc<Mutex<BTreeMap<WebhookId, (ChangeId, ChangeId)>>>;
+type SkipRanges = Arc<Mutex<BTreeMap<WebhookId, (ChangeId, ChangeId)>>>;
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut news = service.feed.journal().news();
     let mut pumps: BTreeMap<WebhookId, JoinHandle<()>> = BTreeMap::new();
-    let ahead = Ahead::default();
+    let ahead = SkipRanges::default();
     loop {
         let _ = tokio::time::timeout(PAUSE, news.changed()).await;
         tokio::time::sleep(REST).await;
@@ -59,7 +59,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             if pumps.contains_key(&webhook.id) || start >= service.newest_change(group) {
                 continue;
             }
-            let pump = Pump { service: Arc::clone(&service), webhook: Arc::clone(&webhook), cursor, ahead: Arc::clone(&ahead) };
+            let pump = Dispatcher { service: Arc::clone(&service), webhook: Arc::clone(&webhook), cursor, ahead: Arc::clone(&ahead) };
             pumps.insert(webhook.id, tokio::spawn(pump.run(start)));
         }
     }
@@ -85,20 +85,20 @@ fn is_due(next_try: Timestamp, now: Timestamp) -> bool {
 }
 
 /// Delivers some of a group's changes to one webhook.
-struct Pump {
+struct Dispatcher {
     service: Arc<Service>,
     webhook: Arc<Webhook>,
     cursor: Arc<WebhookCursor>,
-    ahead: Ahead,
+    ahead: SkipRanges,
 }
 
 /// The result of sending a change.
-struct Told {
+struct SendResult {
     id: ChangeId,
     delivery: WebhookDelivery,
 }
 
-impl Pump {
+impl Dispatcher {
     async fn run(self, start: ChangeId) {
         let stretch = self.service.stretch(context(), start, &scope_of(&self.webhook), DELIVERIES_MAX).await;
         match stretch {
@@ -120,7 +120,7 @@ impl Pump {
     }
 
     /// Sends each event's changes in order, and several events concurrently. After a failure no further changes of that event are sent.
-    async fn tell(&self, items: &[ChangeView]) -> Vec<Told> {
+    async fn tell(&self, items: &[ChangeView]) -> Vec<SendResult> {
         let mut by_event: BTreeMap<_, Vec<&ChangeView>> = BTreeMap::new();
         for item in items {
             by_event.entry(event_of(&item.change)).or_default().push(item);
@@ -131,7 +131,7 @@ impl Pump {
                 let name = item.id.to_string();
                 let sent = self.service.call_webhook(&self.webhook, &name, message(item)).await;
                 let taken = sent.is_taken();
-                told.push(Told { id: item.id, delivery: self.delivery(name, kind(&item.change).unwrap_or_default(), sent) });
+                told.push(SendResult { id: item.id, delivery: self.delivery(name, kind(&item.change).unwrap_or_default(), sent) });
                 if !taken {
                     break;
                 }
@@ -144,7 +144,7 @@ impl Pump {
     }
 
     /// Moves the cursor up to the first change that did not arrive.
-    async fn settle(&self, items: &[ChangeView], told: Vec<Told>, next: ChangeId) {
+    async fn settle(&self, items: &[ChangeView], told: Vec<SendResult>, next: ChangeId) {
         let arrived = |id: ChangeId| told.iter().any(|one| one.id == id && one.delivery.error.is_empty());
         let missing = items.iter().position(|item| !arrived(item.id));
         let to = match missing {

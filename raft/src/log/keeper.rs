@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use super::segments::{Making, PIECE};
+use super::segments::{PIECE, PendingSegment};
 use super::shared::{LoopGuard, Shared};
 use super::stats::add;
 use super::types::LogError;
@@ -16,7 +16,7 @@ const SPARES: u64 = 1;
 /// The second loop of the log.
 pub(super) struct Keeper {
     shared: Arc<Shared>,
-    making: Option<Making>,
+    making: Option<PendingSegment>,
     _running: LoopGuard,
 }
 

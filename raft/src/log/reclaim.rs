@@ -63,12 +63,12 @@ impl Writer {
         }
         let options = &self.shared.options;
         let (_, bytes, _) = self.shared.segments.totals();
-        let patience = (options.reclaim_bytes / 4).max(options.segment_bytes);
+        let slack = (options.reclaim_bytes / 4).max(options.segment_bytes);
         let Some(oldest) = self.shared.segments.oldest().filter(|oldest| *oldest != self.active.number) else { return Ok(false) };
         let size = self.shared.segments.get(oldest).map_or(0, |segment| segment.bytes);
         let alive: u64 = self.groups.values().flat_map(|durable| durable.extents()).map(|extent| extent.bytes).sum();
         let helps = self.live_bytes(oldest) <= size / 2 || alive <= options.reclaim_bytes / 2;
-        if bytes <= options.reclaim_bytes + patience || !helps {
+        if bytes <= options.reclaim_bytes + slack || !helps {
             return Ok(false);
         }
         let moves = self.gather(oldest);

@@ -197,14 +197,14 @@ impl Segments {
     }
 
     /// Starts to create a file of zeros.
-    pub fn make(&self, bytes: u64) -> Result<Making, LogError> {
+    pub fn make(&self, bytes: u64) -> Result<PendingSegment, LogError> {
         let path = self.spare_path(&mut self.inner.lock()).with_extension("tmp");
         let file = self.disk.create(&path).map_err(|error| LogError::io("create", &path, error))?;
-        Ok(Making { disk: Arc::clone(&self.disk), path, file: Some(file), written: 0, bytes })
+        Ok(PendingSegment { disk: Arc::clone(&self.disk), path, file: Some(file), written: 0, bytes })
     }
 
     /// Completes a file of zeros and adds it as a spare.
-    pub fn add_spare(&self, making: Making) -> Result<(), LogError> {
+    pub fn add_spare(&self, making: PendingSegment) -> Result<(), LogError> {
         let path = making.path.with_extension("log");
         let segment = making.finish(&path)?;
         self.sync_names()?;
@@ -214,7 +214,7 @@ impl Segments {
 }
 
 /// A file that is being filled with zeros. It is deleted if it is dropped before it is complete.
-pub(super) struct Making {
+pub(super) struct PendingSegment {
     disk: Arc<dyn Disk>,
     path: PathBuf,
     file: Option<Box<dyn DiskFile>>,
@@ -222,7 +222,7 @@ pub(super) struct Making {
     bytes: u64,
 }
 
-impl Making {
+impl PendingSegment {
     /// Writes the next piece. True when the file is complete. Every eighth piece is synced, so that the kernel never has much to write at
     /// once.
     pub fn step(&mut self) -> Result<bool, LogError> {
@@ -250,7 +250,7 @@ impl Making {
     }
 }
 
-impl Drop for Making {
+impl Drop for PendingSegment {
     fn drop(&mut self) {
         if self.file.is_some()
             && let Err(error) = self.disk.remove(&self.path)

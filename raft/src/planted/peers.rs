@@ -58,9 +58,9 @@ impl Peers for PlantedPeers {
 }
 
 impl PlantedPeers {
-    /// Calls a peer. Returns `otherwise` if the call fails or takes longer than `patience`.
-    async fn call_or(&self, otherwise: PeerReply, patience: Duration, lane: Lane, request: PeerRequest) -> PeerReply {
-        match timeout(patience, self.0.call(lane, request)).await {
+    /// Calls a peer. Returns `otherwise` if the call fails or takes longer than `time_limit`.
+    async fn call_or(&self, otherwise: PeerReply, time_limit: Duration, lane: Lane, request: PeerRequest) -> PeerReply {
+        match timeout(time_limit, self.0.call(lane, request)).await {
             Ok(Ok(reply)) => reply,
             Ok(Err(_)) | Err(_) => otherwise,
         }

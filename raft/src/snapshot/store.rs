@@ -168,7 +168,7 @@ impl Store {
     }
 
     /// Sets how long the store waits for followers that read nothing.
-    pub fn patient(self, idle_max: Duration) -> Self {
+    pub fn with_idle_max(self, idle_max: Duration) -> Self {
         Self { idle_max, ..self }
     }
 

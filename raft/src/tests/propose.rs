@@ -11,7 +11,7 @@ use super::cluster::{Cluster, SOON, eventually, quick, sum, undisturbed};
 use crate::error::ProposeError;
 use crate::options::Tuning;
 use crate::proto::request;
-use crate::queue::Asked;
+use crate::queue::Proposal;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_command_is_executed_through_any_node() {
@@ -63,12 +63,12 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
         cluster.wires.isolate(leader);
         let group = cluster.group(leader, 0);
         let waiting = parking_lot::Mutex::new(Vec::new());
-        let asked = || Asked { command: Bytes::from_static(b"+1"), deadline: far, request: RequestTag::NONE, resets_time: false };
+        let proposal = || Proposal { command: Bytes::from_static(b"+1"), deadline: far, request: RequestTag::NONE, resets_time: false };
         // A leader without its peers commits nothing. Once the maximum number of batches is in flight, further commands stay in the queue.
-        let fill = || group.core.queue.push(asked()).map(|more| waiting.lock().push(more));
+        let fill = || group.core.queue.push(proposal()).map(|more| waiting.lock().push(more));
         eventually("its flights to fill", || {
             let _ = fill();
-            !group.core.queue.has_free_flight()
+            !group.core.queue.has_free_slot()
         })
         .await;
         while fill().is_ok() {}

@@ -50,7 +50,7 @@ impl Peer for Exchange {
     async fn exchange(&self, request: Request<Streaming<proto::Frame>>) -> Result<Response<Self::ExchangeStream>, Status> {
         let caller = request.extensions().get::<Caller>().cloned().ok_or_else(|| Status::unauthenticated("the caller is unknown"))?;
         let (answers, mut outgoing) = mpsc::channel(CALLS_MAX);
-        let line = Line { caller, acceptor: self.acceptor.clone(), service: self.service.clone(), answers };
+        let line = CallStream { caller, acceptor: self.acceptor.clone(), service: self.service.clone(), answers };
         line.check_trust()?;
         tokio::spawn(line.read(request.into_inner()));
         Ok(Response::new(Box::pin(futures::stream::poll_fn(move |context| outgoing.poll_recv(context)))))
@@ -58,14 +58,14 @@ impl Peer for Exchange {
 }
 
 /// One stream of a peer's calls.
-struct Line {
+struct CallStream {
     caller: Caller,
     acceptor: PeerAcceptor,
     service: Arc<dyn PeerService>,
     answers: mpsc::Sender<Result<proto::Frame, Status>>,
 }
 
-impl Line {
+impl CallStream {
     /// Reads calls until the peer closes the stream, the stream breaks, or the peer is no longer trusted.
     async fn read(self, mut calls: Streaming<proto::Frame>) {
         let room = Arc::new(Semaphore::new(CALLS_MAX));

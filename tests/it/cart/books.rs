@@ -8,7 +8,7 @@ use boxoffice_tests::http::Client;
 use boxoffice_tests::shop;
 use serde_json::{Value, json};
 
-use super::{Held, PATIENCE, Shop, items, orders};
+use super::{Held, Shop, TIMEOUT, items, orders};
 
 /// Concurrent buyers, and carts per buyer. Together they need no more seats than an event has.
 const BUYERS: u32 = 4;
@@ -50,7 +50,7 @@ impl Shop {
             self.cluster.kill(node);
             tokio::time::sleep(AWAY).await;
             self.cluster.spawn(node).expect("the node starts");
-            shop::eventually("the node", PATIENCE, async || self.cluster.is_ready(node).then_some(())).await;
+            shop::eventually("the node", TIMEOUT, async || self.cluster.is_ready(node).then_some(())).await;
         }
         self.cluster.provider().kill();
         tokio::time::sleep(AWAY).await;
@@ -59,7 +59,7 @@ impl Shop {
 
     /// Waits until a cart is settled. Accepts the payment if the buyer has to go to the bank.
     async fn at_rest(&self, buyer: &Client, cart: &str) -> Value {
-        shop::eventually("a cart at rest", 2 * PATIENCE, async || {
+        shop::eventually("a cart at rest", 2 * TIMEOUT, async || {
             let seen = buyer.try_get(cart).await.ok().filter(|reply| reply.status == 200)?.body;
             if let Some(url) = seen["next_action"]["url"].as_str() {
                 let _ = self.cluster.provider().try_act(url, true).await;
@@ -75,7 +75,7 @@ impl Shop {
     async fn taken_for(&self, cart: &Value) -> u64 {
         let mut taken = 0;
         for order in orders(cart) {
-            let order = shop::eventually("an order at rest", PATIENCE, async || {
+            let order = shop::eventually("an order at rest", TIMEOUT, async || {
                 let seen = self.coordinator.try_get(&format!("/order/{order}")).await.ok().filter(|reply| reply.status == 200)?.body;
                 matches!(seen["payment"].as_str(), Some("captured" | "capture_failed")).then_some(seen)
             })

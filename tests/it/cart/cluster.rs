@@ -4,7 +4,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::shop;
 use serde_json::json;
 
-use super::{PATIENCE, Shop, hold, open_cart, orders};
+use super::{Shop, TIMEOUT, hold, open_cart, orders};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_events_are_paid_together_from_any_node() {
@@ -25,7 +25,7 @@ async fn two_events_are_paid_together_from_any_node() {
             shop.captured(&order).await;
         }
     }
-    let (tickets, _) = shop::eventually("six tickets", PATIENCE, async || {
+    let (tickets, _) = shop::eventually("six tickets", TIMEOUT, async || {
         let found = shop::tickets(&someone).await;
         (found.0.len() == 6 && found.1).then_some(found)
     })

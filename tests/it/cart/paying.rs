@@ -6,7 +6,7 @@ use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
-use super::{PATIENCE, PRICES, Shop, hold, items, open_cart, orders};
+use super::{PRICES, Shop, TIMEOUT, hold, items, open_cart, orders};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_double_click_pays_once() {
@@ -145,7 +145,7 @@ async fn deleting_a_cart_during_the_payment_charges_nothing() {
     assert!(late.status >= 400, "{}", late.text);
     shop.compare(&cart, 0, 0).await;
     assert_eq!(shop.at_provider(&cart).await[0]["status"], "canceled");
-    assert_eq!(shop.throw_away(&cart).await, 204, "once more changes nothing");
+    assert_eq!(shop.throw_away(&cart).await, 204, "a repeat changes nothing");
     // The holds can be added to another cart.
     let cart = open_cart(&shop.buyer, &held).await;
     let _ = shop.pay(&cart, "pm_test_ok").await.expect(200);
@@ -173,7 +173,7 @@ async fn a_reservation_that_cannot_be_captured_cancels_all_orders() {
     }
     shop.compare(&cart, 0, 0).await;
     for event in &shop.events {
-        shop::eventually("the seat to be on sale again", PATIENCE, async || {
+        shop::eventually("the seat to be on sale again", TIMEOUT, async || {
             (shop::seat_states(&shop.buyer, event, 20).await[8] == 0).then_some(())
         })
         .await;

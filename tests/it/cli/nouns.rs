@@ -122,7 +122,7 @@ fn events_are_listed_and_found() {
     let terms = shop::Terms { name: "Zymurgy Zealots".into(), ..shop::Terms::free(3) };
     let event = runtime.block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms));
     let anybody = Caller { endpoint: cluster.url(1), ..Caller::default() };
-    let found = runtime.block_on(shop::eventually("the event in the index", boxoffice_tests::http::PATIENCE, async || {
+    let found = runtime.block_on(shop::eventually("the event in the index", boxoffice_tests::http::TIMEOUT, async || {
         let found = anybody.json(&["event", "search", "zymurgy"]);
         found["data"][0]["id"].as_str().map(str::to_owned)
     }));

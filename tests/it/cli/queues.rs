@@ -1,7 +1,7 @@
 //! The commands for queues. `crate::queue` has the verification of a whole draw.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::PATIENCE;
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::people::new_email;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -32,7 +32,7 @@ async fn staff_run_a_queue_from_the_command_line() {
     assert!(stranger.refused(5, &[&["queue", "pause", &event][..], &reason].concat()).contains("unauthenticated"));
     assert!(staff.refused(1, &["queue", "beacon", "--yes", &event, "07ab"]).contains("has no beacon"));
     staff.ok(&[&["queue", "bypass", &event, "--email", &new_email("ida")][..], &reason].concat());
-    shop::eventually("the bypass", PATIENCE, async || {
+    shop::eventually("the bypass", TIMEOUT, async || {
         let status = staff.json(&["queue", "show", "--staff", &event]);
         (status["bypasses"] == 1).then_some(())
     })
@@ -51,7 +51,7 @@ async fn staff_run_a_queue_from_the_command_line() {
     let drain = [&["queue", "drain", &event][..], &reason].concat();
     assert!(staff.refused(1, &drain).contains("--yes"));
     staff.ok(&[&drain[..], &["--yes"]].concat());
-    shop::eventually("the drained queue", PATIENCE, async || {
+    shop::eventually("the drained queue", TIMEOUT, async || {
         let state = stranger.json(&["queue", "show", &event]);
         (state["state"] == "drained").then_some(())
     })

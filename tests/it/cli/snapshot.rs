@@ -13,7 +13,7 @@ pub fn same(name: &str, text: &str) {
     let expected = std::fs::read_to_string(&path).unwrap_or_default();
     if expected != text {
         let changed = expected.lines().zip(text.lines()).find(|(old, new)| old != new);
-        panic!("{name}.txt has changed; UPDATE_CLI=1 writes it anew if that is meant. First difference: {changed:?}\nnow:\n{text}");
+        panic!("{name}.txt has changed; UPDATE_CLI=1 updates it if the change is intended. First difference: {changed:?}\nnow:\n{text}");
     }
 }
 

@@ -1,7 +1,7 @@
 //! The scripted calls of an event's life: venue, event, sale, seats, holds, orders, tickets, gates.
 
 use boxoffice_bench::house;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{link, organiser};
 use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms, id};
 use serde_json::{Value, json};
@@ -164,7 +164,7 @@ impl Script<'_, '_> {
 
 /// Waits until the payment is captured. Returns the order.
 async fn captured(buyer: &Client, order: &str) -> Value {
-    shop::eventually("the money", PATIENCE, async || {
+    shop::eventually("the money", TIMEOUT, async || {
         let seen = buyer.get(&format!("/order/{order}")).await;
         (seen.body["payment"] == "captured").then_some(seen.body)
     })

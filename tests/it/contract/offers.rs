@@ -1,7 +1,7 @@
 //! The scripted calls of promo codes, allocations, prices, guests, carts, queues and waiting lists.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{PASSWORD, as_person, new_email, token};
 use boxoffice_tests::queue;
 use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms, id};
@@ -72,7 +72,7 @@ impl Script<'_, '_> {
         let guest = as_person(&visitor, &session);
         self.order(&guest, event).await;
         let cluster = self.cluster;
-        shop::eventually("the letter with the link", PATIENCE, async || token(&cluster.letter_to(email).await.ok()?, "guest")).await
+        shop::eventually("the e-mail with the link", TIMEOUT, async || token(&cluster.email_to(email).await.ok()?, "guest")).await
     }
 
     /// Carts: one is released, one is paid.
@@ -94,7 +94,7 @@ impl Script<'_, '_> {
     }
 
     async fn paid(&mut self, buyer: &Client, cart: &str) {
-        shop::eventually("the cart is confirmed", PATIENCE, async || {
+        shop::eventually("the cart is confirmed", TIMEOUT, async || {
             let seen = buyer.get(&format!("/cart/{cart}")).await;
             (seen.body["state"] == "confirmed").then_some(())
         })

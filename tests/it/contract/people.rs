@@ -1,7 +1,7 @@
 //! The scripted calls of accounts: the first admin, registration, sessions, API keys, roles; and of a node's status.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, PATIENCE};
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{PASSWORD, as_person, link, new_email, token};
 use boxoffice_tests::shop::{self, id};
 use serde_json::{Value, json};
@@ -37,8 +37,8 @@ impl Script<'_, '_> {
     /// The first admin, and an account from its registration to its last log-out.
     pub async fn accounts(&mut self) {
         let visitor = self.visitor.clone();
-        let (cluster, patience) = (self.cluster, PATIENCE);
-        let claim = shop::eventually("the link in the log", patience, async || token(&cluster.log(1), "claim")).await;
+        let (cluster, timeout) = (self.cluster, TIMEOUT);
+        let claim = shop::eventually("the link in the log", timeout, async || token(&cluster.log(1), "claim")).await;
         let root = json!({"token": claim, "email": new_email("root"), "name": "Root", "password": PASSWORD});
         self.call(&visitor, "claimCluster", &[], root).await;
         let (email, ada) = self.account("ada").await;
@@ -56,7 +56,7 @@ impl Script<'_, '_> {
         let mailed = link(self.cluster, &next, "email").await;
         let account = self.call(&ada, "changeEmail", &[], json!({"token": mailed})).await;
         self.call(&visitor, "askPasswordReset", &[], json!({"email": next})).await;
-        let mailed = shop::eventually("the link to reset", patience, async || token(&cluster.letter_to(&next).await.ok()?, "reset")).await;
+        let mailed = shop::eventually("the link to reset", timeout, async || token(&cluster.email_to(&next).await.ok()?, "reset")).await;
         self.call(&visitor, "resetPassword", &[], json!({"token": mailed, "password": PASSWORD})).await;
         let session = self.call(&visitor, "logIn", &[], json!({"email": next, "password": PASSWORD})).await;
         self.call(&as_person(&self.visitor, &session), "logOut", &[("all", "true")], Value::Null).await;

@@ -114,7 +114,7 @@ async fn after_a_reservation_is_given_back() {
     assert!(shop.try_pay(&hold, "pm_test_ok", &key).await.is_none());
     shop.cluster.provider().kill();
     // The capture may have reached the provider already. The money is refunded then. Both results are correct.
-    shop::eventually("the crash", super::PATIENCE, async || shop.cluster.has_died(1).then_some(())).await;
+    shop::eventually("the crash", super::TIMEOUT, async || shop.cluster.has_died(1).then_some(())).await;
     shop.cluster.spawn(1).expect("the node starts");
     shop.cluster.wait_ready().expect("the node is ready");
     let order = shop.pay(&hold, "pm_test_ok", &key).await.expect(200);
@@ -122,7 +122,7 @@ async fn after_a_reservation_is_given_back() {
     let _ = shop.coordinator.post(&format!("/order/{order}/cancel"), &json!({"reason": "a mistake"})).await.expect(201);
     shop.arm("saga.after_void").await;
     shop.cluster.provider().spawn().expect("the provider starts");
-    let ended = shop::eventually("the reservation's end", super::PATIENCE, async || {
+    let ended = shop::eventually("the reservation's end", super::TIMEOUT, async || {
         if shop.cluster.has_died(1) {
             shop.cluster.spawn(1).expect("the node starts");
             shop.cluster.wait_ready().expect("the node is ready");
@@ -166,7 +166,7 @@ async fn after_orders_of_a_cancelled_event_are_refunded() {
     let _ = shop.coordinator.post_to_dying(&format!("/event/{}/cancel", shop.event), &new_key(), &json!({})).await;
     shop.recover("saga.after_refund_next").await;
     let path = format!("/event/{}/sale", shop.event);
-    let sale = shop::eventually("all refunds", super::PATIENCE, async || {
+    let sale = shop::eventually("all refunds", super::TIMEOUT, async || {
         let sale = shop.coordinator.try_get(&path).await.ok()?.body;
         (sale["refunds"]["done"] == 4).then_some(sale)
     })
@@ -190,7 +190,7 @@ async fn after_a_sale_is_cancelled() {
     let (path, reason) = (format!("/event/{}/cancel", shop.event), json!({"reason": "The singer is ill."}));
     let _ = shop.coordinator.post_to_dying(&path, &new_key(), &reason).await;
     shop.recover("event.after_sale").await;
-    shop.cluster.letter_with(&ada.email, "Subject: Cancelled: ").await.expect("a letter about the cancellation");
+    shop.cluster.email_with(&ada.email, "Subject: Cancelled: ").await.expect("an e-mail about the cancellation");
     let again = shop.coordinator.post(&path, &reason).await;
     assert!(matches!(again.status, 200 | 202), "{}", again.text);
     assert_eq!(shop.coordinator.get(&format!("/event/{}", shop.event)).await.expect(200)["status"], "cancelled");

@@ -6,7 +6,7 @@ use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop;
 use serde_json::json;
 
-use super::{PATIENCE, PRICE, Shop};
+use super::{PRICE, Shop, TIMEOUT};
 
 /// Crash points of a purchase, with the payment method.
 const PURCHASE: [(&str, &str); 7] = [
@@ -38,8 +38,7 @@ impl Shop {
     /// Waits until a node has crashed at the point, and moves the clients to one of the other two. Returns the crashed node.
     async fn leave(&mut self, point: &str) -> u64 {
         let cluster = &self.cluster;
-        let dead =
-            shop::eventually(&format!("the crash at {point}"), PATIENCE, async || (1..=3).find(|node| cluster.has_died(*node))).await;
+        let dead = shop::eventually(&format!("the crash at {point}"), TIMEOUT, async || (1..=3).find(|node| cluster.has_died(*node))).await;
         self.move_to(dead % 3 + 1);
         dead
     }
@@ -99,7 +98,7 @@ async fn a_cancelled_event(shop: &mut Shop) {
     let path = format!("/event/{}/sale", shop.event);
     // All sold orders count, including those that were refunded before.
     let sold = PURCHASE.len() + REFUND.len();
-    let refunds = shop::eventually("all refunds", PATIENCE, async || {
+    let refunds = shop::eventually("all refunds", TIMEOUT, async || {
         let sale = shop.coordinator.try_get(&path).await.ok()?.body;
         (sale["refunds"]["done"] == sold).then(|| sale["refunds"].clone())
     })

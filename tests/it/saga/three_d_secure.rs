@@ -1,7 +1,7 @@
 //! Payments that need the buyer's confirmation at the bank (3-D Secure).
 
 use boxoffice_tests::cluster::Options;
-use boxoffice_tests::http::{PATIENCE, new_key};
+use boxoffice_tests::http::{TIMEOUT, new_key};
 use boxoffice_tests::shop;
 use serde_json::json;
 
@@ -68,7 +68,7 @@ async fn a_buyer_can_switch_cards_once_the_provider_responds_again() {
     shop.cluster.provider().kill();
     let _ = shop.pay(&hold, "pm_test_ok", &key).await.problem(409, "payment_in_progress");
     shop.cluster.provider().spawn().expect("it starts again");
-    let order = shop::eventually("the payment", PATIENCE, async || {
+    let order = shop::eventually("the payment", TIMEOUT, async || {
         let reply = shop.pay(&hold, "pm_test_ok", &key).await;
         assert!(reply.status == 200 || reply.body["code"] == "payment_in_progress", "{}", reply.text);
         (reply.status == 200).then(|| shop::id(&reply.body))
@@ -109,7 +109,7 @@ async fn a_buyer_can_release_the_seats_during_the_confirmation() {
 /// The buyer never returns. The payment is cancelled at the provider, nothing is captured, and the buyer can pay again or release the
 /// seats.
 #[tokio::test(flavor = "multi_thread")]
-async fn who_never_comes_back_pays_nothing_and_blocks_nothing() {
+async fn an_abandoned_confirmation_charges_nothing_and_frees_the_seats() {
     let shop = Shop::open_with(Options { nodes: 1, bank_time_s: Some(BANK_TIME_S), ..Options::default() }).await;
     let (hold, key, url) = at_the_bank(&shop, 3).await;
     let held = shop.see_hold("the end of the attempt", &hold, |hold| hold["state"] == "active" && hold["payment"] == "failed").await;

@@ -59,7 +59,7 @@ const NOT_IN_LEDGER: [&str; 15] = [
 ];
 
 /// Words that were replaced by the field's terms. `docs/glossary.md` has the terms in use.
-const REPLACED: [(&str, &str); 11] = [
+const REPLACED: [(&str, &str); 16] = [
     ("sheet", "page cache"),
     ("shelf", "journal, store"),
     ("desk", "a name for what it serves, such as Webhooks"),
@@ -71,6 +71,11 @@ const REPLACED: [(&str, &str); 11] = [
     ("change_members", "membership"),
     ("bells", "wakers"),
     ("surroundings", "context"),
+    ("patience", "timeout"),
+    ("patient", "background"),
+    ("flying", "in flight"),
+    ("whoever", "the actor, such as buyers"),
+    ("anew", "again"),
 ];
 
 /// Leftovers that must not be committed.

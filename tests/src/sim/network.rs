@@ -68,11 +68,11 @@ impl Net {
         self.0.state.lock().cut.insert((from, to));
     }
 
-    /// Removes all partitions. With `for_good`, messages are no longer lost or repeated either.
-    pub fn heal(&self, for_good: bool) {
+    /// Removes all partitions. With `permanently`, messages are no longer lost or repeated either.
+    pub fn heal(&self, permanently: bool) {
         let mut state = self.0.state.lock();
         state.cut.clear();
-        if for_good {
+        if permanently {
             (state.loss, state.repeat) = (0, 0);
         }
     }

@@ -20,7 +20,7 @@ use super::stage;
 use super::world::World;
 
 /// The timeout of each step at the end.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(500);
 /// More people than enter in a run.
@@ -127,7 +127,7 @@ impl Queue {
     /// Waits until the queue is open, lets people come back and enter, and compares what everyone saw with the public record.
     pub async fn judge(&self, world: &World) {
         let rng = Rng::new(world.options.seed, "end of the queue");
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + TIMEOUT;
         while Instant::now() < until && !self.is_open(world, &rng).await {
             sleep(PAUSE).await;
         }
@@ -234,7 +234,7 @@ where
     T: Send + 'static,
     F: Future<Output = Answer<T>> + Send + 'static,
 {
-    let until = Instant::now() + PATIENCE;
+    let until = Instant::now() + TIMEOUT;
     while Instant::now() < until {
         if let Some(Ok(done)) = world.ask(node, &call).await {
             return Some(done);

@@ -20,7 +20,7 @@ use super::stage;
 use super::world::World;
 
 /// The timeout of each step.
-const PATIENCE: Duration = Duration::from_secs(180);
+const TIMEOUT: Duration = Duration::from_secs(180);
 /// How long a message may arrive after its sender gave up, including clients' late copies.
 const LATE: Duration = Duration::from_secs(11);
 
@@ -57,7 +57,7 @@ async fn reset_time(world: &World) {
         let of = |node: u64| world.look(node, |live| live.raft().status().groups.iter().any(|group| group.ahead_us > 0));
         world.up().into_iter().any(|node| of(node) == Some(true))
     };
-    let until = Instant::now() + PATIENCE;
+    let until = Instant::now() + TIMEOUT;
     while is_ahead() {
         stage::reset_time(world).await;
         sleep(Duration::from_millis(200)).await;
@@ -70,7 +70,7 @@ async fn reset_time(world: &World) {
 /// Repeats every write with an unknown outcome, with the same key.
 async fn settle_all(world: &World, history: &History) {
     let rng = Rng::new(world.options.seed, "settle");
-    let until = Instant::now() + PATIENCE;
+    let until = Instant::now() + TIMEOUT;
     let mut rounds = 0_u64;
     loop {
         let open = history.take_open();
@@ -92,7 +92,7 @@ async fn settle_all(world: &World, history: &History) {
 
 /// Checks that new events can be put on sale and booked.
 async fn work(world: &World, history: &History) {
-    let Ok(events) = timeout(PATIENCE, stage::set(world, "encore")).await else {
+    let Ok(events) = timeout(TIMEOUT, stage::set(world, "encore")).await else {
         return world.trace.wrong("stuck", "no new event is on sale, although there are no faults".to_owned());
     };
     let rng = Rng::new(world.options.seed, "work");
@@ -108,7 +108,7 @@ async fn work(world: &World, history: &History) {
 
 /// Waits until all replicas have applied the same entries and no work is left. Returns false on timeout.
 async fn quiet(world: &World, history: &History, events: &[EventId], away: &[u64]) -> bool {
-    let until = Instant::now() + PATIENCE;
+    let until = Instant::now() + TIMEOUT;
     loop {
         let Some(waits) = waiting(world, history, events, away) else { return true };
         if Instant::now() > until {

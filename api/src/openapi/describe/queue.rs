@@ -45,7 +45,7 @@ fn people() -> Vec<Operation> {
             .gives(202, "The code is mailed.", answer::<QueueCodeOut>)
             .refused(&[EmailUnconfirmed, Forbidden]),
         post("/event/{id}/queue", "joinQueue", "Join a queue")
-            .says("Whoever is in the queue gets their place again, so the request can be repeated.")
+            .says("Anyone who is in the queue gets their place again, so the request can be repeated.")
             .header(PASS)
             .gives(200, "The place in the queue.", answer::<QueuePlaceOut>)
             .refused(&[SaleNotOn, WrongState]),
@@ -171,7 +171,7 @@ fn waitlist() -> Vec<Operation> {
                 "For buyers who find nothing on sale. Seats that come back are held for 30 minutes for the first person on the list who \
                  can use them. They get an e-mail, and can pay this hold like any other. If the event has a queue, its positions are the \
                  order, and people without one follow. As long as seats are on sale, only people who entered from the queue can join. \
-                 Whoever is on the list can join again to change the number of seats or the price, and keeps their place.",
+                 Anyone who is on the list can join again to change the number of seats or the price, and keeps their place.",
             )
             .header(&[("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/pass, for the caller's position in the queue.")])
             .takes(body::<WaitlistBody>, json!({"quantity": 2, "max_price": 5000}))

@@ -352,9 +352,9 @@ impl Transfers for Fake {
         _: Request,
         ticket: TicketId,
         to: String,
-        letter: bool,
+        notify: bool,
     ) -> Answer<Written<Transfer>> {
-        self.enter(&format!("offer_ticket {to} {letter}"))?;
+        self.enter(&format!("offer_ticket {to} {notify}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;
         self.written(Transfer { ticket, to, until: EXPIRES })

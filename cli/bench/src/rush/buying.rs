@@ -12,7 +12,7 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use super::check::{Purchase, Visit};
-use super::crowd::{Crowd, PATIENCE, told};
+use super::crowd::{Crowd, TIMEOUT, told};
 use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
 use crate::connection::{Reply, text_field};
@@ -61,7 +61,7 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
         let now = Some((threshold, crowd.tally.sold.get(), crowd.tally.inside.get()));
         if now != last {
             (last, since) = (now, Instant::now());
-        } else if since.elapsed() > patience(threshold) {
+        } else if since.elapsed() > timeout(threshold) {
             break;
         }
         sleep(LOOK).await;
@@ -74,12 +74,12 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
 }
 
 /// How long nothing may happen at this threshold. Nobody's turn comes before everyone had the time to look once.
-fn patience(threshold: u64) -> Duration {
+fn timeout(threshold: u64) -> Duration {
     if threshold == 0 { STALLED + Duration::from_secs_f64(SPREAD_S_MAX) } else { STALLED }
 }
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
-    sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(crowd.chance.share())).await;
+    sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(crowd.rng.share())).await;
     let token = crowd.cluster.buyer(Role::Customer)?.token;
     let mut buyer = Buyer { headers: format!("Host: boxoffice\r\nAuthorization: Bearer {token}\r\n"), crowd, person, requests: 0 };
     if let Some(pass) = buyer.enter().await {
@@ -164,7 +164,7 @@ impl Buyer {
         let Some(held) = self.hold().await else { return };
         self.take_time(PAY).await;
         let path = format!("/event/{}/hold/{}", self.crowd.event, held.id);
-        if self.crowd.chance.draw() % 100 < ABANDONED {
+        if self.crowd.rng.draw() % 100 < ABANDONED {
             let read = |reply: Reply<'_>| (reply.status != 204).then(|| told("release", &reply));
             if let Some(Some(what)) = self.send(None, "DELETE", &path, "", "", read).await {
                 self.crowd.tally.wrong(what);
@@ -195,7 +195,7 @@ impl Buyer {
     async fn hold(&mut self) -> Option<Held> {
         let (crowd, since) = (Rc::clone(&self.crowd), Instant::now());
         let path = format!("/event/{}/hold", crowd.event);
-        let mut quantity = basket(crowd.chance.draw() % 100);
+        let mut quantity = basket(crowd.rng.draw() % 100);
         loop {
             let round = crowd.situation.borrow().round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
             let body = format!("{{\"best\":{{\"quantity\":{quantity},\"split\":true}}{round}}}");
@@ -218,7 +218,7 @@ impl Buyer {
 
     /// Waits as long as a person needs for something. Most need less than the mean.
     async fn take_time(&self, mean: Duration) {
-        let times = (-self.crowd.chance.share().ln()).min(SLOWEST);
+        let times = (-self.crowd.rng.share().ln()).min(SLOWEST);
         sleep(mean.div_f64(self.crowd.speed).mul_f64(times)).await;
     }
 
@@ -241,7 +241,7 @@ impl Buyer {
             body.len()
         );
         let (mut sender, begun) = (crowd.take_sender(), Instant::now());
-        let answer = sender.send(request.as_bytes(), PATIENCE, read).await;
+        let answer = sender.send(request.as_bytes(), TIMEOUT, read).await;
         if let Some(kind) = kind {
             crowd.tally.note(kind, begun.elapsed());
         }

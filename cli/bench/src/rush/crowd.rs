@@ -16,13 +16,13 @@ use super::check::{Arrival, Purchase, Visit};
 use super::observer::Situation;
 use super::people::{People, Place};
 use super::tally::{Kind, Tally};
-use crate::chance::Chance;
 use crate::connection::{Reply, find, number_field, text_field};
+use crate::rng::Rng;
 use crate::sender::Sender;
 use crate::setup::Cluster;
 
 /// How long somebody repeats a request without a definite response.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const TIMEOUT: Duration = Duration::from_secs(60);
 /// The longest pause before a retry. A shorter one would flood the nodes while a group has no leader.
 const BACK_OFF_MAX: Duration = Duration::from_millis(400);
 /// The pause of people who wait before they ask for the state again.
@@ -34,7 +34,7 @@ pub struct Crowd {
     pub event: EventId,
     pub people: People,
     pub tally: Tally,
-    pub chance: Chance,
+    pub rng: Rng,
     /// How many times faster than in reality people choose and pay.
     pub speed: f64,
     pub situation: RefCell<Situation>,
@@ -58,7 +58,7 @@ impl Crowd {
             cluster: Rc::clone(cluster),
             event,
             tally: Tally::default(),
-            chance: Chance::new(seed),
+            rng: Rng::new(seed),
             speed,
             situation: RefCell::default(),
             is_closed: Cell::new(false),
@@ -161,7 +161,7 @@ async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
         let _ =
             write!(request, "POST /event/{event}/queue HTTP/1.1\r\nHost: boxoffice\r\nBoxoffice-Pass: {pass}\r\nContent-Length: 0\r\n\r\n");
         let begun = crowd.elapsed();
-        let answer = sender.send(&request, PATIENCE, read_place).await;
+        let answer = sender.send(&request, TIMEOUT, read_place).await;
         crowd.tally.note(Kind::Join, crowd.elapsed().saturating_sub(begun));
         match answer {
             Some(Ok(place)) => crowd.has_joined(person, place, begun),
@@ -202,7 +202,7 @@ async fn poll_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
         }
         let begun = crowd.elapsed();
         let read = |reply: Reply<'_>| (reply.status != 200).then(|| told("poll", &reply));
-        let wrong = sender.send(request.as_bytes(), PATIENCE, read).await;
+        let wrong = sender.send(request.as_bytes(), TIMEOUT, read).await;
         crowd.tally.note(Kind::Poll, crowd.elapsed().saturating_sub(begun));
         if let Some(what) = wrong.unwrap_or_else(|| Some("poll: no definite response".into())) {
             crowd.tally.wrong(what);

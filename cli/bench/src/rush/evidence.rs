@@ -22,7 +22,7 @@ use crate::client::Client;
 use crate::{setup, verify};
 
 /// How long the nodes may take to reach a common index, and the payment provider to settle.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const LOOK: Duration = Duration::from_millis(200);
 
 /// Passes the ids of the join list on, in order. Each part is read from another node.
@@ -189,7 +189,7 @@ async fn common_digest(nodes: &[Api], group: u32) -> anyhow::Result<Digests> {
         if index >= least && by_node.len() == nodes.len() {
             return Ok(Digests { group, index, by_node });
         }
-        ensure!(since.elapsed() < PATIENCE, "the nodes did not reach a common index");
+        ensure!(since.elapsed() < TIMEOUT, "the nodes did not reach a common index");
         sleep(LOOK).await;
     }
 }
@@ -202,7 +202,7 @@ pub async fn settled<T>(mut compare: impl AsyncFnMut() -> anyhow::Result<T>, is_
     let since = Instant::now();
     loop {
         let found = compare().await?;
-        if is_right(&found) || since.elapsed() > PATIENCE {
+        if is_right(&found) || since.elapsed() > TIMEOUT {
             return Ok(found);
         }
         sleep(LOOK * 5).await;

@@ -63,7 +63,7 @@ pub fn percent(text: &str) -> Result<f64, String> {
     number.map(|number| number / 100.0).ok_or_else(|| format!("{text}: expected a percentage from 0% to 100%"))
 }
 
-/// Whoever can kill and start nodes.
+/// Kills and starts nodes.
 pub trait Machines: Send + Sync {
     /// Kills a node without a chance to clean up.
     ///

@@ -28,7 +28,7 @@ const READY_MAX: Duration = Duration::from_secs(180);
 pub struct Situation {
     /// The state of the queue, such as `joining`.
     pub queue: String,
-    /// Whoever has a lower position may enter.
+    /// People with a lower position may enter.
     pub threshold: u64,
     /// The sale round for new holds.
     pub round: Option<String>,

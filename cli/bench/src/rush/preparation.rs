@@ -19,7 +19,7 @@ pub const PRICE: u64 = 5_000;
 /// People join another queue first, for a second per million people, within these bounds. At most this many of them do.
 const REHEARSAL_S: (u32, u32) = (2, 15);
 const REHEARSAL_PEOPLE: u32 = 1_000_000;
-/// Early joining lasts this much longer than expected. Whoever is too late follows the draw.
+/// Early joining lasts this much longer than expected. Late joiners follow the draw.
 const MARGIN: f64 = 1.25;
 const RESERVE: Duration = Duration::from_secs(2);
 /// The additional time for each leader that is killed while people join.

@@ -61,7 +61,7 @@ fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
     golden::check("notice-seats-command", &AccountLedger::encode_command(&command));
     let snapshot = golden::check("notice-seats-snapshot", &golden::join(&frames(&ledger)));
     let restored = AccountLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!((restored.digest(), letters(&restored)), (ledger.digest(), letters(&ledger)));
+    assert_eq!((restored.digest(), emails(&restored)), (ledger.digest(), emails(&ledger)));
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
 }
 
 /// The recipient and the reason of each pending e-mail that is not bulk mail; without a recipient, it goes to the account's address.
-fn letters(ledger: &AccountLedger) -> Vec<(String, News)> {
+fn emails(ledger: &AccountLedger) -> Vec<(String, News)> {
     let waiting = ledger.notices().oldest(Mail::Transactional, usize::MAX).into_iter();
     waiting.map(|(_, notice)| (notice.to.unwrap_or_default(), notice.news)).collect()
 }
@@ -114,24 +114,24 @@ fn offers_of_tickets_queue_notices_to_both_sides() {
     let (ada, ben, id) = ("ada@b".to_string(), "ben@b".to_string(), TicketId(10));
     let made = |to: &str| (ada.clone(), News::OfferMade { receiver: to.to_string() });
     deliver(&mut ledger, vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false)]);
-    let mut expected = letters(&ledger);
+    let mut expected = emails(&ledger);
     for _ in 0..2 {
         deliver(&mut ledger, vec![offered(2, &ben, None)]);
     }
     expected.extend([made(&ben), (ben.clone(), News::Offered(id))]);
-    assert_eq!(letters(&ledger), expected);
+    assert_eq!(emails(&ledger), expected);
     deliver(&mut ledger, vec![ticket(ADA, 10, 3, false)]);
     expected.push((ben.clone(), News::OfferWithdrawn(id)));
-    assert_eq!(letters(&ledger), expected);
+    assert_eq!(emails(&ledger), expected);
     deliver(&mut ledger, vec![offered(4, &ben, Some(true)), ticket(ADA, 10, 5, false)]);
     expected.push(made(&ben));
-    assert_eq!(letters(&ledger), expected, "only the owner hears of an offer whose recipient got too many e-mails");
+    assert_eq!(emails(&ledger), expected, "only the owner hears of an offer whose recipient got too many e-mails");
     deliver(&mut ledger, vec![offered(6, &ben, None), moved(ticket(ADA, 10, 7, false))]);
     expected.extend([made(&ben), (ben.clone(), News::Offered(id)), (String::new(), News::Given(id))]);
-    assert_eq!(letters(&ledger), expected, "an accepted offer was not withdrawn");
+    assert_eq!(emails(&ledger), expected, "an accepted offer was not withdrawn");
     let again = (8..2000).map(|epoch| if epoch % 2 == 0 { offered(epoch, &ben, None) } else { ticket(ADA, 10, epoch, false) });
     deliver(&mut ledger, again.collect());
-    assert_eq!(letters(&ledger).len(), expected.len() + 7 * 3 + 1, "offered and withdrawn seven times, and received back once");
+    assert_eq!(emails(&ledger).len(), expected.len() + 7 * 3 + 1, "offered and withdrawn seven times, and received back once");
     ledger.check_invariants().unwrap();
 }
 
@@ -144,8 +144,8 @@ fn offering(is_silent: Option<bool>) -> AccountLedger {
 }
 
 fn expired(ledger: &AccountLedger) -> Vec<String> {
-    let letters = letters(ledger).into_iter().filter(|(_, news)| *news == News::OfferExpired(TicketId(10)));
-    letters.map(|(to, _)| to).collect()
+    let emails = emails(ledger).into_iter().filter(|(_, news)| *news == News::OfferExpired(TicketId(10)));
+    emails.map(|(to, _)| to).collect()
 }
 
 #[test]
@@ -241,8 +241,8 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
         News::WebhookDisabled(WebhookId(9)),
     ];
     // The e-mail about the new ticket is another matter.
-    let letters: Vec<_> = letters(&ledger).into_iter().filter(|(_, news)| !matches!(news, News::Received(_))).collect();
-    assert_eq!(letters, expected.map(|news| ("ada@b".to_string(), news)));
+    let emails: Vec<_> = emails(&ledger).into_iter().filter(|(_, news)| !matches!(news, News::Received(_))).collect();
+    assert_eq!(emails, expected.map(|news| ("ada@b".to_string(), news)));
     ledger.check_invariants().unwrap();
 }
 
@@ -258,7 +258,7 @@ fn the_encodings_of_notices_are_the_same_for_ever() {
     golden::check("notice-command", &AccountLedger::encode_command(&last));
     let snapshot = golden::check("notice-snapshot", &golden::join(&frames(&ledger)));
     let restored = AccountLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!((restored.digest(), letters(&restored)), (ledger.digest(), letters(&ledger)));
+    assert_eq!((restored.digest(), emails(&restored)), (ledger.digest(), emails(&ledger)));
     let mut ledger = offering(None);
     ledger.apply(Timestamp(60), &AccountCommand::Pulse, &mut vec![]);
     let snapshot = golden::check("notice-expired-snapshot", &golden::join(&frames(&ledger)));

@@ -86,8 +86,8 @@ impl Wire {
 
     async fn send(&self, path: &str, request: reqwest::RequestBuilder) -> Result<Answer, NoAnswer> {
         // No buyer waits for captures and refunds, and they keep no seats pinned.
-        let is_patient = path.ends_with("/capture") || path.starts_with("/v1/refunds");
-        let turn = if is_patient { Some(self.pacer.patient().await) } else { self.pacer.urgent().await };
+        let is_background = path.ends_with("/capture") || path.starts_with("/v1/refunds");
+        let turn = if is_background { Some(self.pacer.background().await) } else { self.pacer.urgent().await };
         let Some(turn) = turn else {
             tracing::warn!(path, "did not send a request to the payment provider, because too many are waiting");
             return Err(NoAnswer);

@@ -11,7 +11,7 @@ use boxoffice_ledger::time::Steady;
 
 use super::super::reconcile::Step;
 use super::super::{EDGE_OWNS_MS, Service};
-use super::steps::Went;
+use super::steps::StepResult;
 
 /// More steps than any cart needs from its payment to its end.
 const STEPS_MAX: usize = 32;
@@ -36,8 +36,8 @@ impl Service {
                 break;
             }
             match tokio::time::timeout_at(until.into(), self.step_cart(&cart)).await {
-                Ok(Went::Moved(moved)) => (cart, revision) = *moved,
-                Ok(Went::Waits | Went::NoAnswer) => break,
+                Ok(StepResult::Moved(moved)) => (cart, revision) = *moved,
+                Ok(StepResult::Waits | StepResult::NoAnswer) => break,
                 Err(_) => {
                     self.leave_to_worker(&cart).await;
                     break;
@@ -65,9 +65,9 @@ impl Service {
                 break;
             }
             match self.step_cart(&cart).await {
-                Went::Moved(moved) => (cart, step) = (moved.0, Step::Moved),
-                Went::Waits => return if step == Step::Moved { step } else { Step::Waits },
-                Went::NoAnswer => return Step::NoAnswer,
+                StepResult::Moved(moved) => (cart, step) = (moved.0, Step::Moved),
+                StepResult::Waits => return if step == Step::Moved { step } else { Step::Waits },
+                StepResult::NoAnswer => return Step::NoAnswer,
             }
         }
         step

@@ -23,7 +23,7 @@ use super::Moved;
 use crate::payment::{Charge, NoAnswer, Standing};
 
 /// The result of a step.
-pub(super) enum Went {
+pub(super) enum StepResult {
     Moved(Box<Moved>),
     /// The provider or the buyer needs more time, or another node has done the step.
     Waits,
@@ -32,24 +32,24 @@ pub(super) enum Went {
 
 impl Service {
     /// Runs the next step of a cart.
-    pub(super) async fn step_cart(&self, cart: &Cart) -> Went {
-        let Some(attempt) = cart.last() else { return Went::Waits };
+    pub(super) async fn step_cart(&self, cart: &Cart) -> StepResult {
+        let Some(attempt) = cart.last() else { return StepResult::Waits };
         match cart.state {
             CartState::Pinning | CartState::Selling | CartState::Settling | CartState::Releasing => self.step_items(cart, attempt).await,
             CartState::Paying => self.step_payment(cart, attempt, self.ask(cart, attempt).await).await,
             CartState::Capturing => self.step_payment(cart, attempt, self.take(cart, attempt).await).await,
-            CartState::Open | CartState::Confirmed | CartState::Released => Went::Waits,
+            CartState::Open | CartState::Confirmed | CartState::Released => StepResult::Waits,
         }
     }
 
     /// Runs the next step of all items concurrently, and records the answers.
-    async fn step_items(&self, cart: &Cart, attempt: &Attempt) -> Went {
+    async fn step_items(&self, cart: &Cart, attempt: &Attempt) -> StepResult {
         let told = cart.items.iter().enumerate().map(|(place, item)| self.step_item(cart, attempt, place, item));
         let told = join_all(told).await.into_iter().zip(0_u32..);
         let news: Vec<(u32, ItemNews)> = told.filter_map(|(news, place)| Some((place, news?))).collect();
         crash_point!("cart.after_items");
         if news.is_empty() {
-            return Went::NoAnswer;
+            return StepResult::NoAnswer;
         }
         self.tell_cart(cart, CartCommand::Items { attempt: attempt.id, news }).await
     }
@@ -201,23 +201,25 @@ impl Service {
         })
     }
 
-    async fn step_payment(&self, cart: &Cart, attempt: &Attempt, news: Result<Option<PaymentNews>, NoAnswer>) -> Went {
+    async fn step_payment(&self, cart: &Cart, attempt: &Attempt, news: Result<Option<PaymentNews>, NoAnswer>) -> StepResult {
         match news {
             Ok(Some(news)) => self.tell_cart(cart, CartCommand::Payment { attempt: attempt.id, news }).await,
-            Ok(None) => Went::Waits,
-            Err(NoAnswer) => Went::NoAnswer,
+            Ok(None) => StepResult::Waits,
+            Err(NoAnswer) => StepResult::NoAnswer,
         }
     }
 
     /// Records news about a cart in its group. If another node has changed the cart before, continue from its current state.
-    pub(super) async fn tell_cart(&self, cart: &Cart, command: CartCommand) -> Went {
+    pub(super) async fn tell_cart(&self, cart: &Cart, command: CartCommand) -> StepResult {
         let command = AccountCommand::Cart { user: cart.user, cart: cart.id, command };
         let written = self.write_account(in_time(), cart.user, &command).await;
         crash_point!("cart.after_tell");
         match written {
-            Ok(Applied { outcome: AccountOutcome::Cart(now), revision, .. }) if *now != *cart => Went::Moved(Box::new((*now, revision))),
-            Ok(_) => Went::Waits,
-            Err(_) => Went::NoAnswer,
+            Ok(Applied { outcome: AccountOutcome::Cart(now), revision, .. }) if *now != *cart => {
+                StepResult::Moved(Box::new((*now, revision)))
+            }
+            Ok(_) => StepResult::Waits,
+            Err(_) => StepResult::NoAnswer,
         }
     }
 

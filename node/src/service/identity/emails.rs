@@ -12,7 +12,7 @@ use boxoffice_ledger::time::Millis;
 
 use super::passwords::done_by_link;
 use crate::credentials::{Kind, Named};
-use crate::mail::letters;
+use crate::mail::templates;
 use crate::new_id;
 use crate::service::accounts::shown;
 use crate::service::{Applied, LinkRequest, Service, refused};
@@ -30,7 +30,7 @@ impl Service {
         let user = account.id;
         if *account.email == *email {
             let link = format!("{}/#/email/{}", self.links, self.address_token(&email));
-            return self.mail_soon(LinkRequest::Written(letters::own_email(email, &link)));
+            return self.mail_soon(LinkRequest::Written(templates::own_email(email, &link)));
         }
         let token = self.credentials.draw(Kind::Email, Named { user, object: 0 });
         let command = EmailCommand::Ask { email: email.clone(), token: self.credentials.hash(&token) };
@@ -38,7 +38,7 @@ impl Service {
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        self.mail_soon(LinkRequest::Written(letters::confirm_email(email, &format!("{}/#/email/{token}", self.links))))
+        self.mail_soon(LinkRequest::Written(templates::confirm_email(email, &format!("{}/#/email/{token}", self.links))))
     }
 
     /// The token of a link that is mailed to an address. It proves access to that mailbox.

@@ -7,7 +7,7 @@ use boxoffice_ledger::ids::{Request, SessionId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::credentials::{Kind, Named};
-use crate::mail::{Email, letters};
+use crate::mail::{Email, templates};
 use crate::service::accounts::shown;
 use crate::service::{Applied, Service, refused};
 
@@ -49,7 +49,7 @@ impl Service {
     }
 
     /// The e-mail with a link to set a password; `None` if there is no account with this address.
-    pub(in crate::service) async fn reset_letter(&self, cx: Context, email: &str) -> Answer<Option<Email>> {
+    pub(in crate::service) async fn reset_email(&self, cx: Context, email: &str) -> Answer<Option<Email>> {
         let Some(account) = self.account_at(cx, email).await? else { return Ok(None) };
         let user = account.id;
         // Repeated requests get the same link, so they do not invalidate the one that the owner is about to open.
@@ -60,7 +60,7 @@ impl Service {
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        Ok(Some(letters::reset(account.email.to_string(), &format!("{}/#/reset/{token}", self.links))))
+        Ok(Some(templates::reset(account.email.to_string(), &format!("{}/#/reset/{token}", self.links))))
     }
 }
 

@@ -10,10 +10,10 @@ use tokio::sync::{Notify, oneshot};
 /// People who may wait on a node, for each event group.
 const WAITING_MAX: usize = 65_536;
 
-/// With this many, an entry is cheap enough per person. They are sent at once, or else after [`PATIENCE`].
+/// With this many, an entry is cheap enough per person. They are sent at once, or else after [`LINGER`].
 const ENOUGH: usize = 512;
 
-const PATIENCE: Duration = Duration::from_millis(50);
+const LINGER: Duration = Duration::from_millis(50);
 
 /// Somebody who joins a queue.
 pub struct Join {
@@ -61,7 +61,7 @@ impl Joins {
                 self.enough.notified().await;
             }
         };
-        let _ = tokio::time::timeout(PATIENCE, enough).await;
+        let _ = tokio::time::timeout(LINGER, enough).await;
         std::mem::take(&mut *self.waiting.lock())
     }
 
@@ -81,7 +81,7 @@ mod tests {
         for _ in 0..2 {
             let _one = add(0);
             let begun = tokio::time::Instant::now();
-            assert_eq!((joins.take().await.len(), begun.elapsed() >= PATIENCE), (1, true), "one person waits for others");
+            assert_eq!((joins.take().await.len(), begun.elapsed() >= LINGER), (1, true), "one person waits for others");
             let _many: Vec<_> = (0..ENOUGH).map(add).collect();
             assert!(joins.take().await.iter().map(|join| join.person.0).eq(0..ENOUGH as u128));
         }

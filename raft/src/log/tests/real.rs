@@ -80,7 +80,7 @@ fn segments_are_prepared_recycled_and_reclaimed_in_the_background() {
         group.purge(id(1, round * 50 + 1));
     }
     wait_until("old segments are given back", || log.stats().segment_bytes <= 4 << 20);
-    assert!(log.stats().zero_bytes <= 6 << 20, "segments are used again, not made anew: {:?}", log.stats());
+    assert!(log.stats().zero_bytes <= 6 << 20, "segments are reused: {:?}", log.stats());
     log.close().unwrap();
     let log = Log::open(Arc::new(RealDisk), options_in(dir.path())).unwrap();
     assert_eq!(read_all(&log.group(1)), entries(1, 1, 199 * 50 + 2..200 * 50 + 1, 1000));

@@ -165,7 +165,7 @@ pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[S
     check
 }
 
-/// Checks the order of people who joined after the draw: whoever got a number before somebody else asked for one has a lower number.
+/// Checks the order of people who joined after the draw: anyone who got a number before somebody else asked for one has a lower number.
 #[must_use]
 pub fn order_of_arrival(arrivals: &[Arrival]) -> Check {
     let mut check = Check::new("order of arrival", "late numbers keep the order in which people joined");

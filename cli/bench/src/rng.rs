@@ -3,9 +3,9 @@
 use std::cell::Cell;
 
 #[derive(Debug)]
-pub struct Chance(Cell<u64>);
+pub struct Rng(Cell<u64>);
 
-impl Chance {
+impl Rng {
     #[must_use]
     pub fn new(seed: u64) -> Self {
         // Similar seeds must lead to different numbers, and the state must not be 0.
@@ -34,8 +34,8 @@ mod tests {
 
     #[test]
     fn numbers_are_spread_evenly() {
-        let chance = Chance::new(7);
-        let shares: Vec<f64> = (0..10_000).map(|_| chance.share()).collect();
+        let rng = Rng::new(7);
+        let shares: Vec<f64> = (0..10_000).map(|_| rng.share()).collect();
         assert!(shares.iter().all(|share| (0.0..=1.0).contains(share)));
         let mean = shares.iter().sum::<f64>() / 10_000.0;
         assert!((0.48..0.52).contains(&mean), "{mean}");
