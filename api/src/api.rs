@@ -9,13 +9,13 @@ use axum::extract::Request;
 use axum::http::Response;
 use futures::future::BoxFuture;
 
+use crate::audit_denials::Denials;
 use crate::auth::{KeyError, Tokens};
 use crate::backend::{Backend, Caller};
 use crate::client_address::client;
-use crate::coding::Packed;
+use crate::compression::Packed;
 use crate::config::ApiConfig;
 use crate::cursor::Cursors;
-use crate::denied::Denials;
 use crate::dispatch;
 use crate::edge::{Edge, RequestIds};
 use crate::idempotency::Requests;

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use percent_encoding::percent_decode_str;
 
 use crate::backend::{Caller, Context, Freshness, Grant, Revision};
-use crate::coding::plain_tag;
+use crate::compression::plain_tag;
 use crate::error::{Code, HttpProblem};
 use crate::json::Expand;
 

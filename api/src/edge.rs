@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 use boxoffice_ledger::time::Timestamp;
 
+use crate::audit_denials::Denials;
 use crate::auth::Tokens;
 use crate::backend::{Backend, Grant};
-use crate::coding::Packed;
+use crate::compression::Packed;
 use crate::config::ApiConfig;
 use crate::cursor::Cursors;
-use crate::denied::Denials;
 use crate::headers::short_value;
 use crate::idempotency::Requests;
 use crate::layout::Offers;

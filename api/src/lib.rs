@@ -12,7 +12,7 @@
 pub mod api;
 pub mod auth;
 pub mod backend;
-pub mod baseline;
+pub mod bare_handler;
 pub mod cache;
 pub mod change_message;
 pub mod changes;
@@ -29,17 +29,17 @@ pub mod pass;
 pub mod server;
 
 mod api_key;
+mod audit_denials;
 mod authenticate;
 mod bounds;
 mod calendar;
 mod call;
 mod check;
 mod client_address;
-mod coding;
+mod compression;
 mod connections;
 mod cors;
 mod cursor;
-mod denied;
 mod dispatch;
 mod endpoint;
 mod event_version;

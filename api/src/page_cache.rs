@@ -9,7 +9,7 @@ use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 
 use crate::cache::Cache;
-use crate::coding::Coding;
+use crate::compression::Coding;
 use crate::event_version::{TrackedEvent, Version};
 use crate::json::Expand;
 

@@ -16,7 +16,7 @@ use hyper::body::Body as _;
 
 use crate::authenticate::{self, Proof};
 use crate::call::{self, Call, Params};
-use crate::coding::Coding;
+use crate::compression::Coding;
 use crate::cors;
 use crate::edge::Edge;
 use crate::endpoint::{Class, Key, Route, Takes, Verb};

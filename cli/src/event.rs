@@ -3,7 +3,7 @@
 //! Files are sent in batches of up to [`IMPORT_BATCH`] events. The cluster identifies an event by the key of its source, so an interrupted
 //! run can be repeated: existing events are counted and not changed.
 
-mod nouns;
+mod commands;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -34,31 +34,31 @@ pub enum EventCommand {
     #[command(
         after_help = "Examples:\n  boxoffice event list --city Berlin\n  boxoffice event list --from 2026-12-01 --limit 100 -o jsonl"
     )]
-    List(nouns::ListArgs),
+    List(commands::ListArgs),
     /// Search events.
     #[command(after_help = "Example:\n  boxoffice event search midnight radio")]
-    Search(nouns::SearchArgs),
+    Search(commands::SearchArgs),
     /// Show an event.
     #[command(after_help = "Example:\n  boxoffice event get evt_01k8... -o json")]
-    Get(nouns::OneArgs),
+    Get(commands::OneArgs),
     /// Create an event. Needs a coordinator's token.
     #[command(
         after_help = "Examples:\n  boxoffice event create --name Final --venue ven_01k8... --starts-at 2027-06-01T19:30:00Z \\\n    \
                       --currency EUR --prices 9500,6500\n  \
                       boxoffice event create --file event.json --draft"
     )]
-    Create(nouns::CreateArgs),
+    Create(commands::CreateArgs),
     /// Count or list the seats of an event.
     #[command(
         after_help = "Examples:\n  boxoffice event seats evt_01k8...\n  boxoffice event seats evt_01k8... --section A --state available"
     )]
-    Seats(nouns::SeatsArgs),
+    Seats(commands::SeatsArgs),
     /// Follow the seats of an event as they are held and sold.
     #[command(after_help = "Examples:\n  boxoffice event watch evt_01k8...\n  boxoffice event watch evt_01k8... --count 1 -o jsonl")]
-    Watch(nouns::WatchArgs),
+    Watch(commands::WatchArgs),
     /// Cancel an event permanently and refund every order. Needs its coordinator's token.
     #[command(after_help = "Examples:\n  boxoffice event cancel --dry-run evt_01k8...\n  boxoffice event cancel --yes evt_01k8...")]
-    Cancel(nouns::CancelArgs),
+    Cancel(commands::CancelArgs),
 }
 
 /// Arguments of `event import`.
@@ -94,13 +94,13 @@ pub fn run(command: EventCommand) -> anyhow::Result<ExitCode> {
     super::runtime(1)?.block_on(async {
         match command {
             EventCommand::Import(args) => import(args).await,
-            EventCommand::List(args) => nouns::list(args).await,
-            EventCommand::Search(args) => nouns::search(args).await,
-            EventCommand::Get(args) => nouns::get(args).await,
-            EventCommand::Create(args) => nouns::create(args).await,
-            EventCommand::Seats(args) => nouns::seats(args).await,
-            EventCommand::Watch(args) => nouns::watch(args).await,
-            EventCommand::Cancel(args) => nouns::cancel(args).await,
+            EventCommand::List(args) => commands::list(args).await,
+            EventCommand::Search(args) => commands::search(args).await,
+            EventCommand::Get(args) => commands::get(args).await,
+            EventCommand::Create(args) => commands::create(args).await,
+            EventCommand::Seats(args) => commands::seats(args).await,
+            EventCommand::Watch(args) => commands::watch(args).await,
+            EventCommand::Cancel(args) => commands::cancel(args).await,
         }
     })
 }

@@ -9,8 +9,8 @@
 
 mod index;
 mod proofs;
-mod sending;
 mod shared;
+mod tile_cache;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, OpenOptions};
@@ -32,8 +32,8 @@ use tokio::sync::Semaphore;
 
 use index::Index;
 use proofs::Blocks;
-use sending::TileCache;
 pub use shared::{SharedFiles, tile_name};
+use tile_cache::TileCache;
 
 /// The size of an id.
 pub const ID_BYTES: u64 = 16;

@@ -10,7 +10,7 @@ use tantivy::tokenizer::WhitespaceTokenizer;
 use tantivy::{IndexReader, IndexWriter, ReloadPolicy, Searcher};
 
 use crate::Fingerprints;
-use crate::folder::Generation;
+use crate::index_dir::Generation;
 use crate::schema::{CONTENT_PRINT, FIGURES_PRINT, Fields, ID_HIGH, ID_LOW, schema};
 use crate::storage::Storage;
 use crate::tables::Tables;

@@ -11,8 +11,8 @@ use tantivy::directory::error::LockError;
 
 use crate::facets::Counting;
 use crate::filters;
-use crate::folder::{Generation, generations, keep_only};
 use crate::generation::{self, FILL_BYTES, Live, UPDATE_BYTES, View};
+use crate::index_dir::{Generation, generations, keep_only};
 use crate::matches::Matches;
 use crate::partial_matches;
 use crate::postings::{Lookup, PartPostings, SegmentPostings};

@@ -10,15 +10,15 @@
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
-pub mod baseline;
+pub mod bare_index;
 mod country;
 mod dates;
 mod document;
 mod facets;
 mod filters;
-mod folder;
 mod generation;
 mod index;
+mod index_dir;
 mod matches;
 #[cfg(test)]
 mod model;

@@ -154,7 +154,7 @@ async fn a_plan_with_duplicate_seats_is_refused_with_the_list() {
     let coordinator = crate::shared::coordinator();
     let venue = json!({"name": "Twice", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
     let venue = shop::id(&coordinator.post("/venue", &venue).await.expect(201));
-    let mut plan = boxoffice_bench::house::plan(6);
+    let mut plan = boxoffice_bench::seating_plan::plan(6);
     let seats = &mut plan["zones"][0]["rows"][0]["seats"];
     seats[3] = seats[2].clone();
     let refused = coordinator.post(&format!("/venue/{venue}/plan"), &plan).await;

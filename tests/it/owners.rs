@@ -22,7 +22,7 @@ async fn only_the_owner_changes_a_venue_or_performer() {
         let _ = change(&other).await.problem(403, "forbidden");
         assert_eq!(change(&cluster().client(2, Role::Operator)).await.status, 200, "operators may");
     }
-    let plan = boxoffice_bench::house::plan(9);
+    let plan = boxoffice_bench::seating_plan::plan(9);
     let _ = other.post(&format!("/venue/{venue}/plan"), &plan).await.problem(403, "forbidden");
     // Any coordinator can sell events at the venue.
     let event = shop::post_until_done(&other, "/event", &people::new_email("key"), &shop::event_body(&venue, &Terms::free(4))).await;

@@ -47,7 +47,7 @@ async fn days_are_in_the_time_zone_of_the_event() {
     let staff = coordinator();
     let venue = json!({"name": "Bowl", "city": "Los Angeles", "country": "US", "time_zone": "America/Los_Angeles"});
     let venue = shop::id(&staff.post("/venue", &venue).await.expect(201));
-    assert!(staff.post(&format!("/venue/{venue}/plan"), &boxoffice_bench::house::plan(2)).await.status < 300);
+    assert!(staff.post(&format!("/venue/{venue}/plan"), &boxoffice_bench::seating_plan::plan(2)).await.status < 300);
     // 1 May, 20:00 in Los Angeles, which is 2 May in UTC and Berlin.
     let more = json!({"name": "Pacific Dusk", "starts_at": "2031-05-02T03:00:00Z"});
     let body = shop::event_body(&venue, &Terms { more, ..Terms::free(2) });

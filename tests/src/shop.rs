@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use boxoffice_bench::{house, verify};
+use boxoffice_bench::{seating_plan, verify};
 use serde_json::{Value, json};
 
 use crate::http::{Client, Reply, TIMEOUT, new_key};
@@ -46,7 +46,7 @@ pub async fn build_venue(coordinator: &Client, seats: u32) -> String {
     let venue = json!({"name": "Test Hall", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
     let venue = coordinator.post("/venue", &venue).await.expect(201);
     let venue = id(&venue);
-    let plan = coordinator.post(&format!("/venue/{venue}/plan"), &house::plan(seats)).await;
+    let plan = coordinator.post(&format!("/venue/{venue}/plan"), &seating_plan::plan(seats)).await;
     assert!(matches!(plan.status, 200 | 201), "{}", plan.text);
     venue
 }

@@ -21,7 +21,7 @@ use boxoffice_ledger::time::Timestamp;
 use super::{Outcome, PUBLIC_FOR_A_MOMENT};
 use crate::backend::{Freshness, Reach};
 use crate::call::Call;
-use crate::coding::Coding;
+use crate::compression::Coding;
 use crate::edge::Edge;
 use crate::error::HttpProblem;
 use crate::headers;

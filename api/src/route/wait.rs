@@ -18,7 +18,7 @@ use super::{Outcome, queue, session, tagged};
 use crate::authenticate::cookie;
 use crate::backend::{DrawView, QueuePlace, QueueView, SaleStage};
 use crate::call::{self, Call};
-use crate::coding::Coding;
+use crate::compression::Coding;
 use crate::edge::Edge;
 use crate::error::{Code, HttpProblem};
 use crate::json::QueuePassBody;

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
-use boxoffice_api::baseline::{self, FixedAnswer};
+use boxoffice_api::bare_handler::{self, FixedAnswer};
 use boxoffice_ledger::command::Role;
 use bytes::Bytes;
 use clap::Args;
@@ -176,7 +176,7 @@ impl Bench {
         let answer = self.generator.block_on(fetch(&self.node, &first, *status))?;
         let (bytes, listener) = (answer.body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);
         let address = listener.local_addr()?.to_string();
-        let serving = self.bare_runtime.spawn(async move { baseline::serve(TcpListener::from_std(listener)?, answer).await });
+        let serving = self.bare_runtime.spawn(async move { bare_handler::serve(TcpListener::from_std(listener)?, answer).await });
         let bare_requests: Vec<String> = requests.iter().map(|request| at_root(request)).collect();
         let (mut node, mut bare, mut log_bytes) = (Side::default(), Side::default(), 0);
         let working = (*nodes).min(self.operators.len());

@@ -17,7 +17,7 @@ use anyhow::{Context, bail};
 use boxoffice_import::listings::Listing;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::time::Timestamp;
-use boxoffice_search::baseline::Raw;
+use boxoffice_search::bare_index::Raw;
 use boxoffice_search::{Availability, EventDoc, Facet, Index, Query};
 use clap::Args;
 use hdrhistogram::Histogram;

@@ -14,8 +14,8 @@ use boxoffice_ledger::ids::UserId;
 use serde_json::json;
 
 use super::client::Client;
-use super::house;
 use super::load::Buyer;
+use super::seating_plan;
 use boxoffice_node::new_id;
 use boxoffice_node::secret;
 
@@ -111,7 +111,7 @@ async fn make(client: &mut Client, seats: u32, price: u64, starts_at: &str, more
     let venue = json!({"name": "Bench hall", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
     let venue = client.post("/venue", &venue).await?;
     let venue = venue["id"].as_str().context("the venue has no id")?;
-    client.post(&format!("/venue/{venue}/plan"), &house::plan(seats)).await?;
+    client.post(&format!("/venue/{venue}/plan"), &seating_plan::plan(seats)).await?;
     let mut event = json!({
         "name": format!("Bench, {seats} seats"),
         "category": "bench",

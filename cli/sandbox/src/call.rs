@@ -4,9 +4,9 @@ use bytes::Bytes;
 use serde_json::Value;
 
 use super::api_error::ApiError;
-use super::books::Books;
 use super::draft::Draft;
 use super::form::Form;
+use super::state::ProviderState;
 use super::{intents, methods, objects, refunds};
 
 /// The default and the maximum number of objects on a page of a list.
@@ -59,7 +59,7 @@ impl Call {
 
     /// The key for drawing faults: the idempotency key or, without one, method and path. In the path, an intent is replaced by the attempt
     /// in its metadata, because its own id differs in every run.
-    pub fn fault_key(&self, books: &Books) -> String {
+    pub fn fault_key(&self, books: &ProviderState) -> String {
         let known = |segment| books.intent(segment).and_then(|intent| intent.metadata.get("attempt")).map_or(segment, String::as_str);
         let path = || self.path.split('/').map(known).collect::<Vec<_>>().join("/");
         self.key.clone().unwrap_or_else(|| format!("{} {}", self.method, path()))

@@ -6,11 +6,11 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::api_error::ApiError;
-use super::books::Books;
 use super::call::{Call, Reply};
 use super::faults::Faults;
 use super::provider::Provider;
 use super::record::{Intent, Status};
+use super::state::ProviderState;
 
 /// The longest simulated outage, in seconds.
 const DOWN_S_MAX: u64 = 3600;
@@ -54,7 +54,7 @@ pub async fn answer(provider: &Provider, call: &Call, what: &str) -> Reply {
 }
 
 /// An intent as a line of the ledger. Amounts are in minor units.
-fn line(books: &Books, intent: &Intent) -> String {
+fn line(books: &ProviderState, intent: &Intent) -> String {
     let (refunded, pending) = books.refunded(&intent.id);
     let value = json!({
         "id": intent.id,

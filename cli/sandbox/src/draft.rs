@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
-use super::books::Books;
 use super::methods::Quirk;
 use super::objects;
 use super::record::{Delivery, Event, Intent, Record, Refund, Status};
+use super::state::ProviderState;
 use boxoffice_node::new_id;
 
 /// The delay of late events, in milliseconds.
@@ -27,7 +27,7 @@ pub enum After {
 
 pub struct Draft<'a> {
     /// The state before the request.
-    pub books: &'a Books,
+    pub books: &'a ProviderState,
     /// The sandbox's URL, without a slash at the end.
     pub site: &'a str,
     /// The current time, in milliseconds since the Unix epoch.
@@ -41,7 +41,7 @@ pub struct Draft<'a> {
 
 impl<'a> Draft<'a> {
     /// A draft without changes.
-    pub fn new(books: &'a Books, site: &'a str, now_ms: u64) -> Self {
+    pub fn new(books: &'a ProviderState, site: &'a str, now_ms: u64) -> Self {
         Self { books, site, now_ms, records: Vec::new(), after: After::Answer, next: books.next_seq() }
     }
 

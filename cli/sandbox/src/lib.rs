@@ -14,7 +14,6 @@
 
 mod amounts;
 mod api_error;
-mod books;
 mod call;
 mod control;
 mod draft;
@@ -29,6 +28,7 @@ mod provider;
 mod record;
 mod refunds;
 mod server;
+mod state;
 mod webhooks;
 
 #[cfg(test)]
@@ -41,10 +41,10 @@ use std::sync::Arc;
 use anyhow::Context;
 use tokio::net::TcpListener;
 
-use books::Books;
 use journal::Journal;
 use provider::Provider;
 use record::Record;
+use state::ProviderState;
 use webhooks::WebhookSender;
 
 use boxoffice_node::new_id;
@@ -85,8 +85,8 @@ pub async fn run(options: Options, stop: impl Future<Output = ()>) -> anyhow::Re
 }
 
 /// Reads the state from the folder's journal, and replaces the journal by a compact one.
-fn open(data: &std::path::Path) -> anyhow::Result<(Books, Journal)> {
-    let mut books = Books::default();
+fn open(data: &std::path::Path) -> anyhow::Result<(ProviderState, Journal)> {
+    let mut books = ProviderState::default();
     for text in journal::read(data)? {
         let records: Vec<Record> = serde_json::from_str(&text).context("cannot read a line of the journal")?;
         records.into_iter().for_each(|record| books.apply(record));

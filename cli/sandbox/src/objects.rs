@@ -2,15 +2,15 @@
 
 use serde_json::{Value, json};
 
-use super::books::Books;
 use super::methods;
 use super::record::{Event, Intent, Refund, RefundStatus, Status};
+use super::state::ProviderState;
 
 /// The version of Stripe's API that the sandbox implements.
 pub const API_VERSION: &str = boxoffice_node::payment::stripe::API_VERSION;
 
 /// `site` is the sandbox's URL.
-pub fn intent(books: &Books, site: &str, intent: &Intent, expand_charge: bool) -> Value {
+pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge: bool) -> Value {
     let reserved = if intent.status == Status::RequiresCapture { intent.amount } else { 0 };
     let next_action = (intent.status == Status::RequiresAction).then(|| {
         let url = format!("{site}/sandbox/action/{}", intent.id);
@@ -42,7 +42,7 @@ pub fn intent(books: &Books, site: &str, intent: &Intent, expand_charge: bool) -
     })
 }
 
-fn charge(books: &Books, intent: &Intent) -> Value {
+fn charge(books: &ProviderState, intent: &Intent) -> Value {
     let (done, pending) = books.refunded(&intent.id);
     json!({
         "id": charge_id(&intent.id),

@@ -8,12 +8,12 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::api_error::ApiError;
-use super::books::{Books, Settling};
 use super::call::{Call, Reply};
 use super::draft::{After, Draft};
 use super::faults::Faults;
 use super::journal::Journal;
 use super::record::{Delivery, Event, Intent, Key, Record};
+use super::state::{ProviderState, Settling};
 use super::{intents, refunds};
 use boxoffice_node::new_id;
 
@@ -27,7 +27,7 @@ pub struct Provider {
 }
 
 struct Inner {
-    books: Books,
+    books: ProviderState,
     line: u64,
     /// The number of requests with each key, for drawing faults.
     tries: HashMap<String, u32>,
@@ -54,7 +54,7 @@ impl Inner {
 
 impl Provider {
     /// A provider with this state. `site` is its URL, without a slash at the end.
-    pub fn new(books: Books, journal: Journal, key: String, site: String) -> Self {
+    pub fn new(books: ProviderState, journal: Journal, key: String, site: String) -> Self {
         let inner = Inner { books, line: 0, tries: HashMap::new(), down_until: None };
         Self { inner: Mutex::new(inner), journal, key, site, bell: Notify::new() }
     }
@@ -179,7 +179,7 @@ impl Provider {
     }
 
     /// Reads the state, and waits until everything in it is durable.
-    pub async fn look<T>(&self, see: impl FnOnce(&Books) -> T) -> T {
+    pub async fn look<T>(&self, see: impl FnOnce(&ProviderState) -> T) -> T {
         let (seen, line) = {
             let inner = self.inner.lock();
             (see(&inner.books), inner.line)

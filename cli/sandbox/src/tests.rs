@@ -3,12 +3,12 @@
 use bytes::Bytes;
 use serde_json::{Value, json};
 
-use super::books::Books;
 use super::call::{Call, Reply};
 use super::draft::Draft;
 use super::methods::Quirk;
 use super::provider::Provider;
 use super::record::Status;
+use super::state::ProviderState;
 use super::{control, open, page};
 
 struct Bench {
@@ -246,7 +246,7 @@ async fn a_dispute_follows_the_capture() {
 
 #[test]
 fn out_of_order_events_are_sent_in_reverse() {
-    let mut books = Books::default();
+    let mut books = ProviderState::default();
     let kinds = [Status::RequiresCapture, Status::Succeeded].map(Status::event);
     for (now_ms, kind) in [(0, kinds[0]), (1, kinds[1])] {
         let mut draft = Draft::new(&books, "", now_ms);

@@ -9,10 +9,10 @@ pub mod queue;
 pub mod read_availability;
 pub mod realtime;
 pub mod replicas;
+pub mod responses;
 pub mod search;
 pub mod seats;
 pub mod tickets;
-pub mod wrong;
 
 #[cfg(test)]
 mod tests;
@@ -90,7 +90,7 @@ pub fn seats(records: &[Record], hold_ttl_ns: u64) -> Verdict {
     verdict.add(order::check(&rows));
     verdict.add(search::check(&rows));
     verdict.add(realtime::check(&ops));
-    verdict.add(wrong::check(&ops));
+    verdict.add(responses::check(&ops));
     verdict
 }
 

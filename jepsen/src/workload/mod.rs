@@ -125,7 +125,7 @@ impl Workload {
                 return verdict;
             }
         };
-        verdict.add(check::wrong::check(&ops));
+        verdict.add(check::responses::check(&ops));
         verdict
     }
 }

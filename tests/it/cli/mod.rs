@@ -1,10 +1,10 @@
 //! The command line as people and scripts use it: output, streams and exit codes of each command. The expected output is in the files of
 //! this folder; `UPDATE_CLI=1` writes them again.
 
+mod client_commands;
 mod context;
 mod files;
 mod help;
-mod nouns;
 mod operators;
 mod queues;
 pub mod run;

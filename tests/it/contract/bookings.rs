@@ -1,6 +1,6 @@
 //! The scripted calls of an event's life: venue, event, sale, seats, holds, orders, tickets, gates.
 
-use boxoffice_bench::house;
+use boxoffice_bench::seating_plan;
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{link, organiser};
 use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms, id};
@@ -23,7 +23,7 @@ impl Script<'_, '_> {
         let other = json!({"name": "Arena East", "city": "Ulm", "country": "DE", "time_zone": "Europe/Berlin"});
         let other = id(&self.call(&owner, "createVenue", &[], other).await);
         self.call(&staff, "proposeCorrection", &[("id", &other)], json!({"text": "It is in the west."})).await;
-        self.call(&staff, "putPlan", &[("id", &venue)], house::plan(SEATS)).await;
+        self.call(&staff, "putPlan", &[("id", &venue)], seating_plan::plan(SEATS)).await;
         self.call(&staff, "listVenues", &[("limit", "1")], Value::Null).await;
         let performer = json!({"name": "The Midnight Radio", "genre": "Rock"});
         let performer = id(&self.call(&staff, "createPerformer", &[], performer).await);

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
-    backend config bounds changes cache baseline cursor denied event_version poster proxy_protocol request_log connections
-    api_key calendar client_address coding cors headers layout error
+    backend config bounds changes cache bare_handler cursor audit_denials event_version poster proxy_protocol request_log connections
+    api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
     auth call change_message client live page_cache queue_page edge refusal
     endpoint authenticate route router

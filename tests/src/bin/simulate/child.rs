@@ -7,7 +7,7 @@ use boxoffice_tests::sim::options::Options;
 use boxoffice_tests::sim::run::{Outcome, run};
 use boxoffice_tests::sim::trace::Violation;
 
-use super::shadow;
+use super::libc_overrides;
 
 /// The stack size of the simulating thread, in bytes. Unoptimised futures are large.
 const STACK_BYTES: usize = 64 << 20;
@@ -37,10 +37,10 @@ pub fn simulate(options: Options) -> anyhow::Result<Outcome> {
 }
 
 fn in_thread(options: Options, idle: Arc<Idle>, path: &std::path::Path) -> anyhow::Result<Outcome> {
-    shadow::begin(options.seed);
+    libc_overrides::begin(options.seed);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build()?;
     let outcome = runtime.block_on(async {
-        shadow::follow_runtime();
+        libc_overrides::follow_runtime();
         run(options, idle, path).await
     });
     // Remaining tasks no longer affect the result.

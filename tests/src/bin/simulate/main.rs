@@ -2,8 +2,8 @@
 
 mod batch;
 mod child;
+mod libc_overrides;
 mod planted;
-mod shadow;
 
 use std::process::ExitCode;
 use std::time::Instant;

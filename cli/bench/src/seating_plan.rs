@@ -30,8 +30,6 @@ fn zone(section: u32, seats: u32) -> Value {
                 .map(|seat| {
                     json!({
                         "seat_number": (seat % ROW_SEATS + 1).to_string(),
-                        "seat_guid": seat.to_string(),
-                        "uuid": seat.to_string(),
                         "position": {"x": seat % ROW_SEATS * 20, "y": 0},
                         "category": "Standard",
                     })
@@ -63,6 +61,12 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
+
+    #[test]
+    fn the_largest_plan_can_be_uploaded() {
+        let bytes = plan(boxoffice_ledger::plan::SEATS_MAX).to_string().len();
+        assert!(bytes <= boxoffice_import::UPLOAD_BYTES_MAX, "{bytes} bytes");
+    }
 
     #[test]
     fn the_plan_has_every_seat_once() {

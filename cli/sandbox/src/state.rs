@@ -21,7 +21,7 @@ pub enum Settling {
 }
 
 #[derive(Default)]
-pub struct Books {
+pub struct ProviderState {
     intents: BTreeMap<String, Intent>,
     by_age: BTreeMap<u64, String>,
     refunds: BTreeMap<String, Refund>,
@@ -34,7 +34,7 @@ pub struct Books {
     newest: u64,
 }
 
-impl Books {
+impl ProviderState {
     /// Applies a change.
     pub fn apply(&mut self, record: Record) {
         match record {

@@ -1,6 +1,6 @@
 //! The commands for events, venues, holds, tickets and accounts. They make the same calls as over HTTP, and turn errors into exit codes.
 
-use boxoffice_bench::house;
+use boxoffice_bench::seating_plan;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
 use boxoffice_tests::people::PASSWORD;
@@ -49,7 +49,7 @@ fn an_event_is_created_and_sold_from_the_command_line() {
     assert_eq!(buyer.json(&["venue", "get", &venue])["name"], "Hall");
     let scratch = tempfile::tempdir().expect("a folder");
     let plan = scratch.path().join("plan.json");
-    std::fs::write(&plan, house::plan(4).to_string()).expect("written");
+    std::fs::write(&plan, seating_plan::plan(4).to_string()).expect("written");
     coordinator.ok(&["import", "plan", "--venue", &venue, &plan.display().to_string()]);
     let start = ["--starts-at", "2031-05-01T19:30:00Z", "--currency", "EUR", "--prices", "0"];
     let words = [&["event", "create", "--name", "Clasp", "--venue", &venue][..], &start, &["--category", "test"]].concat();
