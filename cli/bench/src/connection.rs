@@ -77,12 +77,13 @@ impl Connection {
     async fn converse(&mut self, request: &[u8]) -> io::Result<Head> {
         let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
         self.inbox.clear();
-        stream.write_all(request).await?;
+        // A node refuses a body that is too large before it has read all of it. Then the write fails, but there is a response.
+        let is_sent = stream.write_all(request).await.is_ok();
         loop {
             if let Some(head) = Head::parse(&self.inbox)?
                 && self.inbox.len() >= head.bytes + head.body
             {
-                if head.close {
+                if head.close || !is_sent {
                     self.stream = None;
                 }
                 return Ok(head);
@@ -185,6 +186,19 @@ mod tests {
     fn an_answer_without_a_length_is_refused_unless_it_has_no_body() {
         assert!(Head::parse(b"HTTP/1.1 200 OK\r\nx: y\r\n\r\n").is_err());
         assert_eq!(Head::parse(b"HTTP/1.1 204 No Content\r\n\r\n").unwrap().unwrap().body, 0);
+    }
+
+    #[tokio::test]
+    async fn a_response_to_an_incomplete_request_is_read() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let mut connection = Connection::new(listener.local_addr().unwrap().to_string());
+        tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            stream.read_u8().await.unwrap();
+            stream.write_all(b"HTTP/1.1 413 Payload Too Large\r\ncontent-length: 0\r\n\r\n").await.unwrap();
+        });
+        let reply = connection.exchange(&vec![0; 64 << 20], Duration::from_secs(60)).await;
+        assert_eq!(reply.map(|reply| reply.status), Ok(413));
     }
 
     #[test]
