@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 use core::fmt;
 use core::str::FromStr;
 
-use sha2::{Digest, Sha256};
+use ring::digest::{Context, SHA256};
 
 use crate::ids::{IdError, PersonId, hex_bytes};
 use minicbor::{CborLen, Decode, Encode};
@@ -50,7 +50,10 @@ impl FromStr for Hash {
 /// The SHA-256 hash of these parts, one after the other.
 #[must_use]
 pub fn sha256(parts: &[&[u8]]) -> Hash {
-    Hash(parts.iter().fold(Sha256::new(), |hasher, part| hasher.chain_update(part)).finalize().into())
+    let (mut hasher, mut hash) = (Context::new(&SHA256), Hash::default());
+    parts.iter().for_each(|part| hasher.update(part));
+    hash.0.copy_from_slice(hasher.finish().as_ref());
+    hash
 }
 
 /// The leaf of one id.

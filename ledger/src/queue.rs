@@ -16,7 +16,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use sha2::{Digest, Sha256};
+use ring::hmac;
 
 use crate::ids::{PersonId, UserId};
 use crate::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX};
@@ -160,28 +160,19 @@ pub fn seed(secret: &Hash, root: &Hash, early: u64, beacon: &str) -> Hash {
 /// The positions of people who joined early: HMAC-SHA-256 of their ids with the seed as key, cut to 63 bits. The key is prepared once,
 /// because a draw has millions of positions.
 #[derive(Clone, Debug)]
-pub struct Positions {
-    inner: Sha256,
-    outer: Sha256,
-}
+pub struct Positions(hmac::Key);
 
 impl Positions {
     #[must_use]
     pub fn new(seed: &Hash) -> Self {
-        let keyed = |pad: u8| {
-            let mut block = [pad; 64];
-            block.iter_mut().zip(seed.0).for_each(|(byte, key)| *byte ^= key);
-            Sha256::new().chain_update(block)
-        };
-        Self { inner: keyed(0x36), outer: keyed(0x5c) }
+        Self(hmac::Key::new(hmac::HMAC_SHA256, &seed.0))
     }
 
     /// The position of a person, below [`FIRST_LATE`].
     #[must_use]
     pub fn of(&self, person: PersonId) -> u64 {
-        let inner = self.inner.clone().chain_update(person.0.to_be_bytes()).finalize();
-        let hash: [u8; 32] = self.outer.clone().chain_update(inner).finalize().into();
-        hash.iter().take(8).fold(0, |position, &byte| position << 8 | u64::from(byte)) >> 1
+        let hash = hmac::sign(&self.0, &person.0.to_be_bytes());
+        hash.as_ref().iter().take(8).fold(0, |position, &byte| position << 8 | u64::from(byte)) >> 1
     }
 }
 
