@@ -244,6 +244,15 @@ impl Service {
         self.seats(event).is_ok_and(|replica| replica.read().event(event).is_some_and(|sale| can_still_sell(sale, end, now).is_err()))
     }
 
+    /// Whether early joining ends or has ended within [`CLOSE_DELAY`], and the list is still open.
+    pub fn is_closing(&self, event: EventId) -> bool {
+        let (now, Ok(replica)) = (self.clock(), self.seats(event)) else { return false };
+        queue_in(&replica.read(), event).is_ok_and(|(_, queue)| {
+            let closes_at = queue.terms().closes_at;
+            queue.state() == QueueState::Joining && closes_at < now.plus(CLOSE_DELAY) && now < closes_at.plus(CLOSE_DELAY)
+        })
+    }
+
     async fn must_have_queue(&self, cx: &Context, event: EventId) -> Answer<()> {
         let has_queue = |ledger: &SeatLedger| ledger.event(event)?.queue().is_some().then_some(());
         let replica = self.seats(event)?;
