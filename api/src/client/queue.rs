@@ -40,6 +40,8 @@ const BEHIND_S: usize = 30;
 pub struct PublishedQueue {
     /// The length of the join list.
     pub count: u64,
+    /// The people in it who joined early.
+    pub early: u64,
     /// The root of the tree over the join list.
     #[serde(deserialize_with = "parsed")]
     pub root: Hash,

@@ -100,6 +100,7 @@ impl Meaning {
                         let public = "This root of the list of early joins must have been public before that, as --saved can show";
                         meaning.compare.push(format!("{public}: {}", closing.root));
                     }
+                    meaning.compare.push("The time of the close selects that value, so it must have been public before it, too.".into());
                 }
                 None => meaning.does_not_prove.push(
                     "That the operator put nobody in front. The draw has no beacon, so they could add ids until the result suited them."
@@ -193,12 +194,12 @@ mod tests {
             (proves.len(), compare.len(), does_not_prove.len())
         };
         let mut audit = QueueAudit::default();
-        assert_eq!((lengths(&plain, &audit), lengths(&draw, &audit)), ((2, 1, 4), (2, 3, 3)));
+        assert_eq!((lengths(&plain, &audit), lengths(&draw, &audit)), ((2, 1, 4), (2, 4, 3)));
         assert_eq!(Meaning::new(&draw, &audit).compare[1], "The value 07ab must be the first value of drand after 1970-01-01T00:01:00Z");
         let known = QueueDraw { beacon: Some("drand quicknet".into()), ..draw.clone() };
         assert!(Meaning::new(&known, &audit).compare[1].contains("round 1 of drand quicknet, see https://api.drand.sh/"));
         audit.was_public = true;
-        assert_eq!(lengths(&draw, &audit), (3, 2, 3));
+        assert_eq!(lengths(&draw, &audit), (3, 3, 3));
         audit.violations.push("a contradiction".into());
         assert_eq!(lengths(&draw, &audit), (0, 0, 0));
     }

@@ -89,13 +89,17 @@ impl QueueRecord {
             audit.violations.push(format!("the list of the {early} people who joined early does not have its published root, {root}"));
         }
         for saved in &self.saved {
-            let PublishedQueue { count, threshold, as_of, .. } = *saved;
+            let PublishedQueue { count, early, threshold, as_of, .. } = *saved;
             let at = Rfc3339(as_of);
             let is_same = list.root(count) == Some(saved.root);
-            if is_same && threshold <= self.state.threshold {
+            // Otherwise the operator could choose the part of a published list that gives the best draw.
+            let is_same_draw = closing.is_none_or(|closing| early == count.min(closing.early));
+            if is_same && is_same_draw && threshold <= self.state.threshold {
                 audit.was_public |= closing.is_some_and(|closing| count >= closing.early && as_of < closing.at.plus(BEACON_DELAY));
             } else if saved.incarnation != self.state.incarnation {
                 audit.unchecked.push(format!("the state of {at}, because the cluster was restored from a backup since then"));
+            } else if is_same && !is_same_draw {
+                audit.violations.push(format!("{early} of {count} people had joined early at {at}, but the draw is for other people"));
             } else if is_same {
                 let now = Position(self.state.threshold);
                 audit.violations.push(format!("the threshold fell from {} at {at} to {now}", Position(threshold)));

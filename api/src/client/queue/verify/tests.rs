@@ -32,7 +32,7 @@ fn joined(early: u64, late: u64) -> QueueRecord {
         tree.push(person);
     }
     let root = tree.root();
-    let state = PublishedQueue { count: early + late, root, threshold: 0, incarnation: 0, as_of: CLOSED.plus(Millis::from_mins(9)) };
+    let state = PublishedQueue { count: early + late, early, root, threshold: 0, incarnation: 0, as_of: CLOSED.plus(Millis::from_mins(9)) };
     let saved = PublishedQueue { count: early, root: list, as_of: CLOSED, ..state.clone() };
     let seed = seed(&SECRET, &list, early, BEACON);
     let result = QueueDrawResult { secret: SECRET, beacon_value: Some(BEACON.into()), distinct: early - 1, seed };
@@ -86,11 +86,13 @@ type Lie = fn(&mut QueueRecord);
 
 #[test]
 fn every_lie_is_found() {
-    let lies: [(Lie, &str); 16] = [
+    let lies: [(Lie, &str); 18] = [
         (|record| record.people[5].0 ^= 1, "the join list does not have its published root"),
         (|record| record.people[5].0 ^= 1, "the list of the 30 people who joined early does not have its published root"),
         (|record| record.people.truncate(39), "the join list does not have its published root"),
         (|record| record.saved[0].root = SECRET, "does not begin with the 30 people that were published"),
+        (|record| record.saved[0] = PublishedQueue { early: 40, ..record.state.clone() }, "40 of 40 people had joined early"),
+        (|record| record.saved[0].early = 29, "29 of 30 people had joined early"),
         (|record| record.saved[0].threshold = u64::MAX, "the threshold fell"),
         (|record| record.draw.draw.as_mut().unwrap().secret = Hash([8; 32]), "the secret of the draw is not the one of the commitment"),
         (|record| record.draw.draw.as_mut().unwrap().beacon_value = None, "disagree about the beacon"),
