@@ -271,7 +271,15 @@ impl Queue {
     /// The position with which a person joins the waiting list: that of the first of their numbers with which they have not bought seats.
     #[must_use]
     pub fn waitlist_position(&self, person: PersonId, numbers: &[u64]) -> Option<u64> {
-        let bought = self.last_entry(person).filter(|last| last.until == 0).map_or(0, |last| last.joined);
+        // Only people with several numbers can have entered more than once. Few do, so all entries are rarely read.
+        let mut entries: Vec<&QueueEntry> = match numbers {
+            [_, _, ..] => self.entries(0).filter(|entry| entry.person == person).collect(),
+            _ => self.last_entry(person).into_iter().collect(),
+        };
+        // A session that moved to another account has several entries. The last one tells how it ended.
+        entries.reverse();
+        entries.dedup_by_key(|entry| entry.number);
+        let bought = entries.iter().find(|entry| entry.until == 0).map_or(0, |entry| entry.joined);
         let number = numbers.iter().copied().find(|&number| number >= bought)?;
         self.position(person, number)
     }

@@ -101,6 +101,26 @@ fn a_waiting_person_costs_little_log_and_no_state() {
 }
 
 #[test]
+fn a_place_that_bought_seats_stays_used_after_a_later_session() {
+    let (event, person) = (EVENT, PersonId(1));
+    let position = |has_bought: bool| {
+        let mut ledger = queue_lived();
+        let bypass = QueueCommand::Control { request: request(305), event, action: QueueAction::Bypass(person), reason: "test".into() };
+        let enter = |number, user| QueueCommand::Enter { event, person, number, user: UserId::new(5, Slot::new(10), user) };
+        let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
+        // The first session has ended. The second one moves to another account.
+        queue.entries.get_mut(&1).unwrap().until = u32::from(!has_bought);
+        for command in [QueueCommand::Join { event, people: vec![person] }, bypass, enter(6, 8), enter(6, 9)] {
+            ledger.apply(Timestamp(370_000_000), &SeatCommand::Queue(command), &mut Vec::new());
+        }
+        let queue = ledger.event(EVENT).unwrap().queue().unwrap();
+        assert_eq!(queue.entered(), 4);
+        [0, 6].into_iter().find(|&number| queue.waitlist_position(person, &[0, 6]) == queue.position(person, number))
+    };
+    assert_eq!((position(false), position(true)), (Some(0), Some(6)));
+}
+
+#[test]
 fn a_damaged_snapshot_of_a_queue_is_refused() {
     let whole = frames(&queue_lived());
     for place in 0..whole.len() {
