@@ -169,18 +169,19 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     let draw = be_drawn(&crowd, &api, sale.early..sale.people, connections).await?;
     timeline.mark("the draw has taken place, and the others have joined");
     let line = crowd.people.first_in_line(&draw, sale.seats as usize * LINE_PER_SEAT + LINE_MIN);
-    let wanting = line.len();
     timeline.mark("people look for their turn, enter and buy");
     tokio::try_join!(buying::sell(&crowd, line), crowd::poll(&crowd, connections))?;
     timeline.mark("the sale is over");
-    if let Some(faults) = faults {
-        faults.await??;
-    }
+    let skipped = match faults {
+        Some(faults) => faults.await??,
+        None => 0,
+    };
     nodes.ready().await?;
 
     let joining = before.iter().zip(&after).map(|(before, after)| after.used.since(before.used)).collect();
-    let course = Course { draw, promised, joining, wanting, seen: observer.seen.take() };
-    let checks = examine(&crowd, &sale, &api, &nodes, &course).await?;
+    let course = Course { draw, promised, joining, seen: observer.seen.take() };
+    let mut checks = examine(&crowd, &sale, &api, &nodes, &course).await?;
+    checks.extend(faults::skipped(skipped));
     timeline.mark("everything is checked");
     let own_cpu_us = own_cpu_us()?.saturating_sub(cpu_before);
     Ok(Outcome::new(&crowd, &sale, &course.joining, timeline.course(), own_cpu_us, checks))

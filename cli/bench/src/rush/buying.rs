@@ -61,7 +61,7 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
         let now = Some((threshold, crowd.tally.sold.get(), crowd.tally.inside.get()));
         if now != last {
             (last, since) = (now, Instant::now());
-        } else if since.elapsed() > timeout(threshold) {
+        } else if since.elapsed() > timeout(threshold, crowd.speed) {
             break;
         }
         sleep(LOOK).await;
@@ -74,8 +74,9 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
 }
 
 /// How long nothing may happen at this threshold. Nobody's turn comes before everyone had the time to look once.
-fn timeout(threshold: u64) -> Duration {
-    if threshold == 0 { STALLED + Duration::from_secs_f64(SPREAD_S_MAX) } else { STALLED }
+/// Later, the slowest buyer may be the only one inside.
+fn timeout(threshold: u64, speed: f64) -> Duration {
+    STALLED + if threshold == 0 { Duration::from_secs_f64(SPREAD_S_MAX) } else { (CHOOSE + PAY).mul_f64(SLOWEST / speed) }
 }
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {

@@ -27,8 +27,6 @@ pub struct Course {
     pub promised: Hash,
     /// What each node used while people joined early.
     pub joining: Vec<Usage>,
-    /// The number of people who would have bought seats.
-    pub wanting: usize,
     /// The thresholds that a quorum confirmed.
     pub seen: Vec<Seen>,
 }
@@ -38,7 +36,7 @@ pub struct Course {
 /// # Errors
 /// When a response is missing, or not as documented.
 pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, course: &Course) -> anyhow::Result<Vec<Check>> {
-    let (event, Course { draw, promised, joining, wanting, seen }) = (crowd.event, course);
+    let (event, Course { draw, promised, joining, seen }) = (crowd.event, course);
     let mut clients = Vec::new();
     for endpoint in &crowd.cluster.endpoints {
         clients.push(Client::new(endpoint.clone(), crowd.cluster.buyer(Role::Operator)?.token, new_id::entropy() as u64));
@@ -70,7 +68,7 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, cours
         Some(paid) => payments(&paid, &tickets, PRICE),
         None => Check { unchecked: Some("the payment provider is not the sandbox".into()), ..payments(&BTreeMap::new(), &[], PRICE) },
     });
-    let waiting = wanting.saturating_sub(visits.len()) as u64;
+    let waiting = u64::from(sale.people).saturating_sub(visits.len() as u64);
     checks.push(sold_out(sale.seats.into(), tickets.len() as u64, waiting));
     let (digests, missing) = evidence::digests(nodes.clients()).await;
     checks.push(replicas(&digests, &missing));

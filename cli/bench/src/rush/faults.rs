@@ -11,6 +11,7 @@ use anyhow::{Context, ensure};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
+use super::check::Check;
 use super::crowd::Crowd;
 use super::observer::Nodes;
 use super::tally::Kind;
@@ -113,11 +114,11 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Causes each fault when it is due. Returns after the last one, when all nodes run again.
+    /// Causes each fault when it is due. Returns the number of faults for which the sale ended too early, once all nodes run again.
     ///
     /// # Errors
     /// When the leader is unknown, or a node cannot be killed or started, or does not become ready.
-    pub async fn run(self, crowd: Rc<Crowd>) -> anyhow::Result<()> {
+    pub async fn run(self, crowd: Rc<Crowd>) -> anyhow::Result<usize> {
         let mut faults = self.faults.clone();
         while !faults.is_empty() && !crowd.is_over() {
             let is_due = |fault: &Fault| {
@@ -135,7 +136,7 @@ impl Plan {
                 None => sleep(LOOK).await,
             }
         }
-        Ok(())
+        Ok(faults.len())
     }
 
     async fn kill_leader(&self) -> anyhow::Result<()> {
@@ -152,9 +153,20 @@ impl Plan {
     }
 }
 
+/// An incomplete check if some faults did not happen, because the run says nothing about them.
+pub fn skipped(count: usize) -> Option<Check> {
+    let unchecked = Some(format!("the sale ended before {count} of the faults were due: use more people, or earlier faults"));
+    (count > 0).then(|| Check { unchecked, ..Check::new("faults", "every requested fault happened") })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_run_without_its_faults_is_incomplete() {
+        assert_eq!([0, 1].map(|count| skipped(count).map(|check| check.verdict())), [None, Some("incomplete")]);
+    }
 
     #[test]
     fn faults_have_a_text_form() {
