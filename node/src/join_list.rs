@@ -269,6 +269,11 @@ impl JoinList {
         self.state.lock().is_whole
     }
 
+    /// Whether there are parts of the list that no node has.
+    pub fn has_lost_tiles(&self) -> bool {
+        !self.state.lock().lost.is_empty()
+    }
+
     /// Lets the worker compare the list with the ledger again. If parts are lost, that would change nothing.
     fn doubt(&self) {
         let mut state = self.state.lock();

@@ -300,6 +300,23 @@ async fn a_restored_queue_keeps_its_places() {
     assert!(late["number"] == 40 && late["incarnation"].as_u64() > Some(0), "{late}");
 }
 
+#[tokio::test]
+async fn a_backup_without_a_join_list_is_reported_as_failed() {
+    let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the cluster starts");
+    let queue = Queue::open(&cluster.client(1, Role::Coordinator), 4, || at_second(3600)).await;
+    let _ = queue.person(cluster.anyone(1), "ada").await.join().await;
+    let list = cluster.config(1).with_file_name("data").join("queues").join(&queue.event);
+    shop::eventually("the join list on disk", TIMEOUT, async || list.metadata().ok().filter(|file| file.len() > 0)).await;
+    std::fs::remove_file(list).expect("it is there");
+    let operator = cluster.client(1, Role::Operator);
+    let path = format!("/backup/{}", shop::id(&operator.post("/backup", &json!({})).await.expect(202)));
+    let ended = shop::eventually("the end of the backup", TIMEOUT, async || {
+        Some(operator.get(&path).await.expect(200)).filter(|backup| backup["ended_at"].is_string())
+    })
+    .await;
+    assert!(ended["state"] == "failed" && ended["failure"].to_string().contains(&queue.event), "{ended}");
+}
+
 /// Checks that a group started with the state that the restore reported.
 async fn has_the_content_of(cluster: &Cluster, restored: &Value, event: &str) {
     let group = cluster.group_of_event(event);

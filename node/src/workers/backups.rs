@@ -206,11 +206,14 @@ impl LeaderState {
             begun = chain::begin(target, &about, backup, &cut, &reading) => begun?,
             never = extend(service, target, previous) => match never {},
         };
-        add_lists(service, target, backup).await;
+        let missing = add_lists(service, target, backup).await;
         let made = begun.complete(target, &service.cut_for_backup().await?).await?;
         add_images(service, target, &mut self.images).await?;
         (self.chain, self.is_broken, self.has_looked) = (Some(made), false, true);
         self.publish(service).await;
+        if let Some(event) = missing {
+            anyhow::bail!("the backup lacks the join list of {event}, so older backups are kept; create another one");
+        }
         forget_old(target, backup, config.keep as usize).await
     }
 
@@ -285,20 +288,26 @@ async fn tell(service: &Service, note: BackupNote) {
     }
 }
 
-/// Adds the join lists of queues. Later joins are in the log.
-async fn add_lists(service: &Service, target: &Target, backup: BackupId) {
+/// Adds the join lists of queues. Later joins are in the log. Returns an event whose list could not be added although people still need it.
+async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> Option<EventId> {
+    let mut missing = None;
     for (group, event) in queues(service).into_iter().filter(|(_, event)| service.keeps_list(*event)) {
         let mut tries = 0;
         while let Err(error) = add_list(service, target, backup, group, event).await {
             tries += 1;
             if tries == LIST_TRIES {
                 tracing::error!(%event, "join list missing in the backup: {error:#}");
+                // If no node has the whole list, another backup would not help.
+                if !service.is_over(event) && !service.lists().get(event).has_lost_tiles() {
+                    missing = Some(event);
+                }
                 break;
             }
             // After its start, this node may still be fetching the list from others.
             tokio::time::sleep(LIST_PAUSE).await;
         }
     }
+    missing
 }
 
 async fn add_list(service: &Service, target: &Target, backup: BackupId, group: GroupId, event: EventId) -> anyhow::Result<()> {
