@@ -95,8 +95,9 @@ test("pages ask more often when their turn is near, and spread around an opening
   assert.deepEqual([0, 1].map((random) => pause(10, [], 30, random)), [5, 6.25]);
   assert.deepEqual([0, 1].map((random) => pause(600, [], 30, random)), [50, 62.5]);
   assert.deepEqual([0, 1].map((random) => pause(Infinity, [], 30, random)), [96, 120]);
-  assert.deepEqual([0, 0.5, 1].map((random) => pause(Infinity, [-5, NaN, 40], 30, random)), [40, 55, 70]);
+  assert.deepEqual([0, 0.5, 1].map((random) => pause(Infinity, [-500, NaN, 40], 30, random)), [40, 55, 70]);
   assert.equal(pause(Infinity, [7200], 30, 0), 96);
+  assert.deepEqual([0, 30].map((spread) => pause(Infinity, [-1], spread, 0)), [5, 30], "the last look came too early");
 });
 
 test("prices are written with the decimals of the currency", () => {
@@ -127,6 +128,11 @@ test("people learn their real chances", () => {
   assert.match(told(at("0100000000000000"), { sale: "scheduled", state: "ready" }).text, /Seats go on sale at 18 Dec, 20:00\.$/);
   assert.match(told(at("0100000000000000"), { state: "paused" }).text, /Nobody loses their place\.$/);
   assert.equal(told(at("8000000000000063")).title, "You are number 9,899,970", "late joiners are behind the draw");
+});
+
+test("pages do not ask more often while the queue stands still", () => {
+  const seconds = (changes) => pause(told(at("0100000000000000"), { per_minute: 0, ...changes }).wait, [], 30, 0);
+  assert.deepEqual([{}, { free: 0 }, { state: "paused" }].map(seconds).map(Math.round), [6, 96, 96]);
 });
 
 test("people learn what they can do", () => {
