@@ -118,6 +118,8 @@ fn mail(edge: &Edge, call: &Call, event: EventId, draw: &DrawView, body: &QueueP
         };
     }
     must_accept(draw, Identity::Mail, "/email")?;
+    // Requests that are refused during a backlog must not use up the limits.
+    edge.backend.can_mail_queue_code()?;
     edge.limits.guest(call.address)?;
     edge.limits.mail_for("queue", &email, call.address)?;
     // If others have just requested codes for this address, the code in those e-mails is the same.

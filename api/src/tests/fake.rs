@@ -50,6 +50,8 @@ pub struct Inner {
     pub calls: Vec<String>,
     /// The failure of the next calls.
     pub failure: Option<Failure>,
+    /// Whether too many e-mails are waiting to be sent.
+    pub has_mail_backlog: bool,
     /// The log index.
     pub index: u64,
     pub seats: Vec<SeatState>,

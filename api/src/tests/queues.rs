@@ -98,6 +98,19 @@ async fn many_strangers_cannot_flood_a_mailbox_with_codes() {
 }
 
 #[tokio::test]
+async fn retries_during_a_mail_backlog_do_not_use_up_the_limits() {
+    let mut limits = config().limits;
+    limits.mail = Rate { per_minute: 1, burst: 1 };
+    let edge = Edge::with(ApiConfig { limits, ..config() });
+    for (has_mail_backlog, status) in [(true, 503), (true, 503), (false, 202)] {
+        edge.fake.inner.lock().has_mail_backlog = has_mail_backlog;
+        let asked = edge.send("POST", &path("/pass"), &[], r#"{"email":"ada@example.org"}"#).await;
+        assert_eq!(asked.status, status, "{}", asked.text);
+    }
+    assert_eq!(edge.fake.writes().iter().filter(|call| call.starts_with("mail_queue_code")).count(), 1);
+}
+
+#[tokio::test]
 async fn a_person_joins_enters_and_holds() {
     let edge = Edge::new();
     let passes = &edge.api.edge().passes;

@@ -26,17 +26,6 @@ impl Service {
         self.links_asked.try_send(link).map_err(|_| Failure::Overloaded(5000))
     }
 
-    /// Passes on an e-mail that thousands of people may request at the same time. Half of the room is for others, who want to log in.
-    ///
-    /// # Errors
-    /// [`Failure::Overloaded`] when too many e-mails are waiting.
-    pub(super) fn mail_for_crowd(&self, message: Email) -> Answer<()> {
-        if self.links_asked.capacity() <= self.links_asked.max_capacity() / 2 {
-            return Err(Failure::Overloaded(5000));
-        }
-        self.mail_soon(LinkRequest::Written(message))
-    }
-
     /// Mails a link. Returns false if there is no account with the address. Runs in a worker, so that its duration reveals nothing to the
     /// client.
     ///

@@ -26,7 +26,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use bytes::Bytes;
 
 use super::events::{bad_cursor, invalid};
-use super::{Applied, Service, asked, refused};
+use super::{Applied, LinkRequest, Service, asked, refused};
 use crate::blocking::blocking;
 use crate::join_list::{ID_BYTES, JoinLists, is_kept};
 use crate::mail::templates;
@@ -182,12 +182,17 @@ impl Queues for Service {
         self.level(self.event_group(event)) >= ACCOUNT_PASSES
     }
 
+    fn can_mail_queue_code(&self) -> Answer<()> {
+        // Thousands may request a code at the same time. Half of the room is for others, who want to log in.
+        if self.links_asked.capacity() > self.links_asked.max_capacity() / 2 { Ok(()) } else { Err(Failure::Overloaded(5000)) }
+    }
+
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> Answer<()> {
         let name = self.catalog.read().event(event).map_or_else(String::new, |event| event.name.clone());
         // The browser does not send the part after the # to any server.
         let address: String = form_urlencoded::byte_serialize(email.as_bytes()).collect();
         let link = format!("{}/event/{event}/wait#email={address}&code={code}", self.links);
-        self.mail_for_crowd(templates::queue_code(email, &name, &code, &link))
+        self.mail_soon(LinkRequest::Written(templates::queue_code(email, &name, &code, &link)))
     }
 
     async fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Answer<QueuePlace> {
@@ -360,7 +365,7 @@ impl Service {
         if numbers.is_none() || queue.incarnation().0 != incarnation {
             return Err(Failure::Overloaded(1_000));
         }
-        // Anyone who joined now would still take part in the draw.
+        // Anyone joining now would still take part in the draw.
         if queue.state() == QueueState::Joining && now >= queue.terms().closes_at {
             return Err(Failure::Overloaded(CLOSE_DELAY.0));
         }

@@ -120,6 +120,10 @@ impl Queues for Fake {
         Ok("ada@example.org".into())
     }
 
+    fn can_mail_queue_code(&self) -> Answer<()> {
+        if self.inner.lock().has_mail_backlog { Err(Failure::Overloaded(5000)) } else { Ok(()) }
+    }
+
     fn mail_queue_code(&self, _: EventId, email: String, code: String) -> Answer<()> {
         self.enter(&format!("mail_queue_code {email} {code}"))
     }
