@@ -100,7 +100,7 @@ impl Meaning {
                         let public = "This root of the list of early joins must have been public before that, as --saved can show";
                         meaning.compare.push(format!("{public}: {}", closing.root));
                     }
-                    meaning.compare.push("The time of the close selects that value, so it must have been public before it, too.".into());
+                    meaning.compare.push("The time of the close must have been public before that, too: it selects the value.".into());
                 }
                 None => meaning.does_not_prove.push(
                     "That the operator put nobody in front. The draw has no beacon, so they could add ids until the result suited them."

@@ -29,7 +29,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 }
 
 /// Adds people in the order in which they came, and tells them their places. A join counts even if its request has timed out since.
-async fn add_all(service: &Service, event: EventId, mut joins: Vec<Join>) {
+async fn add_all(service: &Service, event: EventId, joins: Vec<Join>) {
     let (mut known, mut failed) = (BTreeSet::new(), BTreeMap::new());
     let people: Vec<PersonId> = joins.iter().map(|join| join.person).filter(|person| known.insert(*person)).collect();
     for part in people.chunks(QUEUE_JOINS_MAX) {
