@@ -66,7 +66,7 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
         let proposal = || Proposal { command: Bytes::from_static(b"+1"), deadline: far, request: RequestTag::NONE, resets_time: false };
         // A leader without its peers commits nothing. Once the maximum number of batches is in flight, further commands stay in the queue.
         let fill = || group.core.queue.push(proposal()).map(|more| waiting.lock().push(more));
-        eventually("its flights to fill", || {
+        eventually("its batch slots to fill", || {
             let _ = fill();
             !group.core.queue.has_free_slot()
         })
