@@ -35,6 +35,7 @@ mod metrics;
 mod my_tickets;
 mod no_double_booking;
 mod notices;
+mod old_data;
 mod owners;
 mod payment_provider;
 mod pricing;

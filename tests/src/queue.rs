@@ -28,7 +28,14 @@ impl Queue {
     /// # Panics
     /// When a response is not as documented.
     pub async fn with_beacon(staff: &Client, seats: u32, closes_at: impl Fn() -> String, beacon: Option<&str>) -> Self {
-        let event = shop::put_on_sale(staff, &Terms::free(seats)).await;
+        Self::for_event(staff, shop::put_on_sale(staff, &Terms::free(seats)).await, closes_at, beacon).await
+    }
+
+    /// Gives a queue to an event that is on sale.
+    ///
+    /// # Panics
+    /// When a response is not as documented.
+    pub async fn for_event(staff: &Client, event: String, closes_at: impl Fn() -> String, beacon: Option<&str>) -> Self {
         // Queues need the same feature level as sale rounds.
         let _ = shop::sale_round(staff, &event).await;
         let terms = json!({
