@@ -36,7 +36,7 @@ async fn listings_are_imported_once_and_found_everywhere() {
     sales_reach_the_index(&cluster).await;
     what_is_hidden_is_not_found(&cluster).await;
     measured_on_a_cluster(&cluster);
-    an_index_that_is_gone_is_built_anew(&cluster).await;
+    a_missing_index_is_rebuilt(&cluster).await;
 }
 
 fn conferences() -> Value {
@@ -168,7 +168,7 @@ fn measured_on_a_cluster(cluster: &Cluster) {
     println!("{text}");
 }
 
-async fn an_index_that_is_gone_is_built_anew(cluster: &Cluster) {
+async fn a_missing_index_is_rebuilt(cluster: &Cluster) {
     let client = Client::at(&cluster.url(3));
     let before = names(&client, "q=compiler").await;
     for gone in [false, true] {

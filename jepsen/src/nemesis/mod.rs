@@ -173,7 +173,7 @@ impl Fault {
 
     /// Whether the cluster is restored from a backup afterwards. Positions from before are not valid any more.
     #[must_use]
-    pub fn begins_anew(self) -> bool {
+    pub fn needs_a_restore(self) -> bool {
         self == Self::FlipAllLogs
     }
 

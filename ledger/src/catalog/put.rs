@@ -47,13 +47,13 @@ impl CatalogLedger {
         };
         let version = next_version("venue", old.as_ref().map(|old| old.version), venue.version)?;
         let new = Venue { version, capacity, ..venue.clone() };
-        let is_shown_anew = old.as_ref().is_some_and(|old| shown(old) != shown(&new));
+        let is_visibly_changed = old.as_ref().is_some_and(|old| shown(old) != shown(&new));
         if let Some(old) = old {
             self.digest.remove(hash_venue(&old));
         }
         self.digest.add(hash_venue(&new));
         self.venues.insert(new.id, Arc::new(new));
-        if is_shown_anew {
+        if is_visibly_changed {
             self.venue_changed(venue.id);
         }
         self.venue_order.insert(venue.id);
