@@ -115,7 +115,7 @@ impl Transaction<'_> {
         if seats && areas { Ok(()) } else { Err(refused(PromoReason::NotForTheseSeats)) }
     }
 
-    /// A set on which only the free seats of an allocation are free.
+    /// A set in which only the free seats of an allocation are free.
     pub(crate) fn board_of(&self, number: AllocationIndex) -> FreeSeats {
         FreeSeats::of(&self.sale.seating, |seat| self.sale.cells.get(seat.0 as usize) == Some(kept_for(number)))
     }

@@ -22,13 +22,13 @@ pub(crate) struct FreeSeats {
 }
 
 impl FreeSeats {
-    /// A set on which no seat is free.
+    /// A set in which no seat is free.
     pub(crate) fn taken(seating: &SeatingIndex) -> Self {
         let ranks = seating.rows.len().div_ceil(64);
         Self { free: vec![0; seating.ordinary.len()], longest: vec![0; seating.rows.len()], fits: core::array::from_fn(|_| vec![0; ranks]) }
     }
 
-    /// A set on which the given seats are free.
+    /// A set in which the given seats are free.
     pub(crate) fn of(seating: &SeatingIndex, is_free: impl Fn(SeatIndex) -> bool) -> Self {
         let mut board = Self::taken(seating);
         for (number, row) in seating.rows.iter().enumerate() {
