@@ -140,7 +140,7 @@ struct BookArgs {
     #[arg(long, value_delimiter = ',', env = "BOXOFFICE_ENDPOINT")]
     endpoint: Vec<String>,
     /// Number of seats. Each run sells its own event.
-    #[arg(long, default_value_t = 50_000, value_parser = clap::value_parser!(u32).range(1..=200_000))]
+    #[arg(long, default_value_t = 50_000, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
     seats: u32,
     /// Concurrent clients, one run for each number.
     #[arg(long, value_delimiter = ',', default_values_t = [64, 256])]

@@ -90,7 +90,7 @@ pub struct MixArgs {
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..))]
     seconds: u64,
     /// Number of seats of each part's event. It must be more than a part can sell.
-    #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(1..=200_000))]
+    #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
     seats: u32,
     /// Concurrent buyers.
     #[arg(long, default_value_t = 64)]

@@ -22,6 +22,7 @@ use tokio::runtime::Runtime;
 
 use super::client::Client;
 use super::load::{self, Arrivals, Progress, Workload};
+use super::seating_plan::SEATS_MAX;
 use super::setup::{self, Cluster};
 use super::{Output, verify};
 
@@ -35,7 +36,7 @@ pub struct OverloadArgs {
     #[arg(long, env = "BOXOFFICE_CONFIG")]
     config: PathBuf,
     /// Seats of each event. They must last for the whole sale.
-    #[arg(long, default_value_t = 200_000, value_parser = clap::value_parser!(u32).range(1..=200_000))]
+    #[arg(long, default_value_t = SEATS_MAX, value_parser = clap::value_parser!(u32).range(1..=i64::from(SEATS_MAX)))]
     seats: u32,
     /// Concurrent clients in the closed loop. The open loops have eight times as many.
     #[arg(long, default_value_t = 256, value_parser = clap::value_parser!(u16).range(1..=5_000))]

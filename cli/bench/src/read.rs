@@ -15,7 +15,7 @@ pub struct ReadArgs {
     #[command(flatten)]
     compare: CompareArgs,
     /// Number of seats of the event whose map is read.
-    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..=200_000))]
+    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
     seats: u32,
 }
 

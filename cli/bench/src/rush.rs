@@ -81,7 +81,7 @@ pub struct RushArgs {
     #[arg(long, default_value = "1%", value_name = "PERCENT", value_parser = faults::percent)]
     late: f64,
     /// Number of seats.
-    #[arg(long, default_value_t = 900, value_parser = clap::value_parser!(u32).range(1..=200_000))]
+    #[arg(long, default_value_t = 900, value_parser = clap::value_parser!(u32).range(1..=i64::from(crate::seating_plan::SEATS_MAX)))]
     seats: u32,
     /// How many times faster than in reality people choose and pay.
     #[arg(long, default_value_t = 60.0, value_parser = speed)]

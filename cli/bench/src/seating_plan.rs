@@ -2,6 +2,8 @@
 
 use serde_json::{Value, json};
 
+/// The largest plan that an upload accepts in this layout.
+pub const SEATS_MAX: u32 = 190_000;
 /// Seats per row.
 const ROW_SEATS: u32 = 50;
 /// Rows per section.
@@ -64,8 +66,8 @@ mod tests {
 
     #[test]
     fn the_largest_plan_can_be_uploaded() {
-        let bytes = plan(boxoffice_ledger::plan::SEATS_MAX).to_string().len();
-        assert!(bytes <= boxoffice_import::UPLOAD_BYTES_MAX, "{bytes} bytes");
+        let imported = boxoffice_import::read_plan(plan(SEATS_MAX).to_string().as_bytes(), Default::default());
+        assert_eq!(imported.err().map(|error| error.to_string()), None);
     }
 
     #[test]
