@@ -22,7 +22,7 @@ use std::sync::Arc;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, PersonId};
-use boxoffice_ledger::merkle::{Hash, TILE, Tree, leaf, root};
+use boxoffice_ledger::merkle::{Hash, TILE, Tree, leaves, root};
 use boxoffice_ledger::queue::{pack, unpack};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_raft::disk::is_full;
@@ -445,8 +445,7 @@ pub fn tile_len(tile: u64, count: u64) -> u64 {
 
 /// Whether these are the ids of a tile, by the ledger's hash.
 pub fn is_tile(ids: &[PersonId], tile: u64, tree: &Tree) -> bool {
-    let leaves: Vec<Hash> = ids.iter().map(|&person| leaf(person)).collect();
-    tree.tile_root(tile) == Some(root(&leaves))
+    tree.tile_root(tile) == Some(root(&leaves(ids)))
 }
 
 #[cfg(test)]

@@ -105,7 +105,7 @@ impl Transaction<'_> {
         if first.saturating_add(people.len() as u64) > QUEUE_PEOPLE_MAX {
             return Err(wrong("the queue is full"));
         }
-        self.change_queue(|queue| people.iter().for_each(|&person| queue.list.push(person)));
+        self.change_queue(|queue| queue.list.extend(people));
         self.changes.push(Change::Joined { event: self.sale.id, first, people: people.to_vec() });
         Ok((SeatOutcome::Joined { first, early }, false))
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use boxoffice_api::cache::Cache;
 use boxoffice_ledger::ids::{EventId, PersonId};
-use boxoffice_ledger::merkle::{Hash, TILE, Tree, leaf, path, root};
+use boxoffice_ledger::merkle::{Hash, TILE, Tree, leaves, path, root};
 
 use super::{JoinList, tile_len};
 
@@ -75,8 +75,4 @@ impl Blocks {
         }
         Ok(blocks)
     }
-}
-
-fn leaves(ids: &[PersonId]) -> Vec<Hash> {
-    ids.iter().map(|&person| leaf(person)).collect()
 }

@@ -1,6 +1,6 @@
 //! Join lists in memory and in files, compared with the tree of the ledger.
 
-use boxoffice_ledger::merkle::root_by_path;
+use boxoffice_ledger::merkle::{leaf, root_by_path};
 
 use super::*;
 
@@ -19,7 +19,7 @@ fn people(numbers: std::ops::Range<u64>) -> Vec<PersonId> {
 
 fn tree(count: u64) -> Tree {
     let mut tree = Tree::default();
-    people(0..count).into_iter().for_each(|person| tree.push(person));
+    tree.extend(&people(0..count));
     tree
 }
 

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::thread;
 
 use boxoffice_ledger::ids::PersonId;
-use boxoffice_ledger::merkle::{Hash, TILE, leaf, root};
+use boxoffice_ledger::merkle::{Hash, TILE, leaves, root};
 use boxoffice_ledger::queue::{BEACON_DELAY, FIRST_LATE, Positions, commitment, late_position, seed};
 
 use super::{PublishedQueue, QueueClosing, QueueEntry, QueueRecord};
@@ -240,8 +240,7 @@ impl<'a> JoinList<'a> {
 }
 
 fn tile_root(people: &[PersonId]) -> Hash {
-    let leaves: Vec<Hash> = people.iter().map(|&person| leaf(person)).collect();
-    root(&leaves)
+    root(&leaves(people))
 }
 
 /// Computes one value from each `size` items, on all cores.
