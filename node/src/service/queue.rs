@@ -200,11 +200,8 @@ impl Queues for Service {
         if let Some(place) = self.place(event, person).await? {
             return Ok(place);
         }
-        let joined = self.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?.add(event, person)?;
-        match tokio::time::timeout_at(cx.deadline.into(), joined).await {
-            Ok(Ok(place)) => place,
-            _ => Err(Failure::Unknown),
-        }
+        let joins = self.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
+        joins.add(event, person, cx.deadline.into())?.await.unwrap_or(Err(Failure::Unknown))
     }
 
     async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {

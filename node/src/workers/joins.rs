@@ -1,15 +1,16 @@
 //! Adds people who join queues to the log. Those who come at the same time share an entry. Runs on every node, for each event group.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Answer, Context, Failure, Freshness};
+use boxoffice_api::backend::{Answer, Context, Failure, Freshness, QueuePlace};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::limits::QUEUE_JOINS_MAX;
-use futures::future::join_all;
+use futures::stream::{FuturesUnordered, StreamExt};
 
 use super::context;
 use crate::service::{Join, Service};
@@ -17,34 +18,67 @@ use crate::service::{Join, Service};
 /// The pause before a failed entry is proposed again.
 const RETRY: Duration = Duration::from_millis(100);
 
+/// Sends each batch when it is due, even if earlier ones are still in flight.
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let Some(joins) = service.joins.get(&group) else { return };
+    let mut in_flight = FuturesUnordered::new();
     loop {
-        let mut by_event = BTreeMap::<EventId, Vec<Join>>::new();
-        for join in joins.take().await {
-            by_event.entry(join.event).or_default().push(join);
+        tokio::select! {
+            biased;
+            Some(count) = in_flight.next() => joins.done(count),
+            batch = joins.take() => in_flight.extend(by_event(batch).into_iter().map(|(event, joins)| complete(&service, event, joins))),
         }
-        join_all(by_event.into_iter().map(|(event, joins)| add_all(&service, event, joins))).await;
     }
 }
 
-/// Adds people in the order in which they came, and tells them their places. A join counts even if its request has timed out since.
-async fn add_all(service: &Service, event: EventId, joins: Vec<Join>) {
+fn by_event(batch: Vec<Join>) -> BTreeMap<EventId, Vec<Join>> {
+    let mut by_event = BTreeMap::<EventId, Vec<Join>>::new();
+    for join in batch {
+        by_event.entry(join.event).or_default().push(join);
+    }
+    by_event
+}
+
+/// Adds people to the join list and tells them their places. Returns their number.
+async fn complete(service: &Service, event: EventId, joins: Vec<Join>) -> usize {
+    let people: Vec<PersonId> = joins.iter().map(|join| join.person).collect();
+    answer_in_time(joins, add_all(service, event, &people)).await;
+    people.len()
+}
+
+/// Answers joins with the results of `adding`, in the same order. One timer serves them all: at the last deadline, their outcome is
+/// unknown, but `adding` continues. The first deadline would let one slow client fail the others.
+async fn answer_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answer<QueuePlace>>>) {
+    let Some(deadline) = joins.iter().map(|join| join.deadline).max() else { return };
+    let mut adding = pin!(adding);
+    let in_time = tokio::time::timeout_at(deadline, &mut adding).await;
+    let is_late = in_time.is_err();
+    let mut places = in_time.unwrap_or_default().into_iter();
+    for join in joins {
+        // The client may have disconnected.
+        let _ = join.answer.send(places.next().unwrap_or(Err(Failure::Unknown)));
+    }
+    if is_late {
+        adding.await;
+    }
+}
+
+/// Adds people in the order in which they came, and returns their places.
+async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<Answer<QueuePlace>> {
     let (mut known, mut failed) = (BTreeSet::new(), BTreeMap::new());
-    let people: Vec<PersonId> = joins.iter().map(|join| join.person).filter(|person| known.insert(*person)).collect();
-    for part in people.chunks(QUEUE_JOINS_MAX) {
+    let distinct: Vec<PersonId> = people.iter().copied().filter(|person| known.insert(*person)).collect();
+    for part in distinct.chunks(QUEUE_JOINS_MAX) {
         if let Err(failure) = add(service, event, part).await {
             failed.extend(part.iter().map(|person| (*person, failure.clone())));
         }
     }
-    let people = joins.iter().map(|join| join.person).collect();
-    let mut places = service.places(event, people).await.unwrap_or_default().into_iter();
-    for Join { person, answer, .. } in joins {
+    let mut places = service.places(event, people.to_vec()).await.unwrap_or_default().into_iter();
+    let outcome = |person| {
         // Perhaps another node added them before. A node that is behind does not know that place yet, so they ask again.
         let place = places.next().flatten().ok_or(Failure::Unknown);
-        // The request may have timed out.
-        let _ = answer.send(failed.get(&person).cloned().map_or(place, Err));
-    }
+        failed.get(person).cloned().map_or(place, Err)
+    };
+    people.iter().map(outcome).collect()
 }
 
 async fn add(service: &Service, event: EventId, people: &[PersonId]) -> Answer<()> {
@@ -77,7 +111,24 @@ async fn retry_while<T, F: Future<Output = Answer<T>>>(is_urgent: impl Fn() -> b
 mod tests {
     use std::cell::Cell;
 
+    use tokio::sync::oneshot;
+    use tokio::time::{Instant, sleep};
+
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_batch_is_answered_at_its_last_deadline_and_still_completes() {
+        let (since, is_added, (answer, answered)) = (Instant::now(), Cell::new(false), oneshot::channel());
+        let join = Join { event: EventId(1), person: PersonId(1), deadline: since + RETRY, answer };
+        let expired = Join { event: EventId(1), person: PersonId(2), deadline: since, answer: oneshot::channel().0 };
+        let adding = async {
+            sleep(RETRY * 9).await;
+            is_added.set(true);
+            Vec::new()
+        };
+        let ((), outcome) = tokio::join!(answer_in_time(vec![expired, join], adding), async { (answered.await, since.elapsed()) });
+        assert_eq!((outcome, is_added.get()), ((Ok(Err(Failure::Unknown)), RETRY), true));
+    }
 
     /// The result and the number of attempts, if attempts have these outcomes and the first `urgent` may be repeated.
     async fn attempts(outcomes: &[Answer<()>], urgent: usize) -> (Answer<()>, usize) {

@@ -4,88 +4,133 @@ use std::time::Duration;
 
 use boxoffice_api::backend::{Answer, Failure, QueuePlace};
 use boxoffice_ledger::ids::{EventId, PersonId};
+use boxoffice_ledger::limits::QUEUE_JOINS_MAX;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
+use tokio::time::{Instant, timeout_at};
 
-/// People who may wait on a node, for each event group.
-const WAITING_MAX: usize = 65_536;
+/// Most joins in progress on a node, for each event group.
+const IN_PROGRESS_MAX: usize = 65_536;
 
-/// With this many, an entry is cheap enough per person. They are sent at once, or else after [`LINGER`].
-const ENOUGH: usize = 512;
-
-const LINGER: Duration = Duration::from_millis(50);
+/// A batch is due once it has this many people, and the first of them has waited this long. An entry costs the nodes as much CPU time as
+/// fifty joins, and as much log as ten.
+const DUE: [(usize, Duration); 3] = [(QUEUE_JOINS_MAX, Duration::ZERO), (64, Duration::from_millis(50)), (1, Duration::from_millis(100))];
 
 /// Somebody who joins a queue.
 pub struct Join {
     pub event: EventId,
     pub person: PersonId,
+    /// When their request needs an answer.
+    pub deadline: Instant,
     pub answer: oneshot::Sender<Answer<QueuePlace>>,
 }
 
-/// Those of one event group. `workers/joins.rs` sends them.
+/// The joins of one event group. `workers/joins.rs` sends and answers them.
 #[derive(Default)]
 pub struct Joins {
-    waiting: Mutex<Vec<Join>>,
-    some: Notify,
-    enough: Notify,
+    state: Mutex<State>,
+    /// Notified when the next batch reaches a size in [`DUE`].
+    grown: Notify,
+}
+
+#[derive(Default)]
+struct State {
+    waiting: Vec<Join>,
+    /// When the first of them came.
+    since: Option<Instant>,
+    /// The joins that were added and are not done.
+    in_progress: usize,
 }
 
 impl Joins {
-    /// Adds a person. Their place arrives when they are in the join list.
+    /// Adds a person. Their place arrives when they are in the join list, or else a failure by the last deadline of their batch.
     ///
     /// # Errors
-    /// 503 when too many are waiting.
-    pub fn add(&self, event: EventId, person: PersonId) -> Answer<oneshot::Receiver<Answer<QueuePlace>>> {
+    /// 503 when too many are in progress.
+    pub fn add(&self, event: EventId, person: PersonId, deadline: Instant) -> Answer<oneshot::Receiver<Answer<QueuePlace>>> {
         let (answer, joined) = oneshot::channel();
-        let mut waiting = self.waiting.lock();
-        if waiting.len() >= WAITING_MAX {
+        let mut state = self.state.lock();
+        if state.in_progress >= IN_PROGRESS_MAX {
             return Err(Failure::Overloaded(1_000));
         }
-        waiting.push(Join { event, person, answer });
-        match waiting.len() {
-            1 => self.some.notify_one(),
-            ENOUGH => self.enough.notify_one(),
-            _ => {}
+        state.in_progress += 1;
+        state.since.get_or_insert_with(Instant::now);
+        state.waiting.push(Join { event, person, deadline, answer });
+        if DUE.iter().any(|(size, _)| *size == state.waiting.len()) {
+            self.grown.notify_one();
         }
         Ok(joined)
     }
 
-    /// Waits until there is somebody, and then a little for others. Returns all of them, in order.
+    /// Waits until a batch is due, and returns it in the order of arrival. Cancelling the call loses nobody.
     pub async fn take(&self) -> Vec<Join> {
-        while self.count() == 0 {
-            self.some.notified().await;
-        }
-        // A notification can be left from people who were taken before.
-        let enough = async {
-            while self.count() < ENOUGH {
-                self.enough.notified().await;
+        loop {
+            let due = self.state.lock().due();
+            match due {
+                None => self.grown.notified().await,
+                Some(due) if due > Instant::now() => drop(timeout_at(due, self.grown.notified()).await),
+                Some(_) => break,
             }
-        };
-        let _ = tokio::time::timeout(LINGER, enough).await;
-        std::mem::take(&mut *self.waiting.lock())
+        }
+        let mut state = self.state.lock();
+        state.since = None;
+        std::mem::take(&mut state.waiting)
     }
 
-    fn count(&self) -> usize {
-        self.waiting.lock().len()
+    /// Makes room after this many joins that were taken have succeeded or failed.
+    pub fn done(&self, count: usize) {
+        self.state.lock().in_progress -= count;
+    }
+}
+
+impl State {
+    /// When the waiting people are sent if nobody else comes.
+    fn due(&self) -> Option<Instant> {
+        let (_, wait) = DUE.iter().find(|(size, _)| self.waiting.len() >= *size)?;
+        Some(self.since? + *wait)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use tokio::time::sleep;
+
     use super::*;
 
-    #[tokio::test]
-    async fn people_are_sent_together() {
+    fn add(joins: &Joins, count: usize) -> Answer<()> {
+        (0..count).try_for_each(|number| joins.add(EventId(1), PersonId(number as u128), Instant::now()).map(drop))
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn larger_batches_are_sent_sooner() {
         let joins = Joins::default();
-        let add = |number: usize| joins.add(EventId(1), PersonId(number as u128)).unwrap();
-        for _ in 0..2 {
-            let _one = add(0);
-            let begun = tokio::time::Instant::now();
-            assert_eq!((joins.take().await.len(), begun.elapsed() >= LINGER), (1, true), "one person waits for others");
-            let _many: Vec<_> = (0..ENOUGH).map(add).collect();
-            assert!(joins.take().await.iter().map(|join| join.person.0).eq(0..ENOUGH as u128));
+        for (size, wait) in DUE {
+            add(&joins, size).unwrap();
+            let since = Instant::now();
+            assert!(joins.take().await.iter().map(|join| join.person.0).eq(0..size as u128));
+            assert_eq!(since.elapsed(), wait, "{size} people");
         }
-        let _full: Vec<_> = (0..WAITING_MAX).map(add).collect();
-        assert_eq!(joins.add(EventId(1), PersonId(1)).unwrap_err(), Failure::Overloaded(1_000));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_wait_counts_from_the_first_person() {
+        let (joins, since, (size, wait)) = (Joins::default(), Instant::now(), DUE[1]);
+        let arrivals = async {
+            add(&joins, 1).unwrap();
+            sleep(wait / 2).await;
+            add(&joins, size).unwrap();
+        };
+        let (batch, ()) = tokio::join!(joins.take(), arrivals);
+        assert_eq!((batch.len(), since.elapsed()), (size + 1, wait));
+    }
+
+    #[tokio::test]
+    async fn joins_count_for_the_limit_until_they_are_done() {
+        let joins = Joins::default();
+        add(&joins, IN_PROGRESS_MAX).unwrap();
+        let batch = joins.take().await;
+        assert_eq!(add(&joins, 1), Err(Failure::Overloaded(1_000)));
+        joins.done(batch.len());
+        assert_eq!(add(&joins, 1), Ok(()));
     }
 }
