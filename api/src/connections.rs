@@ -3,12 +3,12 @@
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv6Addr};
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU8, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use tokio::sync::Notify;
+use tokio::task::AbortHandle;
 
 /// Most connections from one address (IPv6: one /56), and from its whole network (/24 or /40).
 pub const ADDRESS_MAX: u32 = 256;
@@ -22,34 +22,46 @@ const IDLE_WHEN_BUSY: Duration = Duration::from_secs(5);
 
 /// All connections of a listener.
 pub struct Connections {
-    places: Mutex<Vec<Slot>>,
+    places: Mutex<Vec<Arc<Slot>>>,
     most: usize,
     draws: AtomicUsize,
     addresses: Arc<Shares>,
     networks: Arc<Shares>,
 }
 
+/// What the listener knows about a connection.
+#[derive(Default)]
 struct Slot {
     /// Address of its client, once that is known.
-    address: Arc<OnceLock<IpAddr>>,
-    at: Arc<AtomicUsize>,
+    address: OnceLock<IpAddr>,
+    /// Its index in the list of all slots.
+    at: AtomicUsize,
     tracker: Arc<IdleTracker>,
-    leave: Arc<Notify>,
+    /// The task that serves it.
+    task: OnceLock<AbortHandle>,
 }
 
 /// The slot of a connection. Dropping it frees the slot.
 pub struct Place {
     connections: Arc<Connections>,
-    address: Arc<OnceLock<IpAddr>>,
-    at: Arc<AtomicUsize>,
-    /// Whether the connection is idle.
-    pub tracker: Arc<IdleTracker>,
-    /// Notified when the connection must close to make room.
-    pub leave: Arc<Notify>,
+    slot: Arc<Slot>,
 }
 
-/// The value of `Place::at` after the connection was closed to make room.
+/// The value of `Slot::at` after the connection was closed to make room.
 const GONE: usize = usize::MAX;
+
+impl Place {
+    /// Serves the connection in a task of its own, which is aborted if the connection must make room.
+    pub fn spawn<F: Future<Output = ()> + Send + 'static>(self, serve: impl FnOnce(Self) -> F) {
+        let slot = Arc::clone(&self.slot);
+        let _ = slot.task.set(tokio::spawn(serve(self)).abort_handle());
+    }
+
+    /// Whether the connection is idle.
+    pub fn tracker(&self) -> &Arc<IdleTracker> {
+        &self.slot.tracker
+    }
+}
 
 impl Connections {
     /// Limits for a listener with at most `most` connections.
@@ -67,10 +79,9 @@ impl Connections {
             let at = longest_idle(self.samples(&places))?;
             make_room(&mut places, at);
         }
-        let (at, tracker, leave) = (Arc::new(AtomicUsize::new(places.len())), Arc::new(IdleTracker::default()), Arc::new(Notify::new()));
-        let address = Arc::new(OnceLock::new());
-        places.push(Slot { address: Arc::clone(&address), at: Arc::clone(&at), tracker: Arc::clone(&tracker), leave: Arc::clone(&leave) });
-        Some(Place { connections: Arc::clone(self), address, at, tracker, leave })
+        let slot = Arc::new(Slot { at: AtomicUsize::new(places.len()), ..Slot::default() });
+        places.push(Arc::clone(&slot));
+        Some(Place { connections: Arc::clone(self), slot })
     }
 
     /// Counts a connection for its address and network. If one of them is at its limit, its connection that has been idle the longest is
@@ -83,7 +94,7 @@ impl Connections {
             // The closed connection counted for the network, too.
             None => (self.replace(&self.addresses, own, household)?, self.networks.take_over(around)),
         };
-        let _ = place.address.set(own);
+        let _ = place.slot.address.set(own);
         Some(shares)
     }
 
@@ -103,7 +114,7 @@ impl Connections {
     }
 
     /// A sample of the connections.
-    fn samples<'a>(&'a self, places: &'a [Slot]) -> impl Iterator<Item = (usize, &'a Slot)> {
+    fn samples<'a>(&'a self, places: &'a [Arc<Slot>]) -> impl Iterator<Item = (usize, &'a Arc<Slot>)> {
         // Steps of a large prime reach every slot, whatever their number.
         let pick = |_| self.draws.fetch_add(2_654_435_761, Ordering::Relaxed) % places.len().max(1);
         (0..SAMPLES).map(pick).filter_map(|at| Some((at, places.get(at)?)))
@@ -111,21 +122,23 @@ impl Connections {
 }
 
 /// The connection that has been idle the longest, if that is at least [`IDLE_MIN`].
-fn longest_idle<'a>(places: impl Iterator<Item = (usize, &'a Slot)>) -> Option<usize> {
+fn longest_idle<'a>(places: impl Iterator<Item = (usize, &'a Arc<Slot>)>) -> Option<usize> {
     // Compare points in time, not durations: durations grow while the connections are compared.
     let (since, at) = places.filter_map(|(at, slot)| Some((slot.tracker.idle_since()?, at))).min()?;
     (since.elapsed() >= IDLE_MIN).then_some(at)
 }
 
 /// Closes a connection and frees its slot.
-fn make_room(places: &mut Vec<Slot>, at: usize) {
+fn make_room(places: &mut Vec<Arc<Slot>>, at: usize) {
     let slot = remove(places, at);
     slot.at.store(GONE, Ordering::Relaxed);
-    slot.leave.notify_one();
+    if let Some(task) = slot.task.get() {
+        task.abort();
+    }
 }
 
 /// Removes a slot. The last slot moves to its position.
-fn remove(places: &mut Vec<Slot>, at: usize) -> Slot {
+fn remove(places: &mut Vec<Arc<Slot>>, at: usize) -> Arc<Slot> {
     let slot = places.swap_remove(at);
     if let Some(moved) = places.get(at) {
         moved.at.store(at, Ordering::Relaxed);
@@ -136,68 +149,60 @@ fn remove(places: &mut Vec<Slot>, at: usize) -> Slot {
 impl Drop for Place {
     fn drop(&mut self) {
         let mut places = self.connections.places.lock();
-        let at = self.at.load(Ordering::Relaxed);
+        let at = self.slot.at.load(Ordering::Relaxed);
         if at != GONE {
             remove(&mut places, at);
         }
     }
 }
 
-/// Tracks whether a connection is idle, and since when. With it, a connection needs one timer, not one for every request.
+/// Tracks whether a connection is idle, and since when. With it, a connection needs one timer, not one for every request. A connection has
+/// one request at a time.
 pub struct IdleTracker {
     opened: Instant,
-    begun: AtomicU64,
-    done: AtomicU64,
+    /// One of [`NO_REQUEST`], [`ARRIVING`] and [`BUSY`].
+    state: AtomicU8,
     /// Milliseconds from `opened` to the last activity.
     quiet_since_ms: AtomicU64,
 }
 
+const NO_REQUEST: u8 = 0;
+/// The body of a request is incomplete. The connection counts as idle, so that slow senders are disconnected first.
+const ARRIVING: u8 = 1;
+const BUSY: u8 = 2;
+
 impl Default for IdleTracker {
     fn default() -> Self {
-        Self { opened: Instant::now(), begun: AtomicU64::new(0), done: AtomicU64::new(0), quiet_since_ms: AtomicU64::new(0) }
+        Self { opened: Instant::now(), state: AtomicU8::new(NO_REQUEST), quiet_since_ms: AtomicU64::new(0) }
     }
 }
 
-/// A request of a connection. It is complete when all clones are dropped.
-#[derive(Clone)]
-pub struct Work(Arc<Request>);
-
-struct Request {
-    tracker: Arc<IdleTracker>,
-    at_work: OnceLock<AtWork>,
-}
-
-impl Work {
-    /// Registers a request whose head has arrived.
-    pub fn of(tracker: &Arc<IdleTracker>) -> Self {
-        tracker.touch();
-        Self(Arc::new(Request { tracker: Arc::clone(tracker), at_work: OnceLock::new() }))
-    }
-
-    /// Marks the connection as busy, once the whole request has arrived.
-    pub fn begin(&self) {
-        self.0.at_work.get_or_init(|| self.0.tracker.begin());
-    }
-}
-
-/// A request in progress. Dropping it completes the request.
-struct AtWork(Arc<IdleTracker>);
+/// The request of a connection. Dropping it completes the request.
+pub struct Work(Arc<IdleTracker>);
 
 impl IdleTracker {
+    /// Registers a request whose head has arrived.
+    pub fn begin(self: &Arc<Self>, has_body: bool) -> Work {
+        if has_body {
+            self.touch();
+        }
+        self.state.store(if has_body { ARRIVING } else { BUSY }, Ordering::Release);
+        Work(Arc::clone(self))
+    }
+
+    /// Marks the connection as busy, once the body of its request has arrived or is no longer needed.
+    pub fn arrived(&self) {
+        let _ = self.state.compare_exchange(ARRIVING, BUSY, Ordering::Relaxed, Ordering::Relaxed);
+    }
+
     /// Records activity of the client.
     fn touch(&self) {
         self.quiet_since_ms.store(u64::try_from(self.opened.elapsed().as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
 
-    /// Starts a request.
-    fn begin(self: &Arc<Self>) -> AtWork {
-        self.begun.fetch_add(1, Ordering::Relaxed);
-        AtWork(Arc::clone(self))
-    }
-
     /// Since when the connection has been idle. `None` while a request is in progress.
     fn idle_since(&self) -> Option<Instant> {
-        let is_idle = self.begun.load(Ordering::Relaxed) == self.done.load(Ordering::Relaxed);
+        let is_idle = self.state.load(Ordering::Acquire) != BUSY;
         is_idle.then(|| self.opened + Duration::from_millis(self.quiet_since_ms.load(Ordering::Relaxed)))
     }
 
@@ -213,10 +218,18 @@ impl IdleTracker {
     }
 }
 
-impl Drop for AtWork {
+impl Work {
+    /// Keeps the connection busy while a long answer is sent, even if the body of the request was not read.
+    pub fn sending(self) -> Self {
+        self.0.arrived();
+        self
+    }
+}
+
+impl Drop for Work {
     fn drop(&mut self) {
         self.0.touch();
-        self.0.done.fetch_add(1, Ordering::Relaxed);
+        self.0.state.store(NO_REQUEST, Ordering::Release);
     }
 }
 
@@ -289,9 +302,14 @@ fn cut(address: IpAddr, bits_v4: u32, bits_v6: u32) -> IpAddr {
 mod tests {
     use super::*;
 
-    /// Whether a connection has been told to make room. Does not wait.
-    async fn told_to_leave(place: &Place) -> bool {
-        tokio::time::timeout(Duration::ZERO, place.leave.notified()).await.is_ok()
+    /// Serves a connection that never sends anything. The result completes when its task has ended.
+    fn serve_idle(place: Place) -> impl Future<Output = bool> {
+        let (alive, ended) = tokio::sync::oneshot::channel::<()>();
+        place.spawn(|place| async move {
+            let _held = (place, alive);
+            std::future::pending::<()>().await;
+        });
+        async { tokio::time::timeout(Duration::from_secs(60), ended).await.is_ok() }
     }
 
     #[test]
@@ -307,16 +325,26 @@ mod tests {
     async fn an_idle_connection_makes_room_and_a_busy_one_does_not() {
         let connections = Connections::new(2);
         let (idle, busy) = (connections.take().unwrap(), connections.take().unwrap());
-        let at_work = Work::of(&busy.tracker);
-        at_work.begin();
+        let (is_closed, at_work) = (serve_idle(idle), busy.tracker().begin(false));
         assert!(connections.take().is_none(), "nobody has been idle for long");
         tokio::time::sleep(IDLE_MIN).await;
         let new = connections.take().unwrap();
-        assert!(told_to_leave(&idle).await);
-        drop(idle);
+        assert!(is_closed.await);
         assert_eq!(connections.places.lock().len(), 2);
         drop((at_work, busy, new));
         assert_eq!(connections.places.lock().len(), 0);
+    }
+
+    #[test]
+    fn a_connection_is_busy_from_the_end_of_a_request_to_the_end_of_its_answer() {
+        let tracker = Arc::new(IdleTracker::default());
+        let work = tracker.begin(true);
+        assert!(tracker.idle_since().is_some(), "the body is still arriving");
+        tracker.arrived();
+        assert!(tracker.idle_since().is_none());
+        drop(work);
+        tracker.arrived();
+        assert!(tracker.idle_since().is_some(), "a body that outlives its answer changes nothing");
     }
 
     #[test]
@@ -326,8 +354,7 @@ mod tests {
         let connect = |last| {
             let place = connections.take().unwrap();
             let shares = connections.take_share(&place, address(last))?;
-            let at_work = Work::of(&place.tracker);
-            at_work.begin();
+            let at_work = place.tracker().begin(false);
             Some((place, shares, at_work))
         };
         let mut open: Vec<_> = (0..ADDRESS_MAX).map(|_| connect(1).unwrap()).collect();
@@ -352,7 +379,7 @@ mod tests {
             let idle: Vec<_> = (0..most).map(|number| connect([192, 0, 2, 1 + (number / ADDRESS_MAX) as u8]).unwrap()).collect();
             tokio::time::sleep(IDLE_MIN).await;
             let new = connect([192, 0, 2, newcomer]).unwrap();
-            assert!(told_to_leave(&idle[0].0).await, "it was the first to become idle");
+            assert_eq!(idle[0].0.slot.at.load(Ordering::Relaxed), GONE, "it was the first to become idle");
             drop((idle, new, stranger));
             assert!(connections.addresses.taken.lock().is_empty() && connections.networks.taken.lock().is_empty());
         }

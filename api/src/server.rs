@@ -13,7 +13,7 @@ use axum::body::Body;
 use axum::http::Request;
 use boxoffice_tls::stream::Stream;
 use bytes::Bytes;
-use futures::future::{BoxFuture, Either, select};
+use futures::future::{BoxFuture, Either, FutureExt, select};
 use futures::stream::{FuturesUnordered, StreamExt};
 use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 use hyper::server::conn::http1;
@@ -23,7 +23,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};
 
 use crate::api::Api;
-use crate::connections::{Connections, Place, Work};
+use crate::connections::{Connections, IdleTracker, Place, Work};
 use crate::limits::TIDY_EVERY;
 use crate::proxy_protocol::read_client;
 
@@ -64,9 +64,8 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
             _ = tidy.tick() => api.edge().limits.tidy(),
             accepted = listener.accept() => match accepted {
                 Ok((stream, from)) => if let Some(place) = connections.take() {
-                    let (http, connections) = (Arc::clone(&http), Arc::clone(&connections));
-                    let connection = Connection { http, api: api.clone(), ended: ended.clone(), connections, place };
-                    tokio::spawn(connection.run(stream, from));
+                    let (http, api, ended, connections) = (Arc::clone(&http), api.clone(), ended.clone(), Arc::clone(&connections));
+                    place.spawn(|place| Connection { http, api, ended, connections, place }.serve(stream, from));
                 },
                 Err(error) => {
                     tracing::debug!(%error, "failed to accept a connection");
@@ -110,16 +109,7 @@ impl Connection {
         }
     }
 
-    /// Serves until the client disconnects, is idle for too long, or must make room for others.
-    async fn run(self, stream: TcpStream, from: SocketAddr) {
-        let leave = Arc::clone(&self.place.leave);
-        tokio::select! {
-            biased;
-            () = leave.notified() => {}
-            () = self.serve(stream, from) => {}
-        }
-    }
-
+    /// Serves until the client disconnects, or is idle for too long.
     async fn serve(mut self, mut stream: TcpStream, from: SocketAddr) {
         let edge = Arc::clone(self.api.edge());
         if stream.set_nodelay(true).is_err() || cut_when_stalled(&stream, edge.config.stalled_timeout).is_err() {
@@ -139,26 +129,20 @@ impl Connection {
             },
         };
         let Some(stream) = self.handshake(stream).await else { return };
-        let (api, tracker) = (self.api, Arc::clone(&self.place.tracker));
+        let (api, tracker) = (self.api, Arc::clone(self.place.tracker()));
         let service = service_fn(move |request: Request<Incoming>| {
-            let work = Work::of(&tracker);
-            let request = request.map(|body| match body.is_end_stream() {
-                true => {
-                    work.begin();
-                    Body::empty()
-                }
-                false => Body::new(Arriving { body, work: work.clone() }),
-            });
-            let answer = api.answer(request, from);
-            async move {
-                let answer = answer.await;
-                work.begin();
-                Ok::<_, Infallible>(if is_long(answer.body()) { answer.map(|body| Body::new(Long { body, _work: work })) } else { answer })
-            }
+            let has_body = !request.body().is_end_stream();
+            let work = tracker.begin(has_body);
+            let request =
+                request.map(|body| if has_body { Body::new(Arriving { body, tracker: Arc::clone(&tracker) }) } else { Body::empty() });
+            api.answer(request, from).map(|answer| {
+                let is_long = is_long(answer.body());
+                Ok::<_, Infallible>(if is_long { answer.map(|body| Body::new(Long { body, _work: work.sending() })) } else { answer })
+            })
         });
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
         let ended = pin!(async move { self.ended.wait_for(|ended| *ended).await.is_ok() });
-        let idle = pin!(self.place.tracker.idle(|| self.connections.idle_timeout(edge.config.header_timeout)));
+        let idle = pin!(self.place.tracker().idle(|| self.connections.idle_timeout(edge.config.header_timeout)));
         // The set polls them only when they are woken, not whenever the connection is.
         let mut stop = FuturesUnordered::from_iter([select(ended, idle)]);
         let connection = pin!(connection);
@@ -216,7 +200,7 @@ fn is_long(body: &Body) -> bool {
 /// The body of a request. Its connection counts as idle until the whole body has arrived, so slow senders are disconnected first.
 struct Arriving {
     body: Incoming,
-    work: Work,
+    tracker: Arc<IdleTracker>,
 }
 
 impl hyper::body::Body for Arriving {
@@ -226,7 +210,7 @@ impl hyper::body::Body for Arriving {
     fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, hyper::Error>>> {
         let polled = Pin::new(&mut self.body).poll_frame(cx);
         if polled.is_ready() && self.body.is_end_stream() {
-            self.work.begin();
+            self.tracker.arrived();
         }
         polled
     }
