@@ -32,6 +32,7 @@ pub mod report;
 pub mod rng;
 pub mod rush;
 pub mod scan;
+mod schedule;
 pub mod search;
 pub mod seating_plan;
 pub mod sender;

@@ -13,11 +13,12 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use hdrhistogram::Histogram;
+use tokio::sync::{mpsc, oneshot};
 use tokio::task::LocalSet;
-use tokio::time::sleep_until;
 
 use super::connection::{Reply, text_field};
 use super::rng::Rng;
+use super::schedule::{Idle, Schedule};
 use super::sender::Sender;
 
 /// How long a client retries a request without a definite response.
@@ -71,7 +72,6 @@ pub enum Arrivals {
 pub struct Progress {
     began: Instant,
     next_seat: AtomicU64,
-    next_arrival: AtomicU64,
     sold: AtomicU64,
     stop: AtomicBool,
 }
@@ -79,7 +79,7 @@ pub struct Progress {
 impl Default for Progress {
     fn default() -> Self {
         let zero = || AtomicU64::new(0);
-        Self { began: Instant::now(), next_seat: zero(), next_arrival: zero(), sold: zero(), stop: AtomicBool::new(false) }
+        Self { began: Instant::now(), next_seat: zero(), sold: zero(), stop: AtomicBool::new(false) }
     }
 }
 
@@ -99,6 +99,11 @@ impl Progress {
     /// The next seat that nobody has asked for, of an event with this many.
     pub fn take_seat(&self, seats: u32) -> Option<u32> {
         u32::try_from(self.next_seat.fetch_add(1, Ordering::Relaxed)).ok().filter(|seat| *seat < seats)
+    }
+
+    /// Whether somebody has asked for each seat of an event with this many.
+    fn is_sold_out(&self, seats: u32) -> bool {
+        self.next_seat.load(Ordering::Relaxed) >= u64::from(seats)
     }
 
     #[must_use]
@@ -210,9 +215,19 @@ fn run_part(workload: &Workload, progress: &Arc<Progress>, part: usize, parts: u
     let tally = Rc::new(RefCell::new(Tally::new()));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let clients = LocalSet::new();
-    for number in (part..workload.buyers.len()).step_by(parts) {
-        clients.spawn_local(Client::new(workload.clone(), Arc::clone(progress), Rc::clone(&tally), number).work());
+    let numbers = (part..workload.buyers.len()).step_by(parts);
+    let (idle, returning) = mpsc::unbounded_channel();
+    if let Arrivals::Open(rate) | Arrivals::OpenWithoutRetry(rate) = workload.arrivals {
+        let end = workload.at_most.map(|limit| progress.began + limit);
+        let schedule = Schedule { per_second: rate / parts as f64, end, clients: numbers.len(), nodes: workload.endpoints.len() };
+        let progress = Arc::clone(progress);
+        let seats = workload.seats;
+        clients.spawn_local(schedule.run(returning, move || progress.is_stopped() || progress.is_sold_out(seats)));
     }
+    for number in numbers {
+        clients.spawn_local(Client::new(workload.clone(), Arc::clone(progress), Rc::clone(&tally), number).work(idle.clone()));
+    }
+    drop(idle);
     runtime.block_on(clients);
     drop(runtime);
     let mut tally = Rc::into_inner(tally).expect("every client has ended").into_inner();
@@ -264,9 +279,9 @@ impl Client {
         }
     }
 
-    async fn work(mut self) {
+    async fn work(mut self, idle: mpsc::UnboundedSender<Idle>) {
         self.round = self.read_round().await;
-        while let Some(begun) = self.next_start().await {
+        while let Some(begun) = self.next_start(&idle).await {
             if self.rng.draw() % 100 < self.workload.refused_percent
                 && let Some(taken) = self.some_sold_seat()
             {
@@ -279,20 +294,18 @@ impl Client {
     }
 
     /// Waits until the next attempt is due. `None` when the run is over.
-    async fn next_start(&self) -> Option<Instant> {
+    async fn next_start(&self, idle: &mpsc::UnboundedSender<Idle>) -> Option<Instant> {
         let start = match self.workload.arrivals {
             Arrivals::Closed => Instant::now(),
-            Arrivals::Open(rate) | Arrivals::OpenWithoutRetry(rate) => {
-                let arrival = self.progress.next_arrival.fetch_add(1, Ordering::Relaxed);
-                let due = self.progress.began + Duration::from_secs_f64(arrival as f64 / rate);
-                let end = self.workload.at_most.map_or(due, |limit| self.progress.began + limit);
-                sleep_until(due.min(end).into()).await;
-                due
+            Arrivals::Open(_) | Arrivals::OpenWithoutRetry(_) => {
+                let (start, due) = oneshot::channel();
+                idle.send((self.number, start)).ok()?;
+                due.await.ok()?
             }
         };
         let over = self.progress.is_stopped()
             || self.workload.at_most.is_some_and(|limit| self.progress.began.elapsed() >= limit)
-            || self.progress.next_seat.load(Ordering::Relaxed) >= u64::from(self.workload.seats);
+            || self.progress.is_sold_out(self.workload.seats);
         (!over).then_some(start)
     }
 

@@ -5,8 +5,8 @@
 //! 2. in an open loop at half of that rate;
 //! 3. in an open loop at twice that rate. Buyers whose hold gets 503 give up.
 //!
-//! In the open loops, latency counts from the scheduled time. The first seconds of each sale do not count, because nodes take a short
-//! overload for a burst, and refuse nothing. The time of refusals comes from the nodes' metrics.
+//! In the open loops ([`schedule`](super::schedule)), latency counts from the scheduled time. The first seconds of each sale do not count,
+//! because nodes take a short overload for a burst, and refuse nothing. The time of refusals comes from the nodes' metrics.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
