@@ -15,6 +15,7 @@ use crate::error::Code;
 use crate::fast_path;
 use crate::pipeline;
 use crate::router::ROUTES;
+use crate::shedding;
 
 /// Routes of one path, by method.
 type Methods = [Option<&'static Route>; 4];
@@ -41,6 +42,9 @@ static PATHS: LazyLock<matchit::Router<Methods>> = LazyLock::new(|| {
 pub fn answer(edge: &Arc<Edge>, request: Request, from: IpAddr) -> BoxFuture<'static, Response<Body>> {
     if let Some(answer) = fast_path::answer(edge, &request, from) {
         return answer;
+    }
+    if let Some(reason) = shedding::reason(edge, &request) {
+        return Box::pin(shedding::refuse(edge, request, from, reason));
     }
     let response = match PATHS.at(request.uri().path()) {
         Err(_) => pipeline::unrouted(edge, &request, Code::NotFound, from),

@@ -33,14 +33,12 @@ const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Answers a request to a route. `params` is `None` if the parameters of the path are malformed.
 pub async fn run(edge: Arc<Edge>, route: &'static Route, params: Option<Params>, request: Request, from: IpAddr) -> Response<Body> {
     let (parts, mut body) = request.into_parts();
-    let asks_first = parts.headers.contains_key(header::EXPECT);
+    let asks_first = asks_first(&parts.headers);
     let exchange = Exchange::begin(&edge, route.method, route.class, &parts.headers);
     let (uri, coding, is_head) = (parts.uri.clone(), Coding::asked(&parts.headers), parts.method == Method::HEAD);
     let outcome = exchange.catch_panic(pin!(serve(&edge, route, &exchange, (parts, params, from), &mut body))).await;
     let mut response = edge.packed.pack(coding, &uri, exchange.end(&edge, &uri.path(), outcome));
-    if !body.is_end_stream() && (asks_first || !drain(&edge, body).await) {
-        response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
-    }
+    discard(&edge, body, asks_first, &mut response).await;
     if is_head { without_body(response) } else { response }
 }
 
@@ -52,8 +50,20 @@ pub fn without_body(mut response: Response<Body>) -> Response<Body> {
     response.map(|_| Body::empty())
 }
 
+/// Whether the client sends the body only when it is asked to.
+pub fn asks_first(headers: &HeaderMap) -> bool {
+    headers.contains_key(header::EXPECT)
+}
+
 /// Reads the rest of the body after a request was refused early. Otherwise the connection could not be reused, and a reset could destroy
-/// the answer. Returns whether the whole body was read. Both the bytes and the time are limited.
+/// the answer. If that is not possible, the answer closes the connection.
+pub async fn discard(edge: &Edge, body: Body, asks_first: bool, response: &mut Response<Body>) {
+    if !body.is_end_stream() && (asks_first || !drain(edge, body).await) {
+        response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
+    }
+}
+
+/// Returns whether the whole body was read. Both the bytes and the time are limited.
 async fn drain(edge: &Edge, body: Body) -> bool {
     if body.size_hint().lower() > DRAINED_BYTES_MAX as u64 {
         return false;

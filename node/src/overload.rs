@@ -3,25 +3,35 @@
 //! There is no limit until many holds have been slow for a second, so bursts and failovers cause no refusals. This is how CoDel (Nichols
 //! and Jacobson, 2012) recognises a standing queue. The limit then follows from Little's law: the holds that the group commits within the
 //! target latency. It ends once it has hardly been needed for a second. Payments are never limited.
+//!
+//! While there is a limit, the node also refuses holds that may have waited longer than the target before it could read them, and sends
+//! fewer, larger batches (`docs/decisions/0026`).
 
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
+use crate::scheduling;
+
 /// The limit is computed after each window of this length.
 const WINDOW: Duration = Duration::from_millis(100);
-/// This many slow windows in a row are an overload, if each had more than [`BACKLOG_MIN`] holds in flight.
-const SLOW_WINDOWS: u32 = 10;
+/// Slow windows that last this long together are an overload, if each had more than [`BACKLOG_MIN`] holds in flight.
+const ONSET: Duration = Duration::from_secs(1);
 /// Fewer holds than this fit into the next batch. They are slow because the machine is, and refusing them would not help.
 const BACKLOG_MIN: u32 = 192;
 /// The limit ends this long after the last two windows in a row in which it refused a tenth as many holds as were committed.
 const RECOVERY: Duration = Duration::from_secs(1);
 /// The lowest limit. With fewer holds, batches would be so small that the group would commit less.
-const LIMIT_MIN: u32 = 32;
+const LIMIT_MIN: u32 = 80;
 /// The lowest target for the mean latency.
 const TARGET_MIN: Duration = Duration::from_millis(10);
 /// The target is at least this many times the latency without load, so that slow disks and distant nodes are no overload.
 const TARGET_FACTOR: u32 = 3;
+/// During an overload, batches are twice the latency without load apart, but at most this long. The target is longer by that time.
+const PACE_MAX: Duration = Duration::from_millis(20);
+/// How long a busy thread refuses all holds to catch up. If that does not help, other requests may be the cause, so it accepts holds for as
+/// long before it tries again.
+const CATCH_UP: Duration = Duration::from_millis(250);
 
 /// The limiter of one event group on this node.
 #[derive(Default)]
@@ -33,13 +43,31 @@ pub struct HoldPermit<'a> {
     since: Instant,
 }
 
+/// When a thread reads a hold.
+#[derive(Clone, Copy)]
+pub struct Arrival {
+    at: Instant,
+    /// How long the thread has been busy without a pause. The hold may have waited that long.
+    busy_for: Duration,
+}
+
+/// The least time between a group's batches during an overload.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Pace {
+    pub interval: Duration,
+    pub until: Instant,
+}
+
 #[derive(Default)]
 struct State {
     in_flight: u32,
     /// Applies only before `limited_until`.
     limit: u32,
     limited_until: Option<Instant>,
-    slow_windows: u32,
+    /// The mean latency that the limit aims for.
+    target: Duration,
+    /// The length of the last slow windows in a row.
+    slow_for: Duration,
     /// Refusals in the current window, and whether the one before had many.
     refused: u32,
     was_needed: bool,
@@ -55,25 +83,42 @@ struct Window {
     total: Duration,
     fastest: Duration,
     in_flight_max: u32,
+    /// Whether a commit left no hold in flight.
+    has_drained: bool,
+}
+
+impl Arrival {
+    /// An arrival on the calling thread.
+    pub fn now() -> Self {
+        let at = Instant::now();
+        Self { at, busy_for: scheduling::busy_for(at) }
+    }
 }
 
 impl HoldLimiter {
     /// Admits a hold. `None` if it must be refused.
-    pub fn admit(&self, now: Instant) -> Option<HoldPermit<'_>> {
+    pub fn admit(&self, arrival: Arrival) -> Option<HoldPermit<'_>> {
         let mut state = self.0.lock();
-        if state.in_flight >= state.limit && state.limited_until.is_some_and(|until| now < until) {
-            state.refused = state.refused.saturating_add(1);
+        if state.refuses(arrival) {
             return None;
         }
         state.in_flight += 1;
-        Some(HoldPermit { limiter: self, since: now })
+        Some(HoldPermit { limiter: self, since: arrival.at })
+    }
+
+    /// Whether [`Self::admit`] would refuse a hold. If so, it counts as refused.
+    pub fn refuses(&self, arrival: Arrival) -> bool {
+        self.0.lock().refuses(arrival)
     }
 }
 
 impl HoldPermit<'_> {
-    /// Records that the ledger has answered. Holds that fail in other ways say nothing about the speed of the group.
-    pub fn committed(self, now: Instant) {
-        self.limiter.0.lock().record(now.saturating_duration_since(self.since), now);
+    /// Records that the ledger has answered. Holds that fail in other ways say nothing about the speed of the group. Returns the pace
+    /// of batches if there is an overload.
+    pub fn committed(self, now: Instant) -> Option<Pace> {
+        let mut state = self.limiter.0.lock();
+        state.record(now.saturating_duration_since(self.since), now);
+        state.limited_until.filter(|until| now < *until).map(|until| Pace { interval: state.pace(), until })
     }
 }
 
@@ -84,31 +129,56 @@ impl Drop for HoldPermit<'_> {
 }
 
 impl State {
+    fn pace(&self) -> Duration {
+        self.unloaded.map_or(Duration::ZERO, |unloaded| PACE_MAX.min(unloaded * 2))
+    }
+
+    fn refuses(&mut self, arrival: Arrival) -> bool {
+        let is_limited = self.limited_until.is_some_and(|until| arrival.at < until);
+        let is_catching_up =
+            || arrival.busy_for.checked_sub(self.target).is_some_and(|late| (late.as_millis() / CATCH_UP.as_millis()).is_multiple_of(2));
+        let is_refused = is_limited && (self.in_flight >= self.limit || is_catching_up());
+        self.refused = self.refused.saturating_add(is_refused.into());
+        is_refused
+    }
+
     fn record(&mut self, latency: Duration, now: Instant) {
         if let Some(window) = self.window.take_if(|window| now >= window.since + WINDOW) {
             self.adjust(&window, now);
         }
-        let window = self.window.get_or_insert(Window { since: now, count: 0, total: Duration::ZERO, fastest: latency, in_flight_max: 0 });
+        let window = self.window.get_or_insert(Window {
+            since: now,
+            count: 0,
+            total: Duration::ZERO,
+            fastest: latency,
+            in_flight_max: 0,
+            has_drained: false,
+        });
         window.count += 1;
         window.total += latency;
         window.fastest = window.fastest.min(latency);
         window.in_flight_max = window.in_flight_max.max(self.in_flight);
+        window.has_drained |= self.in_flight == 1;
     }
 
     fn adjust(&mut self, window: &Window, now: Instant) {
         let (length, is_busy) = (now.saturating_duration_since(window.since), window.in_flight_max > LIMIT_MIN);
         let unloaded = self.unloaded.filter(|_| is_busy).map_or(window.fastest, |known| known.min(window.fastest));
-        let target = TARGET_MIN.max(unloaded * TARGET_FACTOR);
         self.unloaded = Some(unloaded);
+        let target = TARGET_MIN.max(unloaded * TARGET_FACTOR) + self.pace();
+        self.target = target;
         // If even the fastest hold was slow, the group itself may have become slower. The lowest limit shows its latency without load.
         let fitting = if window.fastest > target { 0 } else { (target * window.count).div_duration_f64(length) as u32 };
         self.limit = fitting.max(LIMIT_MIN);
-        // A long window contains a pause between two bursts, or a failover.
-        let is_slow = window.in_flight_max > BACKLOG_MIN && length < RECOVERY && window.total / window.count > target;
-        self.slow_windows = if is_slow { self.slow_windows.saturating_add(1) } else { 0 };
-        let is_needed = std::mem::take(&mut self.refused) > window.count / 10 && length < RECOVERY / 2;
+        // A burst drains, and a long window contains a failover.
+        let is_slow =
+            window.in_flight_max > BACKLOG_MIN && !window.has_drained && length < RECOVERY && window.total / window.count > target;
+        self.slow_for = if is_slow { self.slow_for + length } else { Duration::ZERO };
+        // With few holds in flight, it is other requests that keep the threads busy.
+        let is_needed =
+            std::mem::take(&mut self.refused) > window.count / 10 && window.in_flight_max > LIMIT_MIN / 4 && length < RECOVERY / 2;
         let was_needed = std::mem::replace(&mut self.was_needed, is_needed);
-        if self.slow_windows >= SLOW_WINDOWS || (is_needed && was_needed) {
+        if self.slow_for >= ONSET || (is_needed && was_needed) {
             self.limited_until = Some(now + RECOVERY);
         }
     }
@@ -127,6 +197,9 @@ mod tests {
         waiting: VecDeque<HoldPermit<'a>>,
         commits_per_ms: usize,
         delay_ms: u64,
+        busy_for: Duration,
+        /// The pace after the last commit.
+        pace: Option<Pace>,
     }
 
     #[derive(Debug, Default)]
@@ -138,7 +211,8 @@ mod tests {
 
     impl<'a> Group<'a> {
         fn new(limiter: &'a HoldLimiter) -> Self {
-            Self { limiter, now: Instant::now(), waiting: VecDeque::new(), commits_per_ms: 10, delay_ms: 2 }
+            let (now, waiting) = (Instant::now(), VecDeque::new());
+            Self { limiter, now, waiting, commits_per_ms: 10, delay_ms: 2, busy_for: Duration::ZERO, pace: None }
         }
 
         fn run(&mut self, ms: u32, holds_per_ms: u32) -> Counts {
@@ -146,7 +220,7 @@ mod tests {
             for _ in 0..ms {
                 self.now += Duration::from_millis(1);
                 for _ in 0..holds_per_ms {
-                    match self.limiter.admit(self.now) {
+                    match self.limiter.admit(Arrival { at: self.now, busy_for: self.busy_for }) {
                         Some(permit) => self.waiting.push_back(permit),
                         None => counts.refused += 1,
                     }
@@ -156,7 +230,7 @@ mod tests {
                 for permit in self.waiting.drain(..due) {
                     counts.committed += 1;
                     counts.slowest = counts.slowest.max(self.now - permit.since);
-                    permit.committed(self.now);
+                    self.pace = permit.committed(self.now);
                 }
             }
             counts
@@ -169,7 +243,7 @@ mod tests {
         let mut group = Group::new(&limiter);
         group.run(3_000, 20);
         let counts = group.run(10_000, 20);
-        assert!(counts.committed == 100_000 && counts.slowest <= TARGET_MIN, "{counts:?}");
+        assert!(counts.committed == 100_000 && counts.slowest <= TARGET_MIN + 2 * Duration::from_millis(group.delay_ms), "{counts:?}");
         // Bursts that exceed the limit do not keep it alive.
         for _ in 0..4 {
             group.run(1, 500);
@@ -179,11 +253,37 @@ mod tests {
     }
 
     #[test]
+    fn only_an_overload_paces_batches_and_refuses_holds_that_have_waited() {
+        let limiter = HoldLimiter::default();
+        let mut group = Group { busy_for: CATCH_UP / 2, ..Group::new(&limiter) };
+        assert_eq!((group.run(2_000, 5).refused, group.pace.take()), (0, None));
+        group.busy_for = Duration::ZERO;
+        group.run(5_000, 20);
+        assert_eq!(group.pace.as_ref().map(|pace| pace.interval), Some(Duration::from_millis(2 * group.delay_ms)));
+        group.busy_for = CATCH_UP / 2;
+        assert_eq!(group.run(50, 1).refused, 50, "although none is in flight");
+        group.busy_for = CATCH_UP * 3 / 2;
+        assert_eq!(group.run(50, 1).refused, 0, "other requests must not take all of the time");
+        group.busy_for = CATCH_UP * 5 / 2;
+        assert_eq!(group.run(50, 1).refused, 50, "the thread tries again to catch up");
+        let mut busy_at_times = || {
+            group.busy_for = Duration::ZERO;
+            group.run(20, 1);
+            group.busy_for = CATCH_UP / 2;
+            group.run(20, 1).refused
+        };
+        assert_eq!((0..100).map(|_| busy_at_times()).collect::<Vec<_>>()[99], 0, "other requests do not keep the limit alive");
+    }
+
+    #[test]
     fn bursts_and_failovers_cause_no_refusals() {
         let limiter = HoldLimiter::default();
         let mut group = Group::new(&limiter);
         for _ in 0..20 {
             assert_eq!(group.run(100, 50).refused + group.run(2_000, 0).refused, 0);
+        }
+        for _ in 0..20 {
+            assert_eq!(group.run(1, 500).refused + group.run(600, 0).refused, 0);
         }
         group.commits_per_ms = 0;
         assert_eq!(group.run(2_000, 2).refused, 0);

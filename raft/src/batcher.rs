@@ -1,7 +1,7 @@
 //! Batches waiting commands. The leader writes each batch as one log entry; other nodes forward it to the leader in one call. Each group
 //! has its own task.
 //!
-//! There is no timer: a batch contains the commands that arrived while earlier batches were in flight.
+//! A batch contains the commands that arrived while earlier batches were in flight. Only during an overload does it wait for more.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;

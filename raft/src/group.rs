@@ -104,6 +104,12 @@ impl Group {
         self.submit(Proposal { command, deadline, request, resets_time: false }).await
     }
 
+    /// Until this time, lets this node's batches wait for more commands, so that they are at least `interval` apart. Fewer batches take
+    /// less CPU time on all nodes.
+    pub fn pace(&self, interval: Duration, until: Instant) {
+        self.core.queue.pace(interval, until);
+    }
+
     /// Sets the group's wall time back to cluster time, if fast clocks have moved it ahead. Otherwise it only adds an entry.
     ///
     /// # Errors

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use boxoffice_cluster_config::request_tag::RequestTag;
 use bytes::Bytes;
@@ -133,6 +134,8 @@ struct Waiting {
     closed: Option<ProposeError>,
     /// Nothing is sent before this time.
     hold_until: Option<Instant>,
+    /// The least time between two batches, and until when it applies.
+    pace: Option<(Duration, Instant)>,
 }
 
 /// The result of [`Queue::drain`].
@@ -154,7 +157,7 @@ pub struct BatchMax {
 
 impl Queue {
     pub fn new(waiting_max: usize, command_bytes_max: usize, in_flight_max: usize) -> Self {
-        let waiting = Waiting { commands: VecDeque::new(), next_sequence: 0, closed: None, hold_until: None };
+        let waiting = Waiting { commands: VecDeque::new(), next_sequence: 0, closed: None, hold_until: None, pace: None };
         Self {
             inner: Mutex::new(waiting),
             waiting_max,
@@ -171,8 +174,11 @@ impl Queue {
     /// All errors are definite.
     pub fn push(&self, proposal: Proposal) -> Result<(u64, oneshot::Receiver<Outcome>), ProposeError> {
         let (caller, receiver) = oneshot::channel();
-        let sequence = self.insert(proposal, ReplyTo::Caller(caller))?;
-        self.wake_batcher();
+        let (sequence, is_held_with_others) = self.insert(proposal, ReplyTo::Caller(caller))?;
+        // The batcher sets a timer for the first command that is held back.
+        if !is_held_with_others {
+            self.wake_batcher();
+        }
         Ok((sequence, receiver))
     }
 
@@ -186,7 +192,8 @@ impl Queue {
         self.wake_batcher();
     }
 
-    fn insert(&self, proposal: Proposal, reply: ReplyTo) -> Result<u64, ProposeError> {
+    /// Returns the command's number, and whether it is held back behind others.
+    fn insert(&self, proposal: Proposal, reply: ReplyTo) -> Result<(u64, bool), ProposeError> {
         let Proposal { command, deadline, request, resets_time } = proposal;
         if command.len() > self.command_bytes_max {
             return Err(ProposeError::TooLarge);
@@ -201,7 +208,7 @@ impl Queue {
         let sequence = inner.next_sequence;
         inner.next_sequence += 1;
         inner.commands.push_back(Pending { sequence, command, deadline, request, resets_time, reply });
-        Ok(sequence)
+        Ok((sequence, inner.hold_until.is_some() && inner.commands.len() > 1))
     }
 
     fn wake_batcher(&self) {
@@ -242,6 +249,11 @@ impl Queue {
         self.inner.lock().hold_until = Some(until);
     }
 
+    /// Leaves at least `interval` between two batches until this time, unless the first leaves commands behind.
+    pub fn pace(&self, interval: Duration, until: Instant) {
+        self.inner.lock().pace = Some((interval, until));
+    }
+
     /// Ends a hold.
     pub fn release(&self) {
         self.inner.lock().hold_until = None;
@@ -278,6 +290,9 @@ impl Queue {
             if taken.len() == max.commands {
                 break;
             }
+        }
+        if inner.commands.is_empty() && !taken.is_empty() {
+            inner.hold_until = inner.pace.filter(|(_, until)| *until > now).map(|(interval, _)| now + interval);
         }
         drop(inner);
         expired.into_iter().for_each(|pending| pending.answer(Err(ProposeError::Overloaded)));
@@ -353,5 +368,47 @@ impl Drop for BatchSlot {
         if self.queue.len() > 0 {
             self.queue.wake.notify_one();
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    fn proposal() -> Proposal {
+        let deadline = Instant::now() + Duration::from_secs(60);
+        Proposal { command: Bytes::new(), deadline, request: RequestTag::NONE, resets_time: false }
+    }
+
+    #[test]
+    fn the_first_command_that_is_held_back_wakes_the_batcher() {
+        let queue = Queue::new(9, 9, 2);
+        let wakes = || queue.push(proposal()).is_ok() && queue.wake.notified().now_or_never().is_some();
+        queue.hold(proposal().deadline);
+        assert_eq!([wakes(), wakes()], [true, false]);
+        queue.refuse_all(ProposeError::DiskFull, false);
+        assert!(wakes(), "the batcher has no timer after it has refused all commands");
+    }
+
+    #[test]
+    fn a_pace_delays_batches_until_it_ends() {
+        let (queue, start) = (Queue::new(9, 9, 2), Instant::now());
+        let at = |ms| start + Duration::from_millis(ms);
+        let mut callers = Vec::new();
+        // Adds commands. Returns the size of the next batch, or the time for which it waits.
+        let mut next = |commands, ms| {
+            callers.extend((0..commands).map(|_| queue.push(proposal()).unwrap()));
+            match queue.drain(BatchMax { commands: 2, bytes: 9 }, at(ms)) {
+                Drained::Nothing => Ok(0),
+                Drained::Commands(batch) => Ok(batch.len()),
+                Drained::Held(until) => Err(until),
+            }
+        };
+        queue.pace(Duration::from_millis(10), at(15));
+        assert_eq!([next(3, 0), next(0, 0)], [Ok(2), Ok(1)], "a backlog does not wait");
+        assert_eq!([next(1, 1), next(1, 9), next(0, 10)], [Err(at(10)), Err(at(10)), Ok(2)]);
+        assert_eq!([next(1, 20), next(1, 20)], [Ok(1), Ok(1)], "the pace has ended");
     }
 }

@@ -25,6 +25,9 @@ pub struct HoldInput {
 pub trait Booking: Send + Sync + 'static {
     /// Holds seats.
     async fn hold(&self, cx: Context, caller: Caller, request: Request, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>>;
+    /// Fails if [`Booking::hold`] would shed a hold of this event now, for a caller who has not entered from a queue. The failure counts as
+    /// a refused hold.
+    fn can_take_hold(&self, event: EventId) -> Answer<()>;
     /// A hold of the caller, with the state of its payment. Holds of others are not found.
     async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> Answer<Read<HoldView>>;
     async fn extend_hold(&self, cx: Context, caller: Caller, request: Request, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>>;

@@ -23,7 +23,7 @@ use crate::pass::{Pass, Subject, Work};
 use crate::route::user;
 
 /// The header with a pass.
-pub(super) const PASS: HeaderName = HeaderName::from_static("boxoffice-pass");
+pub const PASS: HeaderName = HeaderName::from_static("boxoffice-pass");
 
 const HOUR_US: u64 = 3_600_000_000;
 

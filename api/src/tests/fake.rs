@@ -52,6 +52,8 @@ pub struct Inner {
     pub failure: Option<Failure>,
     /// Whether too many e-mails are waiting to be sent.
     pub has_mail_backlog: bool,
+    /// Whether holds are shed.
+    pub is_overloaded: bool,
     /// The log index.
     pub index: u64,
     pub seats: Vec<SeatState>,

@@ -122,3 +122,16 @@ async fn an_overloaded_node_refuses_at_once() {
     let reply = edge.get(&format!("/event/{}/seat/stream", event_id())).await;
     assert_eq!((reply.status.as_u16(), reply.code()), (503, "overloaded"));
 }
+
+#[tokio::test]
+async fn holds_are_shed_before_they_are_read_unless_they_have_a_pass() {
+    let (edge, path) = (Edge::new(), format!("/event/{}/hold", event_id()));
+    edge.fake.inner.lock().is_overloaded = true;
+    let reply = edge.user("POST", &path, "not JSON").await;
+    assert_eq!((reply.status.as_u16(), reply.code(), reply.header("retry-after")), (503, "overloaded", "1"));
+    assert_eq!((reply.header("connection"), reply.json["request_id"].as_str()), ("", Some(reply.header("x-request-id"))));
+    assert!(edge.fake.inner.lock().calls.is_empty());
+    assert_eq!(edge.send("POST", &path, &["expect: 100-continue"], "{}").await.header("connection"), "close");
+    assert_eq!(edge.send("POST", &path, &["boxoffice-pass: any"], "{}").await.status, 401, "the route decides");
+    assert_eq!(edge.get(&path).await.status, 405);
+}

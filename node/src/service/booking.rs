@@ -21,9 +21,13 @@ use super::events::invalid;
 use super::orders::progress;
 use super::{Applied, Service, refused};
 use crate::new_id;
+use crate::overload::{Arrival, Pace};
 
 /// Holds per event group that may wait for the log although nothing is left.
 pub const SOLD_OUT_HOLDS_MAX: usize = 256;
+
+/// The refusal of a hold during an overload.
+const SHED: Failure = Failure::Overloaded(1_000);
 
 #[async_trait]
 impl Booking for Service {
@@ -38,17 +42,22 @@ impl Booking for Service {
         }
         let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
         // People who entered from a queue have waited already, and its admission limits their number.
-        let in_flight = if input.has_entered { None } else { Some(limiter.admit(Instant::now()).ok_or(Failure::Overloaded(1_000))?) };
+        let in_flight = if input.has_entered { None } else { Some(limiter.admit(Arrival::now()).ok_or(SHED)?) };
         let _permit = self.permit_to_hold(event)?;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
         let HoldInput { choice, expect_total, promo, .. } = input;
         let command = SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        if let Some(in_flight) = in_flight {
-            in_flight.committed(Instant::now());
+        if let Some(Pace { interval, until }) = in_flight.and_then(|in_flight| in_flight.committed(Instant::now())) {
+            self.group(self.event_group(event))?.pace(interval, until.into());
         }
         hold_of(applied)
+    }
+
+    fn can_take_hold(&self, event: EventId) -> Answer<()> {
+        let is_refused = self.hold_limiters.get(&self.event_group(event)).is_some_and(|limiter| limiter.refuses(Arrival::now()));
+        if is_refused { Err(SHED) } else { Ok(()) }
     }
 
     async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> Answer<Read<HoldView>> {

@@ -11,7 +11,7 @@ const API: &str = "
     check idempotency limits metrics pass password json
     auth call change_message client live page_cache queue_page edge refusal
     endpoint authenticate route router
-    exchange fast_path pipeline openapi dispatch api server
+    exchange fast_path pipeline shedding openapi dispatch api server
 ";
 
 const LEDGER: &str = "

@@ -168,6 +168,10 @@ impl Catalog for Fake {
 
 #[async_trait]
 impl Booking for Fake {
+    fn can_take_hold(&self, _: EventId) -> Answer<()> {
+        if self.inner.lock().is_overloaded { Err(Failure::Overloaded(1_000)) } else { Ok(()) }
+    }
+
     async fn hold(&self, _: Context, caller: Caller, request: Request, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
         self.enter("hold")?;
         self.known(event)?;
