@@ -17,6 +17,8 @@ use crate::service::{Join, Service};
 
 /// The pause before a failed entry is proposed again.
 const RETRY: Duration = Duration::from_millis(100);
+/// After this many answers, other requests get a turn. Otherwise they would wait for thousands of answers to be sent.
+const ANSWERS_PER_TURN: usize = 32;
 
 /// Sends each batch when it is due, even if earlier ones are still in flight.
 pub async fn run(service: Arc<Service>, group: GroupId) {
@@ -54,9 +56,12 @@ async fn answer_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answe
     let in_time = tokio::time::timeout_at(deadline, &mut adding).await;
     let is_late = in_time.is_err();
     let mut places = in_time.unwrap_or_default().into_iter();
-    for join in joins {
+    for (count, join) in (1_usize..).zip(joins) {
         // The client may have disconnected.
         let _ = join.answer.send(places.next().unwrap_or(Err(Failure::Unknown)));
+        if count.is_multiple_of(ANSWERS_PER_TURN) {
+            tokio::task::yield_now().await;
+        }
     }
     if is_late {
         adding.await;
