@@ -21,8 +21,10 @@ const ONSET: Duration = Duration::from_secs(1);
 const BACKLOG_MIN: u32 = 192;
 /// The limit ends this long after the last two windows in a row in which it refused a tenth as many holds as were committed.
 const RECOVERY: Duration = Duration::from_secs(1);
-/// The lowest limit. With fewer holds, batches would be so small that the group would commit less.
+/// The lowest limit, except to measure the latency without load. With fewer holds, batches would be so small that the group would commit less.
 const LIMIT_MIN: u32 = 80;
+/// With at most this many holds in flight, the fastest shows the latency without load.
+const FEW: u32 = 32;
 /// The lowest target for the mean latency.
 const TARGET_MIN: Duration = Duration::from_millis(10);
 /// The target is at least this many times the latency without load, so that slow disks and distant nodes are no overload.
@@ -162,21 +164,20 @@ impl State {
     }
 
     fn adjust(&mut self, window: &Window, now: Instant) {
-        let (length, is_busy) = (now.saturating_duration_since(window.since), window.in_flight_max > LIMIT_MIN);
+        let (length, is_busy) = (now.saturating_duration_since(window.since), window.in_flight_max > FEW);
         let unloaded = self.unloaded.filter(|_| is_busy).map_or(window.fastest, |known| known.min(window.fastest));
         self.unloaded = Some(unloaded);
         let target = TARGET_MIN.max(unloaded * TARGET_FACTOR) + self.pace();
         self.target = target;
-        // If even the fastest hold was slow, the group itself may have become slower. The lowest limit shows its latency without load.
-        let fitting = if window.fastest > target { 0 } else { (target * window.count).div_duration_f64(length) as u32 };
-        self.limit = fitting.max(LIMIT_MIN);
+        // If even the fastest hold was slow, the group itself may have become slower. A window with few holds shows that.
+        let fitting = (target * window.count).div_duration_f64(length) as u32;
+        self.limit = if window.fastest > target { FEW } else { fitting.max(LIMIT_MIN) };
         // A burst drains, and a long window contains a failover.
         let is_slow =
             window.in_flight_max > BACKLOG_MIN && !window.has_drained && length < RECOVERY && window.total / window.count > target;
         self.slow_for = if is_slow { self.slow_for + length } else { Duration::ZERO };
         // With few holds in flight, it is other requests that keep the threads busy.
-        let is_needed =
-            std::mem::take(&mut self.refused) > window.count / 10 && window.in_flight_max > LIMIT_MIN / 4 && length < RECOVERY / 2;
+        let is_needed = std::mem::take(&mut self.refused) > window.count / 10 && window.in_flight_max >= FEW && length < RECOVERY / 2;
         let was_needed = std::mem::replace(&mut self.was_needed, is_needed);
         if self.slow_for >= ONSET || (is_needed && was_needed) {
             self.limited_until = Some(now + RECOVERY);
