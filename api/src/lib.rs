@@ -27,7 +27,6 @@ pub mod live;
 pub mod openapi;
 pub mod pass;
 pub mod server;
-mod shedding;
 
 mod api_key;
 mod audit_denials;
@@ -62,6 +61,7 @@ mod refusal;
 mod request_log;
 mod route;
 mod router;
+mod shedding;
 
 #[cfg(test)]
 mod tests;

@@ -21,7 +21,7 @@ const ONSET: Duration = Duration::from_secs(1);
 const BACKLOG_MIN: u32 = 192;
 /// The limit ends this long after the last two windows in a row in which it refused a tenth as many holds as were committed.
 const RECOVERY: Duration = Duration::from_secs(1);
-/// The lowest limit, except to measure the latency without load. With fewer holds, batches would be so small that the group would commit less.
+/// The lowest limit, except to measure the latency without load. With fewer holds, batches are too small to be efficient.
 const LIMIT_MIN: u32 = 80;
 /// With at most this many holds in flight, the fastest shows the latency without load.
 const FEW: u32 = 32;

@@ -1,6 +1,6 @@
 //! SHA-256 (FIPS 180-4) of sixteen short messages at once, one in each lane of AVX-512. Every replica hashes three blocks for each person
-//! who joins a queue. A node hashes the whole list again after each start. On processors without SHA instructions, this takes a
-//! third of the time that `ring` needs.
+//! who joins a queue. A node hashes the whole list again after each start. Without this, the hashes are a tenth of a join's CPU time
+//! on processors that have no SHA instructions.
 //!
 //! All input is public, and the tests compare the results with those of `ring`.
 #![allow(unsafe_code)] // Only unsafe code can call a function that needs optional instructions.
