@@ -57,6 +57,7 @@ async fn only_people_who_entered_can_hold_seats() {
     let session = enter(&there).await;
     assert_eq!(enter(&there).await["pass"], session["pass"], "entering again changes nothing");
     let held = there.hold(&session, &[0]).await.expect(201);
+    assert_eq!(there.join().await["number"], 0, "during the session, another device finds the same place");
     let _ = there.with(buyer(1)).enter().await.problem(409, "wrong_state");
     let _ = shop::hold(&fan.client, &queue.event, &[1]).await.problem(403, "admission_required");
     let other = queue.person(buyer(2), "ben").await;

@@ -268,6 +268,17 @@ impl Queue {
         if self.bypasses.contains(person) { Some(0) } else { self.position(person, number) }
     }
 
+    /// The number and the position of a person who has these numbers in the join list, ascending. `None` if all are used up. While their
+    /// session is open, they keep the place with which they entered, so that they can continue on another device.
+    #[must_use]
+    pub fn place(&self, person: PersonId, numbers: &[u64]) -> Option<(u64, Option<u64>)> {
+        let (number, is_bypass) = match self.last_entry(person).filter(|entry| entry.until > self.admission.second) {
+            Some(entry) => (entry.number, entry.is_bypass),
+            None => (numbers.iter().copied().find(|&number| !self.is_used_up(person, number))?, false),
+        };
+        Some((number, if is_bypass { Some(0) } else { self.entry_position(person, number) }))
+    }
+
     /// The position with which a person joins the waiting list: that of the first of their numbers with which they have not bought seats.
     #[must_use]
     pub fn waitlist_position(&self, person: PersonId, numbers: &[u64]) -> Option<u64> {

@@ -441,10 +441,10 @@ fn queue_in(ledger: &SeatLedger, event: EventId) -> Answer<(&EventSale, &Queue)>
     ledger.event(event).and_then(|sale| Some((sale, sale.queue()?))).ok_or(Failure::NotFound("queue"))
 }
 
-/// The place of a person who has these numbers in the join list, ascending. `None` if all are used up.
+/// The place of a person who has these numbers in the join list, ascending. `None` if they must join again.
 fn place_in(queue: &Queue, person: PersonId, numbers: &[u64], incarnation: u64) -> Option<QueuePlace> {
-    let number = numbers.iter().copied().find(|&number| !queue.is_used_up(person, number))?;
-    let (incarnation, position) = (queue.incarnation_of(number).unwrap_or(incarnation), queue.entry_position(person, number));
+    let (number, position) = queue.place(person, numbers)?;
+    let incarnation = queue.incarnation_of(number).unwrap_or(incarnation);
     Some(QueuePlace { number, early: number < queue.early(), incarnation, position })
 }
 

@@ -121,6 +121,20 @@ fn a_place_that_bought_seats_stays_used_after_a_later_session() {
 }
 
 #[test]
+fn a_person_keeps_their_place_while_their_session_is_open() {
+    let (mut ledger, person) = (queue_lived(), PersonId(1));
+    let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
+    assert_eq!(queue.place(person, &[0]), Some((0, queue.position(person, 0))));
+    assert_eq!(queue.place(PersonId(6), &[5]), Some((5, Some(0))), "a bypass");
+    // The session ends with a purchase, or its time is over.
+    for until in [0, queue.admission.second] {
+        queue.entries.get_mut(&1).unwrap().until = until;
+        assert_eq!(queue.place(person, &[0]), None);
+        assert_eq!(queue.place(person, &[0, 6]), Some((6, queue.position(person, 6))));
+    }
+}
+
+#[test]
 fn a_damaged_snapshot_of_a_queue_is_refused() {
     let whole = frames(&queue_lived());
     for place in 0..whole.len() {
