@@ -35,6 +35,7 @@ pub const HISTORY: &[Step] = &[
     Step { version: "0.1.0", brought: "sale rounds: refused holds without a log entry" },
     Step { version: "0.1.0", brought: "queues and waiting lists, the end of an event, e-mails about expired offers" },
     Step { version: "0.1.0", brought: "new codes for tickets, queue passes of accounts, offers that end with the sale or are revoked" },
+    Step { version: "0.1.0", brought: "queues admit people while only accessible seats are left" },
 ];
 
 /// The level that added sale rounds.
@@ -57,6 +58,9 @@ pub const ACCOUNT_PASSES: Level = Level(4);
 
 /// The level from which offers of waiting lists end with the sale, and people are told if theirs is revoked.
 pub const ENDED_OFFERS: Level = Level(4);
+
+/// The level from which a queue admits people while only accessible seats are left.
+pub const ACCESSIBLE_ADMISSION: Level = Level(5);
 
 fn history() -> impl Iterator<Item = &'static Step> {
     #[cfg(feature = "next-level")]

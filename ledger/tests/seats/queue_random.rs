@@ -113,7 +113,7 @@ impl Run {
     fn next_step(&self, at: Timestamp, is_slow: bool) -> SeatCommand {
         let (event, sale) = (event(), self.ledger.event(event()).unwrap());
         let queue = sale.queue().unwrap();
-        let Some(step) = sale.queue_step(at.into()) else { return SeatCommand::Pulse };
+        let Some(step) = sale.queue_step(at.into(), self.ledger.level()) else { return SeatCommand::Pulse };
         SeatCommand::Queue(match step {
             QueueStep::Close => QueueCommand::Close { event },
             QueueStep::Admit => QueueCommand::Admit { event, is_slow },
