@@ -163,14 +163,14 @@ async function visit(server, stored = new Map(), hash = "") {
   for (const [tag, id] of page.matchAll(/<[^>]* id="(\w[\w-]*)"[^>]*>/g)) {
     elements.set(id, { hidden: / hidden>/.test(tag), disabled: false, value: "", textContent: "", focus: () => {} });
   }
-  const [timers, sent, went] = [[], [], []];
+  const [timers, sent, went, listeners] = [[], [], [], {}];
   const real = globalThis.setTimeout;
   Object.assign(globalThis, {
     document: { getElementById: (id) => elements.get(id), addEventListener: () => {}, hidden: false },
     location: { pathname: "/event/evt_1/wait", hash, assign: (url) => went.push(url), replace: (url) => went.push(url) },
     history: { replaceState: (_, __, url) => assert.equal(url, "/event/evt_1/wait", "a proof does not stay in the history") },
     localStorage: { getItem: (key) => stored.get(key) ?? null, setItem: (key, value) => stored.set(key, value) },
-    addEventListener: () => {},
+    addEventListener: (name, listener) => (listeners[name] = listener),
     setTimeout: (run, ms) => timers.push({ run, seconds: ms / 1000 }),
     fetch: async (path, { method, body, headers }) => {
       const name = `${method} ${path}`;
@@ -195,6 +195,11 @@ async function visit(server, stored = new Map(), hash = "") {
       }
       elements.get("form").onsubmit({ preventDefault: () => {} });
       await settle();
+    },
+    /** Another tab changes the storage. */
+    storedElsewhere(key, value) {
+      stored.set(key, value);
+      listeners.storage({ key });
     },
     /** Ends the last wait. Returns its length. */
     async later() {
@@ -288,17 +293,53 @@ test("a link that is not valid changes nothing", async () => {
   seen.close();
 });
 
-test("after a restore, anyone who joined after the backup joins again", async () => {
-  const own = (number) => new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(number)[1], life: 0 } })]]);
-  const restored = { state: "joining", distinct: 0, incarnation: 1, kept: 7 };
-  for (const [number, joins] of [[6, 0], [7, 1]]) {
-    const seen = await visit(serverOf(restored, { "POST /event/evt_1/queue": place(8, { incarnation: 1 }) }), own(number));
-    assert.equal(seen.sent.filter(([name]) => name === "POST /event/evt_1/queue").length, joins, `number ${number}`);
-    assert.equal(JSON.parse(seen.stored.get("boxoffice.queue.evt_1")).place.life, 1);
+const KEY = "boxoffice.queue.evt_1";
+const keptAt = (number, life, more) => JSON.stringify({ pass: "ada", place: { ...place(number, more)[1], life } });
+
+test("after a restore, everyone finds their place again, until that succeeds", async () => {
+  // The first of two restores lost number 6, although the second one kept 7 joins.
+  const restored = { state: "joining", distinct: 0, incarnation: 2, kept: 7 };
+  const joining = inTurn(refused(409, "wrong_state"), place(8, { incarnation: 2 }));
+  const seen = await visit(serverOf(restored, { "POST /event/evt_1/queue": joining }), new Map([[KEY, keptAt(6, 0)]]));
+  const progress = () => [seen.sent.filter(([name]) => name === "POST /event/evt_1/queue").length, JSON.parse(seen.stored.get(KEY)).place.number, seen.shown("error")];
+  assert.deepEqual(progress(), [1, 6, "wrong_state."]);
+  await seen.later();
+  assert.deepEqual(progress(), [2, 8, ""]);
+  await seen.later();
+  assert.deepEqual(progress(), [2, 8, ""], "once is enough");
+  seen.close();
+});
+
+test("a pass that a restored cluster refuses takes its place with it", async () => {
+  const answers = { "POST /event/evt_1/queue": refused(422, "validation_failed") };
+  const seen = await visit(serverOf({ incarnation: 1 }, answers), new Map([[KEY, keptAt(6, 0)]]));
+  assert.deepEqual([seen.shown("title"), seen.shown("go")], ["Join the queue", "Send me a code"]);
+  seen.close();
+});
+
+test("each tab reads the terms again after a restore", async () => {
+  const state = { state: "joining", distinct: 0 };
+  const seen = await visit(serverOf(state, { "POST /event/evt_1/queue": place(6) }), new Map([[KEY, keptAt(6, 0)]]));
+  // Another tab has already found the place again.
+  seen.storedElsewhere(KEY, keptAt(6, 1));
+  Object.assign(state, { incarnation: 1, terms: { closes_at: "2026-12-18T20:30:00Z" } });
+  for (const poll of [1, 2]) {
     await seen.later();
-    assert.equal(seen.sent.filter(([name]) => name === "POST /event/evt_1/queue").length, joins, "once");
-    seen.close();
+    assert.equal(seen.shown("draw"), "18 Dec, 20:30");
+    assert.equal(seen.sent.filter(([name]) => name.endsWith("/draw")).length, 2, `poll ${poll}`);
   }
+  seen.close();
+});
+
+test("a person who has entered continues on another device", async () => {
+  const answers = {
+    "POST /event/evt_1/queue/pass": [200, { object: "queue_pass", pass: "ada" }],
+    "POST /event/evt_1/queue": place(5, { position: "0000000000000000" }),
+  };
+  const seen = await visit(serverOf({ threshold: "0000000000000002" }, answers), new Map(), "#email=ada%40example.com&code=x");
+  await seen.submit();
+  assert.equal(seen.shown("go"), "Enter and choose seats");
+  seen.close();
 });
 
 test("an account joins without a code, unless it is logged out", async () => {

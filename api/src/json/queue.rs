@@ -152,7 +152,7 @@ pub struct QueueOut {
     /// Send it with each hold.
     #[serde(skip_serializing_if = "Option::is_none")]
     sale_round: Option<Text<SaleRound>>,
-    /// Rises when the cluster is restored from a backup. Then, join again if your number is not below `kept`.
+    /// Rises when the cluster is restored from a backup. Then, join again: a place that was kept stays the same.
     incarnation: u64,
     /// Joins that the last restore kept.
     kept: u64,
