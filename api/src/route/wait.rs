@@ -23,12 +23,14 @@ use crate::edge::Edge;
 use crate::error::{Code, HttpProblem};
 use crate::json::QueuePassBody;
 use crate::page_cache::Variants;
+use crate::pass::Pass;
 use crate::poster::escaped;
 
 /// After an upgrade, caches serve the previous document for some minutes.
 const CACHED: HeaderValue = HeaderValue::from_static("public, max-age=300, stale-while-revalidate=3600");
 
-/// The cookie of a browser without scripts: `<pass>.<number>.<incarnation>`. It is sent to the event's waiting page only.
+/// The cookie of a browser without scripts: `<pass>.<number>.<incarnation>`, followed by `.0` for the position of a bypass. It is sent to
+/// the event's waiting page only.
 const COOKIE: &str = "boxoffice_queue";
 const COOKIE_LIFE_S: u64 = 90 * 24 * 60 * 60;
 
@@ -93,11 +95,14 @@ pub async fn show(_: Arc<Edge>, call: Call) -> Outcome {
 }
 
 /// The place of a person, as the cookie has it.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 struct Place {
+    pass: Pass,
     person: PersonId,
     number: u64,
+    /// The incarnation of the cluster in which the place was last found.
     incarnation: u64,
+    is_bypass: bool,
 }
 
 /// What the page without scripts shows, as HTML, and after how many seconds it reloads itself.
@@ -106,9 +111,14 @@ type Shown = (String, Option<u64>);
 /// `GET /event/{id}/wait/plain`
 pub async fn plain(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
-    let place = cookie(&call.parts.headers, COOKIE).and_then(|text| place_in(&edge, event, text));
-    let shown = look(&edge, &call, event, place).await;
-    answer(&edge, &call, event, shown).await
+    let known = cookie(&call.parts.headers, COOKIE).and_then(|text| place_in(&edge, event, text));
+    let mut place = known;
+    let shown = look(&edge, &call, event, place.as_mut()).await;
+    let mut response = answer(&edge, &call, event, shown).await?;
+    if let Some(place) = place.filter(|place| Some(*place) != known) {
+        set_cookie(&edge, &mut response, event, place);
+    }
+    Ok(response)
 }
 
 /// `POST /event/{id}/wait/plain`: the form of this page. With an address, it mails a code; with the code, the person joins.
@@ -122,10 +132,10 @@ pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
     );
     let proof = QueuePassBody { email: Some(email), code: Some(code).filter(|code| !code.is_empty()), work: None, partner: None };
     let shown = match add(&edge, &call, event, &proof).await {
-        Ok(Some((place, kept))) => {
-            let shown = look(&edge, &call, event, Some(place)).await;
+        Ok(Some(mut place)) => {
+            let shown = look(&edge, &call, event, Some(&mut place)).await;
             let mut response = answer(&edge, &call, event, shown).await?;
-            session::set_cookie(&edge, &mut response, COOKIE, &format!("/event/{event}/wait"), &kept, COOKIE_LIFE_S);
+            set_cookie(&edge, &mut response, event, place);
             return Ok(response);
         }
         Ok(None) => (code_form, None),
@@ -154,18 +164,36 @@ impl Form {
     }
 }
 
-/// Adds a person to the queue, or finds their place. Returns it with the content of the cookie; `None` if a code was mailed.
-async fn add(edge: &Edge, call: &Call, event: EventId, proof: &QueuePassBody) -> Result<Option<(Place, String)>, HttpProblem> {
+/// The place of a person who proves who they are; `None` if a code was mailed.
+async fn add(edge: &Edge, call: &Call, event: EventId, proof: &QueuePassBody) -> Result<Option<Place>, HttpProblem> {
     let Some((person, pass)) = queue::prove(edge, call, event, proof).await? else { return Ok(None) };
-    let QueuePlace { number, incarnation, .. } = edge.backend.join_queue(call.context(), event, person).await?;
-    let kept = format!("{}.{number}.{incarnation}", edge.passes.issue(event, pass));
-    Ok(Some((Place { person, number, incarnation }, kept)))
+    let incarnation = edge.backend.queue(call.context(), event).await?.value.incarnation;
+    find_place(edge, call, event, (person, pass), incarnation).await.map(Some)
+}
+
+/// Adds a person to the queue, or finds their place. `incarnation` is the present one of the cluster.
+async fn find_place(
+    edge: &Edge,
+    call: &Call,
+    event: EventId,
+    (person, pass): (PersonId, Pass),
+    incarnation: u64,
+) -> Result<Place, HttpProblem> {
+    let QueuePlace { number, position, .. } = edge.backend.join_queue(call.context(), event, person).await?;
+    Ok(Place { pass, person, number, incarnation, is_bypass: position == Some(0) })
+}
+
+fn set_cookie(edge: &Edge, response: &mut Response<Body>, event: EventId, place: Place) {
+    let position = if place.is_bypass { ".0" } else { "" };
+    let text = format!("{}.{}.{}{position}", edge.passes.issue(event, place.pass), place.number, place.incarnation);
+    session::set_cookie(edge, response, COOKIE, &format!("/event/{event}/wait"), &text, COOKIE_LIFE_S);
 }
 
 fn place_in(edge: &Edge, event: EventId, text: &str) -> Option<Place> {
     let mut parts = text.split('.');
-    let person = edge.passes.read(event, parts.next()?)?.person()?;
-    Some(Place { person, number: call::number(parts.next()?)?, incarnation: call::number(parts.next()?)? })
+    let pass = edge.passes.read(event, parts.next()?)?;
+    let (number, incarnation) = (call::number(parts.next()?)?, call::number(parts.next()?)?);
+    Some(Place { pass, person: pass.person()?, number, incarnation, is_bypass: parts.next() == Some("0") })
 }
 
 /// The page around its content.
@@ -186,17 +214,19 @@ async fn answer(edge: &Edge, call: &Call, event: EventId, shown: Result<Shown, H
     Ok(PAGE.response(text.into()))
 }
 
-/// What a person sees who has this place, or none.
-async fn look(edge: &Edge, call: &Call, event: EventId, place: Option<Place>) -> Result<Shown, HttpProblem> {
+/// What a person sees who has this place, or none. After a restore, it updates the place.
+async fn look(edge: &Edge, call: &Call, event: EventId, place: Option<&mut Place>) -> Result<Shown, HttpProblem> {
     let queue = edge.backend.queue(call.context(), event).await?.value;
-    // After a restore from a backup, people whose joins were lost join again.
-    let is_kept = |place: &Place| place.incarnation == queue.incarnation || place.number < queue.kept;
-    let Some(place) = place.filter(is_kept) else {
+    let Some(place) = place else {
         let text = "<h2>Join the queue</h2><p>Without JavaScript, you can join with your e-mail address and keep your place.</p>";
         return Ok((format!("{text}{EMAIL_FORM}"), None));
     };
+    // A restore from a backup may have lost the join. If it was kept, the person gets the same number.
+    if place.incarnation != queue.incarnation && !is_over(&queue) {
+        *place = find_place(edge, call, event, (place.person, place.pass), queue.incarnation).await?;
+    }
     let draw = edge.backend.queue_draw(call.context(), event).await?.value;
-    let (text, wait_s) = told(&queue, position(&draw, place));
+    let (text, wait_s) = told(&queue, position(&draw, *place));
     // People who joined at the same time do not reload at the same time.
     let jitter = (place.person.0 % 8) as u64;
     Ok((text, wait_s.map(|wait_s| (wait_s / 12).clamp(RELOAD_S.0, RELOAD_S.1 - 8) + jitter)))
@@ -204,6 +234,9 @@ async fn look(edge: &Edge, call: &Call, event: EventId, place: Option<Place>) ->
 
 /// The position of a place, once it is known.
 fn position(draw: &DrawView, place: Place) -> Option<u64> {
+    if place.is_bypass {
+        return Some(0);
+    }
     let early = draw.closing?.early;
     if place.number >= early {
         return Some(late_position(place.number, early));
@@ -211,9 +244,13 @@ fn position(draw: &DrawView, place: Place) -> Option<u64> {
     draw.seed.map(|seed| Positions::new(&seed).of(place.person))
 }
 
+fn is_over(queue: &QueueView) -> bool {
+    matches!(queue.sale, SaleStage::Closed | SaleStage::Cancelled)
+}
+
 /// What the page says, as HTML, and how many seconds the person has to wait; `None` once the sale is over.
 fn told(queue: &QueueView, position: Option<u64>) -> Shown {
-    if matches!(queue.sale, SaleStage::Closed | SaleStage::Cancelled) {
+    if is_over(queue) {
         return ("<h2>Sales have ended</h2>".into(), None);
     }
     let is_open = queue.sale == SaleStage::OnSale && queue.state != QueueState::Paused;

@@ -75,6 +75,10 @@ pub struct Inner {
     pub not_ready: bool,
     /// Whether the last hold proved that its buyer had entered from the queue.
     pub has_entered: bool,
+    /// The incarnation of the cluster, as the queue shows it.
+    pub queue_incarnation: u64,
+    /// Whether people who join may bypass the queue.
+    pub has_bypass: bool,
 }
 
 pub struct Fake {

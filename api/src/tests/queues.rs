@@ -228,6 +228,32 @@ async fn a_browser_without_scripts_has_its_place_in_a_cookie() {
     assert_eq!(edge.send("POST", &path, &[], "{}").await.status, 415);
 }
 
+#[tokio::test]
+async fn a_browser_without_scripts_finds_its_place_once_after_a_restore() {
+    let edge = Edge::new();
+    let path = format!("/event/{}/wait/plain", event_id());
+    let pass = edge.api.edge().passes.issue(event_id(), Pass::Email(PersonId(2)));
+    edge.fake.inner.lock().queue_incarnation = 2;
+    let restored = edge.send("GET", &path, &[&format!("cookie: boxoffice_queue={pass}.3.0")], "").await;
+    let cookie = format!("boxoffice_queue={pass}.7.2");
+    assert_eq!(restored.header("set-cookie").split(';').next(), Some(cookie.as_str()), "{}", restored.text);
+    let later = edge.send("GET", &path, &[&format!("cookie: {cookie}")], "").await;
+    assert!(later.text.contains("You are in the queue") && later.header("set-cookie").is_empty(), "{}", later.text);
+    assert_eq!(edge.fake.inner.lock().calls.iter().filter(|call| call.as_str() == "join_queue").count(), 1);
+}
+
+#[tokio::test]
+async fn a_browser_without_scripts_remembers_a_bypass() {
+    let edge = Edge::new();
+    let path = format!("/event/{}/wait/plain", event_id());
+    edge.fake.inner.lock().has_bypass = true;
+    let body = format!("email=ada%40example.org&code={}", edge.api.edge().passes.code(event_id(), "ada@example.org"));
+    let joined = edge.send("POST", &path, &["content-type: application/x-www-form-urlencoded"], &body).await;
+    let cookie = format!("cookie: {}", joined.header("set-cookie").split(';').next().unwrap());
+    let later = edge.send("GET", &path, &[&cookie], "").await;
+    assert!(joined.text.contains("It is your turn") && later.text.contains("It is your turn"), "{}", later.text);
+}
+
 /// A query sends a request to its route instead of the fast path.
 #[tokio::test]
 async fn the_fast_path_answers_like_the_routes() {

@@ -64,6 +64,7 @@ impl Queues for Fake {
         self.enter("queue")?;
         self.known(event)?;
         let count = self.inner.lock().index;
+        let incarnation = self.inner.lock().queue_incarnation;
         self.read(
             cx,
             QueueView {
@@ -79,7 +80,7 @@ impl Queues for Fake {
                 prices: (9_900, 12_500),
                 currency: euro(),
                 round: Some(ROUND),
-                incarnation: 0,
+                incarnation,
                 kept: 0,
                 root: Hash([9; 32]),
                 as_of: EXPIRES,
@@ -131,7 +132,8 @@ impl Queues for Fake {
     async fn join_queue(&self, _: Context, event: EventId, _: PersonId) -> Answer<QueuePlace> {
         self.enter("join_queue")?;
         self.known(event)?;
-        Ok(QueuePlace { number: 7, early: true, incarnation: 0, position: Some(5) })
+        let position = if self.inner.lock().has_bypass { 0 } else { 5 };
+        Ok(QueuePlace { number: 7, early: true, incarnation: 0, position: Some(position) })
     }
 
     async fn enter_queue(&self, _: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
