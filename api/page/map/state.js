@@ -97,4 +97,12 @@ export class SeatStates {
   totalFree() {
     return this.free.reduce((sum, free) => sum + free, 0);
   }
+
+  /** Whether a seat is free that is neither a wheelchair space nor a companion seat. @param {ArrayLike<number>} kinds by seat */
+  hasOrdinary(kinds) {
+    for (let seat = this.states.indexOf(0); seat >= 0; seat = this.states.indexOf(0, seat + 1)) {
+      if (kinds[seat] !== 1 && kinds[seat] !== 2) return true;
+    }
+    return false;
+  }
 }

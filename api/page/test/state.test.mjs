@@ -57,3 +57,12 @@ test("states can be numbers or names", () => {
   assert.deepEqual(["available", "held", "sold", "blocked", "?"].map(stateNumber), [0, 1, 2, 3, 3]);
   assert.equal(stateNumber(2), 2);
 });
+
+test("free wheelchair spaces and companion seats do not hide the waiting list", () => {
+  const seats = new SeatStates(new Uint16Array(4), 1);
+  const kinds = [0, 1, 2, 3];
+  for (const [rev, states, expected] of [[1, [2, 0, 0, 1], false], [2, [0, 2, 2, 2], true], [3, [2, 0, 0, 0], true]]) {
+    seats.replace(Uint8Array.from(states), rev);
+    assert.equal(seats.hasOrdinary(kinds), expected, `${states}`);
+  }
+});

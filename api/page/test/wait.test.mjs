@@ -373,6 +373,20 @@ test("a turn that is over leads to the end of the queue", async () => {
   seen.close();
 });
 
+test("when no ordinary seats are left, the page says so and leads to the waiting list", async () => {
+  const state = {};
+  const seen = await visit(serverOf(state), new Map([[KEY, keptAt(6, 0, { position: "0000000000000005" })]]));
+  assert.equal(seen.shown("waitlist"), false);
+  for (const [threshold, title] of [["0000000000000000", "You are number 1"], ["0000000000000006", "It is your turn"]]) {
+    Object.assign(state, { free: 0, threshold });
+    await seen.later();
+    assert.equal(seen.shown("title"), title);
+    assert.match(seen.shown("text"), /^Nothing is left at the moment, except perhaps accessible seats\. .* waiting list first\./);
+    assert.notEqual(seen.shown("waitlist"), false);
+  }
+  seen.close();
+});
+
 test("an event without a queue shows its seats", async () => {
   const seen = await visit((name) => (name.includes("queue") ? refused(404, "not_found") : [200, event]));
   assert.deepEqual(seen.went, ["/#/event/evt_1"]);

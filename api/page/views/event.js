@@ -153,6 +153,11 @@ class EventView {
     return this.seats.totalFree() + this.model.areas.reduce((sum, area) => sum + (this.areaFree.get(area.name) ?? 0), 0);
   }
 
+  /** Whether nothing is left but accessible seats, which the waiting list does not offer. */
+  isSoldOut() {
+    return this.free() === this.seats.totalFree() && !this.seats.hasOrdinary(this.model.kind);
+  }
+
   counts() {
     const held = [...this.held.values()].reduce((sum, count) => sum + count, 0);
     const sale = saleText({ ...this.event.sale, state: this.state(), available: this.free(), held });
@@ -188,7 +193,7 @@ class EventView {
     this.pane.changed(changed, (seat) => (before instanceof Map ? before.get(seat) : before[seat]) ?? 0);
     this.checkout.sawChanges(changed);
     this.repriced(this.prices.take(prices));
-    if (this.tray.isSoldOut !== (this.free() === 0)) this.tray.draw();
+    if (this.tray.isSoldOut !== this.isSoldOut()) this.tray.draw();
     this.list.refresh();
     this.counts();
   }

@@ -27,7 +27,7 @@ export class Tray {
 
   draw() {
     const { checkout } = this.owner;
-    this.isSoldOut = this.owner.free() === 0;
+    this.isSoldOut = this.owner.isSoldOut();
     const focus = document.activeElement?.id;
     const parts = {
       choosing: () => this.choosing(false),
@@ -114,7 +114,7 @@ export class Tray {
     ];
   }
 
-  /** The waiting list, if nothing is left. */
+  /** The waiting list, if no ordinary seats are left. */
   waitlist() {
     const { owner } = this;
     const { waiting } = owner.checkout;

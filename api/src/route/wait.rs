@@ -40,6 +40,10 @@ const RELOAD_S: (u64, u64) = (5, 120);
 const EMAIL_FORM: &str = "<form method=\"post\"><label>E-mail<input name=\"email\" type=\"email\" required></label>\
                           <button>Send me a code</button></form>";
 
+/// Shown while no ordinary seat is free.
+const NONE_FREE: &str = "<p>Nothing is left at the moment, except perhaps accessible seats. Once all other seats are sold, those that come \
+                         back go to the waiting list first. To join it, open the event's page in a browser with JavaScript.</p>";
+
 static PAGE: LazyLock<Page> = LazyLock::new(Page::new);
 
 /// The document as it is sent.
@@ -254,10 +258,11 @@ fn told(queue: &QueueView, position: Option<u64>) -> Shown {
         return ("<h2>Sales have ended</h2>".into(), None);
     }
     let is_open = queue.sale == SaleStage::OnSale && queue.state != QueueState::Paused;
+    let none_free = if queue.free == 0 { NONE_FREE } else { "" };
     if is_open && (queue.state == QueueState::Drained || position.is_some_and(|position| position < queue.threshold)) {
         let text = "<h2>It is your turn</h2><p>To choose seats, open this page in a browser with JavaScript, and join with the same e-mail \
                     address there. Your turn does not expire, but seats can run out.</p>";
-        return (text.into(), Some(u64::MAX));
+        return (format!("{text}{none_free}"), Some(u64::MAX));
     }
     let Some(position) = position else {
         let text = "<h2>You are in the queue</h2><p>A draw decides the order. It does not matter when you joined.</p>";
@@ -271,7 +276,7 @@ fn told(queue: &QueueView, position: Option<u64>) -> Shown {
     let chance = if before < last { "up to about" } else { "above" };
     let often = if before < last { "usually" } else { "rarely" };
     let text = format!(
-        "<h2>You are number {}</h2><p>Seats left: {}. Numbers {chance} {} {often} get one. People before you: {}.</p>",
+        "<h2>You are number {}</h2><p>Seats left: {}. Numbers {chance} {} {often} get one. People before you: {}.</p>{none_free}",
         grouped(before.saturating_add(1)),
         grouped(queue.free.into()),
         grouped(last),
@@ -326,6 +331,10 @@ mod tests {
         assert!(text.contains("You are number 3,204,112") && text.contains("Numbers above 60,000 rarely get one."), "{text}");
         assert_eq!(wait_s, Some(3_204_111 * 60 / 1800));
         assert!(told(&queue, Some(5)).0.contains("It is your turn"));
+        for position in [5, 6] {
+            assert!(!told(&queue, Some(position)).0.contains(NONE_FREE));
+            assert!(told(&QueueView { free: 0, ..queue.clone() }, Some(position)).0.contains(NONE_FREE));
+        }
         assert!(told(&QueueView { state: QueueState::Paused, ..queue.clone() }, Some(5)).0.contains("You are number 1<"));
         assert!(told(&QueueView { state: QueueState::Drawing, ..queue.clone() }, None).0.contains("You are in the queue"));
         assert_eq!(told(&QueueView { sale: SaleStage::Closed, ..queue }, Some(5)).1, None);
