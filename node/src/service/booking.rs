@@ -9,7 +9,7 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{HoldBounds, Role, SeatCommand};
-use boxoffice_ledger::ids::{EventId, HoldId, Request};
+use boxoffice_ledger::ids::{EventId, HoldId, Request, UserId};
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -41,8 +41,9 @@ impl Booking for Service {
             return hold_of(applied);
         }
         let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
-        // People who entered from a queue have waited already, and its admission limits their number.
-        let in_flight = if input.has_entered { None } else { Some(limiter.admit(Arrival::now()).ok_or(SHED)?) };
+        // People with a queue session have waited already, and admission limits their number. Their pass outlives the session.
+        let is_exempt = input.has_entered && self.has_queue_session(event, caller.user);
+        let in_flight = if is_exempt { None } else { Some(limiter.admit(Arrival::now()).ok_or(SHED)?) };
         let _permit = self.permit_to_hold(event)?;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
@@ -98,6 +99,12 @@ impl Service {
             self.barrier(cx, group).await?;
         }
         Ok(if round.incarnation == self.group(group)?.incarnation() { round.number } else { 0 })
+    }
+
+    /// Whether this node knows an open queue session of the user. Its replica may be behind, so this is no reason for a final refusal.
+    fn has_queue_session(&self, event: EventId, user: UserId) -> bool {
+        let now = self.times(self.event_group(event));
+        self.seats(event).is_ok_and(|replica| replica.read().event(event).and_then(|sale| sale.queue()?.session(user, now)).is_some())
     }
 
     /// The sale round of an event for new holds.
