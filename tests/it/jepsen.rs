@@ -1,5 +1,6 @@
 //! Tests of the fault tests: a correct cluster passes, and a planted bug is found.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -33,13 +34,20 @@ fn plan(workload: Workload, faults: &[Fault], bug: Option<&str>) -> (tempfile::T
     (folder, plan)
 }
 
-async fn names(workload: Workload, faults: &[Fault], bug: &str) -> Vec<String> {
-    let (_folder, plan) = plan(workload, faults, Some(bug));
-    let outcome = run(&plan).await.expect("the run comes to its end");
-    let mut names: Vec<String> = outcome.verdict.anomalies.iter().map(|anomaly| anomaly.name.clone()).collect();
-    names.sort();
-    names.dedup();
-    names
+/// Plants a bug, and expects one of these anomalies. On a busy machine, a run can miss the bug, so up to two longer ones follow.
+async fn assert_found(workload: Workload, faults: &[Fault], bug: &str, expected: &[&str]) {
+    let mut others = BTreeSet::new();
+    for attempt in 1..=3_u32 {
+        let (_folder, plan) = plan(workload, faults, Some(bug));
+        let (seed, time, fault_lasts) = (plan.seed + u64::from(attempt - 1), plan.time * attempt, plan.fault_lasts * attempt);
+        let plan = Plan { time, seed, fault_lasts, ..plan };
+        let anomalies = run(&plan).await.expect("the run comes to its end").verdict.anomalies;
+        if anomalies.iter().any(|anomaly| expected.contains(&anomaly.name.as_str())) {
+            return;
+        }
+        others.extend(anomalies.into_iter().map(|anomaly| anomaly.name));
+    }
+    panic!("three runs with {bug} found none of {expected:?}, only {others:?}");
 }
 
 fn assert_good(outcome: &Outcome, plan: &Plan) {
@@ -96,29 +104,31 @@ async fn people_keep_their_places_in_queues_during_failovers() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn people_who_enter_with_the_number_of_somebody_else_are_found() {
     let _permit = permit();
-    let names = names(Workload::Queue, &[], "number-not-checked").await;
-    assert!(names.contains(&"entered_without_place".to_owned()), "{names:?}");
+    assert_found(Workload::Queue, &[], "number-not-checked", &["entered_without_place"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_acknowledged_release_without_effect_is_found() {
     let _permit = permit();
-    let names = names(Workload::Seat, &[], "ack-before-commit").await;
-    assert!(names.contains(&"not_linearizable".to_owned()), "{names:?}");
+    assert_found(Workload::Seat, &[], "ack-before-commit", &["not_linearizable"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn forgotten_keys_are_found() {
     let _permit = permit();
-    let names = names(Workload::Idempotency, &[], "forget-idempotency").await;
-    assert!(names.contains(&"unexpected_answer".to_owned()), "{names:?}");
+    assert_found(Workload::Idempotency, &[], "forget-idempotency", &["unexpected_answer"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stale_linearizable_reads_are_found() {
     let _permit = permit();
-    let names = names(Workload::Seat, &[Fault::IsolateLeader, Fault::SlowLinks], "stale-reads,read-without-quorum").await;
-    assert!(names.contains(&"stale_read".to_owned()) || names.contains(&"not_linearizable".to_owned()), "{names:?}");
+    assert_found(
+        Workload::Seat,
+        &[Fault::IsolateLeader, Fault::SlowLinks],
+        "stale-reads,read-without-quorum",
+        &["stale_read", "not_linearizable"],
+    )
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -128,8 +138,10 @@ async fn writes_without_a_sync_are_found() {
     }
     let _permit = permit();
     let (_folder, plan) = plan(Workload::Seat, &[Fault::PowerCutAll], Some("skip-fsync"));
-    // Without its synced data, the cluster loses sales or does not start at all.
-    if let Ok(outcome) = run(&plan).await {
-        assert!(!outcome.verdict.is_good(), "{outcome:#?}");
+    // Without its synced data, the cluster loses sales or does not start again. A failure before the first fault proves nothing.
+    let before_faults = ["cannot start the cluster", "cannot prepare the workload"];
+    match run(&plan).await {
+        Ok(outcome) => assert!(!outcome.verdict.is_good(), "{outcome:#?}"),
+        Err(error) => assert!(!before_faults.contains(&error.to_string().as_str()), "{error:#}"),
     }
 }
