@@ -16,7 +16,7 @@ use crate::pipeline;
 use crate::route::queue::PASS;
 
 /// Why a request is refused at once; `None` for all but holds in an overloaded group. A hold with a pass takes the usual path, because
-/// people who entered from a queue are never refused.
+/// people with a queue session are never refused.
 pub fn reason(edge: &Edge, request: &Request) -> Option<Failure> {
     let event = request.uri().path().strip_suffix("/hold")?.strip_prefix("/event/")?;
     if request.method() != Method::POST || request.headers().contains_key(PASS) {

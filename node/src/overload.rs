@@ -1,11 +1,12 @@
 //! Load shedding: limits the holds that wait for an event group, so that those that are accepted stay fast.
 //!
 //! There is no limit until many holds have been slow for a second, so bursts and failovers cause no refusals. This is how CoDel (Nichols
-//! and Jacobson, 2012) recognises a standing queue. The limit then follows from Little's law: the holds that the group commits within the
-//! target latency. It ends once it has hardly been needed for a second. Payments are never limited.
+//! and Jacobson, 2012) recognises a standing queue. It can stand in two places: before the log, or in the sockets of a node that is short
+//! of CPU time. The limit then follows from Little's law: the holds that the group commits within the target latency. It ends once it has
+//! hardly been needed for a second. Payments are never limited.
 //!
-//! While there is a limit, the node also refuses holds that may have waited longer than the target before it could read them, and sends
-//! fewer, larger batches (`docs/decisions/0026`).
+//! While there is a limit, the node also refuses holds that may have waited too long before it could read them, and sends fewer, larger
+//! batches (`docs/decisions/0026`).
 
 use std::time::{Duration, Instant};
 
@@ -15,7 +16,7 @@ use crate::scheduling;
 
 /// The limit is computed after each window of this length.
 const WINDOW: Duration = Duration::from_millis(100);
-/// Slow windows that last this long together are an overload, if each had more than [`BACKLOG_MIN`] holds in flight.
+/// Windows with a backlog that last this long together are an overload.
 const ONSET: Duration = Duration::from_secs(1);
 /// Fewer holds than this fit into the next batch. They are slow because the machine is, and refusing them would not help.
 const BACKLOG_MIN: u32 = 192;
@@ -29,11 +30,14 @@ const FEW: u32 = 32;
 const TARGET_MIN: Duration = Duration::from_millis(10);
 /// The target is at least this many times the latency without load, so that slow disks and distant nodes are no overload.
 const TARGET_FACTOR: u32 = 3;
-/// During an overload, batches are twice the latency without load apart, but at most this long. The target is longer by that time.
+/// During an overload, batches are this many times the latency without load apart, but at most [`PACE_MAX`]. The target is longer
+/// by that time.
+const PACE_FACTOR: u32 = 4;
 const PACE_MAX: Duration = Duration::from_millis(20);
-/// How long a busy thread refuses all holds to catch up. If that does not help, other requests may be the cause, so it accepts holds for as
-/// long before it tries again.
-const CATCH_UP: Duration = Duration::from_millis(250);
+/// How long a busy thread refuses all holds to catch up. If that does not help, other requests may be the cause, so it accepts holds for
+/// the rest of [`CATCH_UP_EVERY`] before it tries again.
+const CATCH_UP: Duration = Duration::from_millis(375);
+const CATCH_UP_EVERY: Duration = Duration::from_millis(500);
 
 /// The limiter of one event group on this node.
 #[derive(Default)]
@@ -42,7 +46,7 @@ pub struct HoldLimiter(Mutex<State>);
 /// A hold in flight, until this is dropped.
 pub struct HoldPermit<'a> {
     limiter: &'a HoldLimiter,
-    since: Instant,
+    arrival: Arrival,
 }
 
 /// When a thread reads a hold.
@@ -66,8 +70,6 @@ struct State {
     /// Applies only before `limited_until`.
     limit: u32,
     limited_until: Option<Instant>,
-    /// The mean latency that the limit aims for.
-    target: Duration,
     /// The length of the last slow windows in a row.
     slow_for: Duration,
     /// Refusals in the current window, and whether the one before had many.
@@ -85,6 +87,8 @@ struct Window {
     total: Duration,
     fastest: Duration,
     in_flight_max: u32,
+    /// The shortest [`Arrival::busy_for`].
+    least_busy: Duration,
     /// Whether a commit left no hold in flight.
     has_drained: bool,
 }
@@ -105,7 +109,7 @@ impl HoldLimiter {
             return None;
         }
         state.in_flight += 1;
-        Some(HoldPermit { limiter: self, since: arrival.at })
+        Some(HoldPermit { limiter: self, arrival })
     }
 
     /// Whether [`Self::admit`] would refuse a hold. If so, it counts as refused.
@@ -119,7 +123,7 @@ impl HoldPermit<'_> {
     /// of batches if there is an overload.
     pub fn committed(self, now: Instant) -> Option<Pace> {
         let mut state = self.limiter.0.lock();
-        state.record(now.saturating_duration_since(self.since), now);
+        state.record(self.arrival, now);
         state.limited_until.filter(|until| now < *until).map(|until| Pace { interval: state.pace(), until })
     }
 }
@@ -132,19 +136,25 @@ impl Drop for HoldPermit<'_> {
 
 impl State {
     fn pace(&self) -> Duration {
-        self.unloaded.map_or(Duration::ZERO, |unloaded| PACE_MAX.min(unloaded * 2))
+        self.unloaded.map_or(Duration::ZERO, |unloaded| PACE_MAX.min(unloaded * PACE_FACTOR))
+    }
+
+    /// How long a hold may have waited before it is read. Unlike the target, it does not grow with the latency of a slow disk.
+    fn wait_max(&self) -> Duration {
+        TARGET_MIN + self.pace()
     }
 
     fn refuses(&mut self, arrival: Arrival) -> bool {
         let is_limited = self.limited_until.is_some_and(|until| arrival.at < until);
-        let is_catching_up =
-            || arrival.busy_for.checked_sub(self.target).is_some_and(|late| (late.as_millis() / CATCH_UP.as_millis()).is_multiple_of(2));
+        let late = arrival.busy_for.checked_sub(self.wait_max());
+        let is_catching_up = || late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
         let is_refused = is_limited && (self.in_flight >= self.limit || is_catching_up());
         self.refused = self.refused.saturating_add(is_refused.into());
         is_refused
     }
 
-    fn record(&mut self, latency: Duration, now: Instant) {
+    fn record(&mut self, arrival: Arrival, now: Instant) {
+        let latency = now.saturating_duration_since(arrival.at);
         if let Some(window) = self.window.take_if(|window| now >= window.since + WINDOW) {
             self.adjust(&window, now);
         }
@@ -154,12 +164,14 @@ impl State {
             total: Duration::ZERO,
             fastest: latency,
             in_flight_max: 0,
+            least_busy: arrival.busy_for,
             has_drained: false,
         });
         window.count += 1;
         window.total += latency;
         window.fastest = window.fastest.min(latency);
         window.in_flight_max = window.in_flight_max.max(self.in_flight);
+        window.least_busy = window.least_busy.min(arrival.busy_for);
         window.has_drained |= self.in_flight == 1;
     }
 
@@ -168,13 +180,14 @@ impl State {
         let unloaded = self.unloaded.filter(|_| is_busy).map_or(window.fastest, |known| known.min(window.fastest));
         self.unloaded = Some(unloaded);
         let target = TARGET_MIN.max(unloaded * TARGET_FACTOR) + self.pace();
-        self.target = target;
         // If even the fastest hold was slow, the group itself may have become slower. A window with few holds shows that.
         let fitting = (target * window.count).div_duration_f64(length) as u32;
         self.limit = if window.fastest > target { FEW } else { fitting.max(LIMIT_MIN) };
+        let waits_for_log = window.in_flight_max > BACKLOG_MIN && window.total / window.count > target;
+        // Threads that never pause leave most of the backlog unread.
+        let waits_in_sockets = window.in_flight_max > LIMIT_MIN && window.least_busy > self.wait_max();
         // A burst drains, and a long window contains a failover.
-        let is_slow =
-            window.in_flight_max > BACKLOG_MIN && !window.has_drained && length < RECOVERY && window.total / window.count > target;
+        let is_slow = (waits_for_log || waits_in_sockets) && !window.has_drained && length < RECOVERY;
         self.slow_for = if is_slow { self.slow_for + length } else { Duration::ZERO };
         // With few holds in flight, it is other requests that keep the threads busy.
         let is_needed = std::mem::take(&mut self.refused) > window.count / 10 && window.in_flight_max >= FEW && length < RECOVERY / 2;
@@ -226,11 +239,11 @@ mod tests {
                         None => counts.refused += 1,
                     }
                 }
-                let is_due = |permit: &&HoldPermit<'_>| permit.since + Duration::from_millis(self.delay_ms) <= self.now;
+                let is_due = |permit: &&HoldPermit<'_>| permit.arrival.at + Duration::from_millis(self.delay_ms) <= self.now;
                 let due = self.waiting.iter().take(self.commits_per_ms).take_while(is_due).count();
                 for permit in self.waiting.drain(..due) {
                     counts.committed += 1;
-                    counts.slowest = counts.slowest.max(self.now - permit.since);
+                    counts.slowest = counts.slowest.max(self.now - permit.arrival.at);
                     self.pace = permit.committed(self.now);
                 }
             }
@@ -244,7 +257,10 @@ mod tests {
         let mut group = Group::new(&limiter);
         group.run(3_000, 20);
         let counts = group.run(10_000, 20);
-        assert!(counts.committed == 100_000 && counts.slowest <= TARGET_MIN + 2 * Duration::from_millis(group.delay_ms), "{counts:?}");
+        assert!(
+            counts.committed == 100_000 && counts.slowest <= TARGET_MIN + PACE_FACTOR * Duration::from_millis(group.delay_ms),
+            "{counts:?}"
+        );
         // Bursts that exceed the limit do not keep it alive.
         for _ in 0..4 {
             group.run(1, 500);
@@ -260,12 +276,12 @@ mod tests {
         assert_eq!((group.run(2_000, 5).refused, group.pace.take()), (0, None));
         group.busy_for = Duration::ZERO;
         group.run(5_000, 20);
-        assert_eq!(group.pace.as_ref().map(|pace| pace.interval), Some(Duration::from_millis(2 * group.delay_ms)));
+        assert_eq!(group.pace.as_ref().map(|pace| pace.interval), Some(PACE_FACTOR * Duration::from_millis(group.delay_ms)));
         group.busy_for = CATCH_UP / 2;
         assert_eq!(group.run(50, 1).refused, 50, "although none is in flight");
-        group.busy_for = CATCH_UP * 3 / 2;
+        group.busy_for = CATCH_UP_EVERY;
         assert_eq!(group.run(50, 1).refused, 0, "other requests must not take all of the time");
-        group.busy_for = CATCH_UP * 5 / 2;
+        group.busy_for = CATCH_UP_EVERY + CATCH_UP / 2;
         assert_eq!(group.run(50, 1).refused, 50, "the thread tries again to catch up");
         let mut busy_at_times = || {
             group.busy_for = Duration::ZERO;
@@ -274,6 +290,17 @@ mod tests {
             group.run(20, 1).refused
         };
         assert_eq!((0..100).map(|_| busy_at_times()).collect::<Vec<_>>()[99], 0, "other requests do not keep the limit alive");
+    }
+
+    #[test]
+    fn a_backlog_in_the_sockets_is_an_overload() {
+        let limiter = HoldLimiter::default();
+        // The log keeps up with the hundred holds that the thread has read.
+        let mut group = Group { delay_ms: 10, ..Group::new(&limiter) };
+        assert_eq!(group.run(3_000, 10).refused, 0);
+        group.busy_for = CATCH_UP / 2;
+        assert_eq!(group.run(900, 10).refused, 0, "it may be a burst");
+        assert!(group.run(600, 10).refused > 0);
     }
 
     #[test]
