@@ -277,7 +277,8 @@ async fn repeat(address: String, request: String, status: u16, varying: Varying,
     }
 }
 
-fn median(mut values: Vec<f64>) -> f64 {
+/// The middle value; the higher one if their number is even, and 0 if there are none.
+pub fn median(mut values: Vec<f64>) -> f64 {
     values.sort_by(f64::total_cmp);
     values.get(values.len() / 2).copied().unwrap_or(0.0)
 }

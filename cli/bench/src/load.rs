@@ -25,6 +25,9 @@ use super::sender::Sender;
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// The longest pause before a retry. It is short, so that interruptions are measured precisely.
 const BACK_OFF: Duration = Duration::from_millis(25);
+/// How long an idle thread sleeps when it generates an overload. It then reads many refusals at once. Otherwise nodes on the same machine
+/// would spend their time on waking it. Latencies include the pause.
+const IDLE_PAUSE: Duration = Duration::from_millis(1);
 
 /// A buyer.
 #[derive(Clone, Debug)]
@@ -213,7 +216,11 @@ pub fn run(workload: &Workload, progress: &Arc<Progress>) -> std::io::Result<Tal
 /// Runs the clients of one thread.
 fn run_part(workload: &Workload, progress: &Arc<Progress>, part: usize, parts: usize) -> std::io::Result<Tally> {
     let tally = Rc::new(RefCell::new(Tally::new()));
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let mut builder = tokio::runtime::Builder::new_current_thread();
+    if let Arrivals::OpenWithoutRetry(_) = workload.arrivals {
+        builder.on_thread_park(|| std::thread::sleep(IDLE_PAUSE));
+    }
+    let runtime = builder.enable_all().build()?;
     let clients = LocalSet::new();
     let numbers = (part..workload.buyers.len()).step_by(parts);
     let (idle, returning) = mpsc::unbounded_channel();

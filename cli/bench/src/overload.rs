@@ -1,9 +1,10 @@
-//! `boxoffice bench overload`: what buyers get when there are twice as many as the cluster can serve. Each round sells three free events,
+//! `boxoffice bench overload`: what buyers get when there are twice as many as the cluster can serve. Each round sells four free events,
 //! as `bench book` does:
 //!
 //! 1. in a closed loop, which gives the best rate;
-//! 2. in an open loop at half of that rate;
-//! 3. in an open loop at twice that rate. Buyers whose hold gets 503 give up.
+//! 2. in an open loop at twice that rate. Buyers whose hold gets 503 give up;
+//! 3. in a closed loop again. The speed of a shared machine drifts, so the second sale is compared with the mean of both;
+//! 4. in an open loop at half of the best rate.
 //!
 //! In the open loops ([`schedule`](super::schedule)), latency counts from the scheduled time. The first seconds of each sale do not count,
 //! because nodes take a short overload for a burst, and refuse nothing. The time of refusals comes from the nodes' metrics.
@@ -21,6 +22,7 @@ use serde::Serialize;
 use tokio::runtime::Runtime;
 
 use super::client::Client;
+use super::compare::median;
 use super::load::{self, Arrivals, Progress, Workload};
 use super::seating_plan::SEATS_MAX;
 use super::setup::{self, Cluster};
@@ -48,10 +50,10 @@ pub struct OverloadArgs {
     #[arg(long, default_value_t = 4, value_parser = clap::value_parser!(u16).range(1..))]
     seconds: u16,
     /// Number of rounds.
-    #[arg(long, default_value_t = 3)]
+    #[arg(long, default_value_t = 5)]
     rounds: u32,
-    /// Threads that generate load.
-    #[arg(long, default_value_t = 1)]
+    /// Threads that generate load. On a machine that it shares with the nodes, a single one gets too little CPU time for twice the rate.
+    #[arg(long, default_value_t = 3)]
     threads: usize,
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
@@ -61,8 +63,9 @@ pub struct OverloadArgs {
 #[derive(Serialize)]
 struct Round {
     best: Measured,
-    half: Measured,
     twice: Measured,
+    best_again: Measured,
+    half: Measured,
     /// Half of the refusals at twice the rate took at most this long in a node; `None` = there were none.
     refusal_p50_ms: Option<f64>,
 }
@@ -90,15 +93,23 @@ struct Bench<'a> {
 /// When the cluster cannot be reached, or its state differs from the acknowledged sales.
 pub fn run(args: &OverloadArgs) -> anyhow::Result<()> {
     boxoffice_node::files::raise_limit();
+    // Otherwise each response would interrupt a node on this machine.
+    boxoffice_node::scheduling::favour_throughput();
     let cluster = Cluster::open(&args.config, &[])?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let mut bench = Bench { args, nodes: cluster.clients(Role::Operator)?, cluster, runtime };
+    let mut rounds = Vec::new();
     for _ in 0..args.rounds {
         let round = bench.round()?;
         match args.output {
             Output::Table => println!("{}", round.table()),
             Output::Json => println!("{}", serde_json::to_string(&round)?),
         }
+        rounds.push(round);
+    }
+    if let Output::Table = args.output {
+        let median_of = |figure: fn(&Round) -> f64| median(rounds.iter().map(figure).collect());
+        println!("medians: {:.0} % accepted, p99 {:.1} times", median_of(Round::accepted_percent), median_of(Round::p99_ratio));
     }
     Ok(())
 }
@@ -108,10 +119,12 @@ impl Bench<'_> {
         let clients = self.args.clients;
         let best = self.sell(clients, Arrivals::Closed)?;
         let rate = best.accepted_per_second.max(1.0);
-        let half = self.sell(8 * clients, Arrivals::OpenWithoutRetry(rate / 2.0))?;
         let before = self.refusals()?;
         let twice = self.sell(8 * clients, Arrivals::OpenWithoutRetry(rate * 2.0))?;
-        Ok(Round { best, half, twice, refusal_p50_ms: median_ms(&before, &self.refusals()?) })
+        let refusal_p50_ms = median_ms(&before, &self.refusals()?);
+        let best_again = self.sell(clients, Arrivals::Closed)?;
+        let half = self.sell(8 * clients, Arrivals::OpenWithoutRetry(rate / 2.0))?;
+        Ok(Round { best, twice, best_again, half, refusal_p50_ms })
     }
 
     fn sell(&mut self, clients: u16, arrivals: Arrivals) -> anyhow::Result<Measured> {
@@ -178,20 +191,30 @@ fn median_ms(before: &Buckets, after: &Buckets) -> Option<f64> {
 }
 
 impl Round {
+    /// What is accepted at twice the rate, compared with the best rates before and after.
+    fn accepted_percent(&self) -> f64 {
+        100.0 * self.twice.accepted_per_second / self.best.accepted_per_second.midpoint(self.best_again.accepted_per_second)
+    }
+
+    fn p99_ratio(&self) -> f64 {
+        self.twice.p99_ms / self.half.p99_ms
+    }
+
     fn table(&self) -> String {
         let line = |Measured { accepted_per_second, refused_per_second, p50_ms, p99_ms }: &Measured| {
             format!("{accepted_per_second:.0} accepted/s, {refused_per_second:.0} refused/s, p50 {p50_ms:.1} ms, p99 {p99_ms:.1} ms")
         };
         format!(
             "at {:.2} times the rate, after the warm-up: {:.0} % of the best rate accepted, p99 {:.1} times that at half the rate, {}\n  \
-             best   {}\n  half   {}\n  twice  {}",
+             best   {}\n  twice  {}\n  best   {}\n  half   {}",
             (self.twice.accepted_per_second + self.twice.refused_per_second) / self.best.accepted_per_second,
-            100.0 * self.twice.accepted_per_second / self.best.accepted_per_second,
-            self.twice.p99_ms / self.half.p99_ms,
+            self.accepted_percent(),
+            self.p99_ratio(),
             self.refusal_p50_ms.map_or("no refusals".into(), |ms| format!("median refusal within {ms} ms")),
             line(&self.best),
-            line(&self.half),
             line(&self.twice),
+            line(&self.best_again),
+            line(&self.half),
         )
     }
 }
