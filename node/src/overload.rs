@@ -31,7 +31,7 @@ const TARGET_MIN: Duration = Duration::from_millis(10);
 /// The target is at least this many times the latency without load, so that slow disks and distant nodes are no overload.
 const TARGET_FACTOR: u32 = 3;
 /// During an overload, batches are this many times the latency without load apart, but at most [`PACE_MAX`]. The target is longer
-/// by that time.
+/// by twice that time.
 const PACE_FACTOR: u32 = 4;
 const PACE_MAX: Duration = Duration::from_millis(20);
 /// How long a busy thread refuses all holds to catch up. If that does not help, other requests may be the cause, so it accepts holds for
@@ -70,6 +70,8 @@ struct State {
     /// Applies only before `limited_until`.
     limit: u32,
     limited_until: Option<Instant>,
+    /// How long a hold may have waited before it is read.
+    wait_max: Duration,
     /// The length of the last slow windows in a row.
     slow_for: Duration,
     /// Refusals in the current window, and whether the one before had many.
@@ -139,14 +141,9 @@ impl State {
         self.unloaded.map_or(Duration::ZERO, |unloaded| PACE_MAX.min(unloaded * PACE_FACTOR))
     }
 
-    /// How long a hold may have waited before it is read. Unlike the target, it does not grow with the latency of a slow disk.
-    fn wait_max(&self) -> Duration {
-        TARGET_MIN + self.pace()
-    }
-
     fn refuses(&mut self, arrival: Arrival) -> bool {
         let is_limited = self.limited_until.is_some_and(|until| arrival.at < until);
-        let late = arrival.busy_for.checked_sub(self.wait_max());
+        let late = arrival.busy_for.checked_sub(self.wait_max);
         let is_catching_up = || late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
         let is_refused = is_limited && (self.in_flight >= self.limit || is_catching_up());
         self.refused = self.refused.saturating_add(is_refused.into());
@@ -179,13 +176,15 @@ impl State {
         let (length, is_busy) = (now.saturating_duration_since(window.since), window.in_flight_max > FEW);
         let unloaded = self.unloaded.filter(|_| is_busy).map_or(window.fastest, |known| known.min(window.fastest));
         self.unloaded = Some(unloaded);
-        let target = TARGET_MIN.max(unloaded * TARGET_FACTOR) + self.pace();
+        self.wait_max = TARGET_MIN.max(unloaded * TARGET_FACTOR) + self.pace();
+        // A hold can wait for two batches: one of its node, and one of the leader.
+        let target = self.wait_max + self.pace();
         // If even the fastest hold was slow, the group itself may have become slower. A window with few holds shows that.
         let fitting = (target * window.count).div_duration_f64(length) as u32;
         self.limit = if window.fastest > target { FEW } else { fitting.max(LIMIT_MIN) };
         let waits_for_log = window.in_flight_max > BACKLOG_MIN && window.total / window.count > target;
         // Threads that never pause leave most of the backlog unread.
-        let waits_in_sockets = window.in_flight_max > LIMIT_MIN && window.least_busy > self.wait_max();
+        let waits_in_sockets = window.in_flight_max > LIMIT_MIN && window.least_busy > self.wait_max;
         // A burst drains, and a long window contains a failover.
         let is_slow = (waits_for_log || waits_in_sockets) && !window.has_drained && length < RECOVERY;
         self.slow_for = if is_slow { self.slow_for + length } else { Duration::ZERO };
@@ -258,7 +257,7 @@ mod tests {
         group.run(3_000, 20);
         let counts = group.run(10_000, 20);
         assert!(
-            counts.committed == 100_000 && counts.slowest <= TARGET_MIN + PACE_FACTOR * Duration::from_millis(group.delay_ms),
+            counts.committed == 100_000 && counts.slowest <= TARGET_MIN + (2 * PACE_FACTOR + 1) * Duration::from_millis(group.delay_ms),
             "{counts:?}"
         );
         // Bursts that exceed the limit do not keep it alive.

@@ -47,7 +47,7 @@ pub struct OverloadArgs {
     #[arg(long, default_value_t = 6)]
     warm_up: u16,
     /// Seconds of each sale that count.
-    #[arg(long, default_value_t = 4, value_parser = clap::value_parser!(u16).range(1..))]
+    #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..))]
     seconds: u16,
     /// Number of rounds.
     #[arg(long, default_value_t = 5)]
