@@ -52,7 +52,8 @@ pub struct OverloadArgs {
     /// Number of rounds.
     #[arg(long, default_value_t = 5)]
     rounds: u32,
-    /// Threads that generate load. On a machine that it shares with the nodes, a single one gets too little CPU time for twice the rate.
+    /// Threads that generate load.
+    // On a machine that it shares with the nodes, a single one gets too little CPU time for twice the rate.
     #[arg(long, default_value_t = 3)]
     threads: usize,
     /// How to print the result.
