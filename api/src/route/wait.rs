@@ -15,7 +15,7 @@ use boxoffice_ledger::seats::QueueState;
 use serde::Deserialize;
 
 use super::{Outcome, queue, session, tagged};
-use crate::authenticate::cookie;
+use crate::authenticate::{cookie, cross_site};
 use crate::backend::{DrawView, QueuePlace, QueueView, SaleStage};
 use crate::call::{self, Call};
 use crate::compression::Coding;
@@ -37,8 +37,13 @@ const COOKIE_LIFE_S: u64 = 90 * 24 * 60 * 60;
 /// The range of the time after which the page without scripts reloads itself, in seconds.
 const RELOAD_S: (u64, u64) = (5, 120);
 
-const EMAIL_FORM: &str = "<form method=\"post\"><label>E-mail<input name=\"email\" type=\"email\" required></label>\
+/// The action leaves out the query of [`JOIN_AGAIN`].
+const EMAIL_FORM: &str = "<form method=\"post\" action=\"plain\"><label>E-mail<input name=\"email\" type=\"email\" required></label>\
                           <button>Send me a code</button></form>";
+
+/// The cookie does not tell whether the place has changed since. This leads to the form, which finds the present one.
+const JOIN_AGAIN: &str = "<p>Have you used this place, or has the organiser sent you a new code? <a href=\"?join\">Join again</a>. \
+                          You lose nothing.</p>";
 
 /// Shown while no ordinary seat is free.
 const NONE_FREE: &str = "<p>Nothing is left at the moment, except perhaps accessible seats. Once all other seats are sold, those that come \
@@ -116,7 +121,7 @@ type Shown = (String, Option<u64>);
 pub async fn plain(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
     let known = cookie(&call.parts.headers, COOKIE).and_then(|text| place_in(&edge, event, text));
-    let mut place = known;
+    let mut place = known.filter(|_| call.parts.uri.query() != Some("join"));
     let shown = look(&edge, &call, event, place.as_mut()).await;
     let mut response = answer(&edge, &call, event, shown).await?;
     if let Some(place) = place.filter(|place| Some(*place) != known) {
@@ -128,6 +133,10 @@ pub async fn plain(edge: Arc<Edge>, call: Call) -> Outcome {
 /// `POST /event/{id}/wait/plain`: the form of this page. With an address, it mails a code; with the code, the person joins.
 pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
+    // Another site could replace the cookie with that of somebody else. `Origin` does not help: browsers hide it for this page's forms.
+    if call.parts.headers.get("sec-fetch-site").is_some_and(|site| site == "cross-site" || site == "same-site") {
+        return Err(cross_site());
+    }
     let Form { email, code } = Form::read(&call.body);
     let code_form = format!(
         "<p>We are sending you a code. This can take some minutes.</p><form method=\"post\"><input type=\"hidden\" name=\"email\" \
@@ -233,6 +242,7 @@ async fn look(edge: &Edge, call: &Call, event: EventId, place: Option<&mut Place
     let (text, wait_s) = told(&queue, position(&draw, *place));
     // People who joined at the same time do not reload at the same time.
     let jitter = (place.person.0 % 8) as u64;
+    let text = if is_over(&queue) { text } else { text + JOIN_AGAIN };
     Ok((text, wait_s.map(|wait_s| (wait_s / 12).clamp(RELOAD_S.0, RELOAD_S.1 - 8) + jitter)))
 }
 

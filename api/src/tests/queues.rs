@@ -226,6 +226,11 @@ async fn a_browser_without_scripts_has_its_place_in_a_cookie() {
     let later = edge.send("GET", &path, &[&cookie], "").await;
     assert!(later.text.contains("You are in the queue") && later.text.contains("http-equiv=\"refresh\""), "{}", later.text);
     assert_eq!(edge.send("POST", &path, &[], "{}").await.status, 415);
+    let again = edge.send("GET", &format!("{path}?join"), &[&cookie], "").await;
+    assert!(later.text.contains("href=\"?join\"") && again.text.contains("name=\"email\""), "{}", again.text);
+    let foreign = ["content-type: application/x-www-form-urlencoded", "sec-fetch-site: cross-site"];
+    let forged = edge.send("POST", &path, &foreign, &format!("email=ada%40example.org&code={code}")).await;
+    assert_eq!((forged.status.as_u16(), forged.header("set-cookie")), (403, ""));
 }
 
 #[tokio::test]
