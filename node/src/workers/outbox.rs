@@ -1,6 +1,6 @@
 //! Delivers records from an event group's outbox to the user groups, at least once. The receiver keeps the newest epoch.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -25,9 +25,35 @@ const COMMANDS_MAX: usize = 16;
 /// Minimum time between two rounds. After a quiet period the first delivery is immediate. Under load each round is an entry in every user
 /// group, so more rounds would cost as much as the sales themselves.
 const ROUNDS_APART: Duration = Duration::from_millis(150);
-/// The same after a round with records for at least [`BUSY_SLOTS`] slots, if it had room for all of them.
-const BUSY_ROUNDS_APART: Duration = Duration::from_millis(500);
+/// While records wait for at least [`BUSY_SLOTS`] slots, the user groups take turns, and each is served once in this many intervals. If all
+/// were served together, applying their records would delay the sales on the same nodes.
+const TURN_EVERY: usize = 4;
 const BUSY_SLOTS: usize = 100;
+
+/// Where the next round continues.
+#[derive(Default)]
+struct Turn {
+    /// The first slot for which the last round had no room, or else 0.
+    slot: u32,
+    /// The last user group that was served, and when.
+    last: Option<(GroupId, Instant)>,
+}
+
+impl Turn {
+    /// The user groups that a round serves. `waiting` has the group of each slot with records.
+    fn receivers(&mut self, waiting: &[GroupId], now: Instant) -> Vec<GroupId> {
+        let mut receivers: Vec<GroupId> = waiting.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
+        if let Some((last, at)) = self.last.filter(|_| self.slot == 0 && waiting.len() >= BUSY_SLOTS) {
+            // A round that is late makes up for those that it has missed.
+            let intervals = (now - at).div_duration_f64(ROUNDS_APART).round().clamp(1.0, TURN_EVERY as f64) as usize;
+            let served = receivers.partition_point(|receiver| *receiver <= last);
+            receivers.rotate_left(served);
+            receivers.truncate((receivers.len() * intervals).div_ceil(TURN_EVERY));
+        }
+        self.last = receivers.last().map(|last| (*last, now));
+        receivers
+    }
+}
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let note = |waits| {
@@ -35,17 +61,16 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             wakers.note_outbox(waits);
         }
     };
-    let mut first = 0;
+    let mut turn = Turn::default();
     loop {
         note(false);
         wake(service.feed.wakers(group).map(|wakers| &wakers.outbox)).await;
         while leads(&service, group) {
             let begun = Instant::now();
-            let round = round(&service, group, &mut first).await;
+            let round = round(&service, group, &mut turn).await;
             note(round != Some(0));
             match round {
                 Some(0) => break,
-                Some(BUSY_SLOTS..) if first == 0 => tokio::time::sleep_until(begun + BUSY_ROUNDS_APART).await,
                 Some(_) => tokio::time::sleep_until(begun + ROUNDS_APART).await,
                 None => tokio::time::sleep(PAUSE).await,
             }
@@ -53,11 +78,10 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// One pass over the outbox, starting with the slot `first`. Every user group gets its commands, then one entry acknowledges what arrived.
-/// Returns the number of slots that received records, or `None` when nothing arrived although records are waiting.
-async fn round(service: &Service, group: GroupId, first: &mut u32) -> Option<usize> {
-    let (loads, next) = take(service, group, *first);
-    *first = next;
+/// One pass over the outbox. The user groups whose turn it is get their commands, then one entry acknowledges what arrived. Returns the
+/// number of slots that received records, or `None` when nothing arrived although records are waiting.
+async fn round(service: &Service, group: GroupId, turn: &mut Turn) -> Option<usize> {
+    let loads = take(service, group, turn);
     if loads.is_empty() {
         return Some(0);
     }
@@ -77,14 +101,18 @@ async fn round(service: &Service, group: GroupId, first: &mut u32) -> Option<usi
     Some(count)
 }
 
-/// The waiting records, starting with the slot `first`, and the slot with which the next round starts.
-fn take(service: &Service, group: GroupId, first: u32) -> (Vec<Load>, u32) {
-    let Some(replica) = service.events.get(&group) else { return (Vec::new(), 0) };
+/// The waiting records of the user groups whose turn it is.
+fn take(service: &Service, group: GroupId, turn: &mut Turn) -> Vec<Load> {
+    let Some(replica) = service.events.get(&group) else { return Vec::new() };
     let ledger = replica.read();
     let outbox = ledger.outbox();
-    let (later, sooner): (Vec<u32>, Vec<u32>) = outbox.targets().partition(|target| *target < first);
-    let waiting = sooner.into_iter().chain(later).map(|target| (target, outbox.records(target)));
-    pack(waiting, |target| service.user_slot_group(Slot::new((target & 0xfff) as u16)))
+    let receiver = |target: u32| service.user_slot_group(Slot::new((target & 0xfff) as u16));
+    let receivers = turn.receivers(&outbox.targets().map(receiver).collect::<Vec<_>>(), Instant::now());
+    let due = outbox.targets().filter(|target| receivers.contains(&receiver(*target)));
+    let (later, sooner): (Vec<u32>, Vec<u32>) = due.partition(|target| *target < turn.slot);
+    let (loads, left_out) = pack(sooner.into_iter().chain(later).map(|target| (target, outbox.records(target))), receiver);
+    turn.slot = left_out;
+    loads
 }
 
 /// The content of a command to a user group.
@@ -168,6 +196,23 @@ mod tests {
             confirmed_at: Timestamp(1),
             state: OrderState::Confirmed,
         })
+    }
+
+    #[test]
+    fn user_groups_take_turns_only_while_many_slots_wait_and_rounds_keep_up() {
+        let (mut turn, mut now) = (Turn::default(), Instant::now());
+        let busy: Vec<GroupId> = (0..BUSY_SLOTS as u32).map(|slot| GroupId(slot % 4)).collect();
+        let mut after = |intervals: u32, waiting: &[GroupId], left_out: u32| {
+            (now, turn.slot) = (now + ROUNDS_APART * intervals, left_out);
+            turn.receivers(waiting, now).iter().map(|group| group.0).collect::<Vec<_>>()
+        };
+        assert_eq!(after(0, &busy, 0), [0, 1, 2, 3], "the first delivery is immediate");
+        assert_eq!([(); 5].map(|()| after(1, &busy, 0)), [[0], [1], [2], [3], [0]]);
+        assert_eq!(after(2, &busy, 0), [1, 2], "the last round was slow");
+        assert_eq!(after(100, &busy, 0), [3, 0, 1, 2]);
+        assert_eq!(after(1, &busy, 7), [0, 1, 2, 3], "the last round had no room for all records");
+        assert_eq!(after(1, &busy[1..], 0), [0, 1, 2, 3]);
+        assert_eq!(after(1, &[GroupId(3); BUSY_SLOTS], 0), [3], "a round is empty only if the outbox is");
     }
 
     /// More records wait than fit into a round, and every fifth command fails.
