@@ -2,8 +2,8 @@
 //!
 //! There is no limit until many holds have been slow for a second, so bursts and failovers cause no refusals. This is how CoDel (Nichols
 //! and Jacobson, 2012) recognises a standing queue. It can stand in two places: before the log, or in the sockets of a node that is short
-//! of CPU time. The limit then follows from Little's law: the holds that the group commits within the target latency. It ends once it has
-//! hardly been needed for a second. Payments are never limited.
+//! of CPU time. The limit then follows from Little's law: the holds that the group commits within the target latency. It ends after a
+//! second in which it was hardly needed. Payments are never limited.
 //!
 //! While there is a limit, the node also refuses holds that may have waited too long before it could read them, and sends fewer, larger
 //! batches (`docs/decisions/0026`).
@@ -14,14 +14,14 @@ use parking_lot::Mutex;
 
 use crate::scheduling;
 
-/// The limit is computed after each window of this length.
+/// The limit is computed after each window of this length, or of the latency without load if that is longer.
 const WINDOW: Duration = Duration::from_millis(100);
 /// Windows with a backlog that last this long together are an overload.
 const ONSET: Duration = Duration::from_secs(1);
 /// Fewer holds than this fit into the next batch. They are slow because the machine is, and refusing them would not help.
 const BACKLOG_MIN: u32 = 192;
-/// The limit ends this long after the last two windows in a row in which it refused a tenth as many holds as were committed.
-const RECOVERY: Duration = Duration::from_secs(1);
+/// The limit is renewed or ends after each period of this length.
+const PERIOD: Duration = Duration::from_secs(1);
 /// The lowest limit, except to measure the latency without load. With fewer holds, batches are too small to be efficient.
 const LIMIT_MIN: u32 = 80;
 /// With at most this many holds in flight, the fastest shows the latency without load.
@@ -67,19 +67,27 @@ pub struct Pace {
 #[derive(Default)]
 struct State {
     in_flight: u32,
-    /// Applies only before `limited_until`.
+    /// Applies only during an overload.
     limit: u32,
-    limited_until: Option<Instant>,
+    overload: Option<Overload>,
     /// How long a hold may have waited before it is read.
     wait_max: Duration,
-    /// The length of the last slow windows in a row.
-    slow_for: Duration,
-    /// Refusals in the current window, and whether the one before had many.
-    refused: u32,
-    was_needed: bool,
-    /// The latency of the fastest hold since the last window with few holds in flight.
+    /// The last windows in a row that had a backlog: their length, and the holds committed in them.
+    backlog: (Duration, u32),
+    /// The length of the last windows in a row in which no hold met the target.
+    above_target_for: Duration,
+    /// The latency of the fastest hold since it was last measured with few holds in flight.
     unloaded: Option<Duration>,
     window: Option<Window>,
+}
+
+/// The current period of an overload. It counts arrivals instead of commits, because a thread that catches up commits nothing.
+struct Overload {
+    until: Instant,
+    /// The holds that the group committed per period when the overload began.
+    capacity: u32,
+    admitted: u32,
+    refused: u32,
 }
 
 /// The holds that were committed since a point in time.
@@ -111,6 +119,9 @@ impl HoldLimiter {
             return None;
         }
         state.in_flight += 1;
+        if let Some(overload) = &mut state.overload {
+            overload.admitted = overload.admitted.saturating_add(1);
+        }
         Some(HoldPermit { limiter: self, arrival })
     }
 
@@ -126,7 +137,8 @@ impl HoldPermit<'_> {
     pub fn committed(self, now: Instant) -> Option<Pace> {
         let mut state = self.limiter.0.lock();
         state.record(self.arrival, now);
-        state.limited_until.filter(|until| now < *until).map(|until| Pace { interval: state.pace(), until })
+        let until = state.overload(now)?.until;
+        Some(Pace { interval: state.pace(), until })
     }
 }
 
@@ -136,23 +148,45 @@ impl Drop for HoldPermit<'_> {
     }
 }
 
+impl Overload {
+    fn new(now: Instant, capacity: u32) -> Self {
+        Self { until: now + PERIOD, capacity, admitted: 0, refused: 0 }
+    }
+
+    /// Whether the period needed the limit. If few holds arrived, they came in a burst, or other requests kept the threads busy.
+    fn was_needed(&self) -> bool {
+        self.refused > self.admitted / 10 && self.admitted.saturating_add(self.refused) > self.capacity / 2
+    }
+}
+
 impl State {
     fn pace(&self) -> Duration {
         self.unloaded.map_or(Duration::ZERO, |unloaded| PACE_MAX.min(unloaded * PACE_FACTOR))
     }
 
+    /// The current overload. Renews or ends it if its period is over.
+    fn overload(&mut self, now: Instant) -> Option<&mut Overload> {
+        if let Some(last) = self.overload.take_if(|overload| now >= overload.until)
+            && last.was_needed()
+            && now < last.until + PERIOD
+        {
+            self.overload = Some(Overload::new(now, last.capacity));
+        }
+        self.overload.as_mut()
+    }
+
     fn refuses(&mut self, arrival: Arrival) -> bool {
-        let is_limited = self.limited_until.is_some_and(|until| arrival.at < until);
-        let late = arrival.busy_for.checked_sub(self.wait_max);
-        let is_catching_up = || late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
-        let is_refused = is_limited && (self.in_flight >= self.limit || is_catching_up());
-        self.refused = self.refused.saturating_add(is_refused.into());
+        let (is_full, late) = (self.in_flight >= self.limit, arrival.busy_for.checked_sub(self.wait_max));
+        let Some(overload) = self.overload(arrival.at) else { return false };
+        let is_refused = is_full || late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
+        overload.refused = overload.refused.saturating_add(is_refused.into());
         is_refused
     }
 
     fn record(&mut self, arrival: Arrival, now: Instant) {
         let latency = now.saturating_duration_since(arrival.at);
-        if let Some(window) = self.window.take_if(|window| now >= window.since + WINDOW) {
+        let length = WINDOW.max(self.unloaded.unwrap_or_default());
+        if let Some(window) = self.window.take_if(|window| now >= window.since + length) {
             self.adjust(&window, now);
         }
         let window = self.window.get_or_insert(Window {
@@ -173,26 +207,28 @@ impl State {
     }
 
     fn adjust(&mut self, window: &Window, now: Instant) {
-        let (length, is_busy) = (now.saturating_duration_since(window.since), window.in_flight_max > FEW);
-        let unloaded = self.unloaded.filter(|_| is_busy).map_or(window.fastest, |known| known.min(window.fastest));
+        let (length, is_overloaded) = (now.saturating_duration_since(window.since), self.overload(now).is_some());
+        // During an overload, few holds are also in flight while a thread catches up, and those are slow.
+        let is_measurement = window.in_flight_max <= FEW && (!is_overloaded || self.limit == FEW);
+        let unloaded = self.unloaded.filter(|_| !is_measurement).map_or(window.fastest, |known| known.min(window.fastest));
         self.unloaded = Some(unloaded);
         self.wait_max = TARGET_MIN.max(unloaded * TARGET_FACTOR) + self.pace();
         // A hold can wait for two batches: one of its node, and one of the leader.
         let target = self.wait_max + self.pace();
-        // If even the fastest hold was slow, the group itself may have become slower. A window with few holds shows that.
+        // If even the fastest holds stay slow, the group itself may have become slower. A window with few holds shows that.
+        self.above_target_for = if is_overloaded && window.fastest > target { self.above_target_for + length } else { Duration::ZERO };
         let fitting = (target * window.count).div_duration_f64(length) as u32;
-        self.limit = if window.fastest > target { FEW } else { fitting.max(LIMIT_MIN) };
+        self.limit = if self.above_target_for >= ONSET { FEW } else { fitting.max(LIMIT_MIN) };
         let waits_for_log = window.in_flight_max > BACKLOG_MIN && window.total / window.count > target;
         // Threads that never pause leave most of the backlog unread.
         let waits_in_sockets = window.in_flight_max > LIMIT_MIN && window.least_busy > self.wait_max;
         // A burst drains, and a long window contains a failover.
-        let is_slow = (waits_for_log || waits_in_sockets) && !window.has_drained && length < RECOVERY;
-        self.slow_for = if is_slow { self.slow_for + length } else { Duration::ZERO };
-        // With few holds in flight, it is other requests that keep the threads busy.
-        let is_needed = std::mem::take(&mut self.refused) > window.count / 10 && window.in_flight_max >= FEW && length < RECOVERY / 2;
-        let was_needed = std::mem::replace(&mut self.was_needed, is_needed);
-        if self.slow_for >= ONSET || (is_needed && was_needed) {
-            self.limited_until = Some(now + RECOVERY);
+        let has_backlog = (waits_for_log || waits_in_sockets) && !window.has_drained && length < ONSET;
+        self.backlog =
+            if has_backlog { (self.backlog.0 + length, self.backlog.1.saturating_add(window.count)) } else { Default::default() };
+        if self.backlog.0 >= ONSET {
+            let (length, committed) = std::mem::take(&mut self.backlog);
+            self.overload.get_or_insert(Overload::new(now, (PERIOD * committed).div_duration_f64(length) as u32));
         }
     }
 }
@@ -292,6 +328,34 @@ mod tests {
     }
 
     #[test]
+    fn the_limit_lasts_while_a_thread_catches_up_and_commits_nothing() {
+        let limiter = HoldLimiter::default();
+        let mut group = Group::new(&limiter);
+        group.run(5_000, 20);
+        group.busy_for = CATCH_UP / 2;
+        assert_eq!(group.run(3_000, 20).refused, 60_000);
+    }
+
+    #[test]
+    fn a_stall_does_not_raise_the_target() {
+        let limiter = HoldLimiter::default();
+        let mut group = Group::new(&limiter);
+        group.run(5_000, 20);
+        let before = group.run(1_000, 20).slowest;
+        // A thread lets only a few holds in between its attempts to catch up, and those are slow.
+        group.delay_ms = 150;
+        for _ in 0..4 {
+            group.busy_for = CATCH_UP / 2;
+            group.run(160, 20);
+            group.busy_for = Duration::ZERO;
+            group.run(1, 20);
+        }
+        group.delay_ms = 10;
+        group.run(50, 20);
+        assert_eq!(group.run(2_000, 20).slowest, before);
+    }
+
+    #[test]
     fn a_backlog_in_the_sockets_is_an_overload() {
         let limiter = HoldLimiter::default();
         // The log keeps up with the hundred holds that the thread has read.
@@ -327,12 +391,14 @@ mod tests {
 
     #[test]
     fn a_long_round_trip_is_no_overload() {
-        let limiter = HoldLimiter::default();
-        let mut group = Group { delay_ms: 80, ..Group::new(&limiter) };
-        assert_eq!(group.run(5_000, 8).refused, 0);
-        // The limiter needs some seconds to tell a slower disk from an overload.
-        group.delay_ms = 300;
-        group.run(20_000, 8);
-        assert_eq!(group.run(5_000, 8).refused, 0);
+        for (before_ms, after_ms) in [(2, 40), (2, 150), (20, 200), (80, 300), (80, 700)] {
+            let limiter = HoldLimiter::default();
+            let mut group = Group { delay_ms: before_ms, ..Group::new(&limiter) };
+            assert_eq!(group.run(5_000, 8).refused, 0);
+            // The limiter needs some seconds to tell a slower disk from an overload.
+            group.delay_ms = after_ms;
+            group.run(20_000, 8);
+            assert_eq!(group.run(5_000, 8).refused, 0, "from {before_ms} to {after_ms} ms");
+        }
     }
 }
