@@ -5,6 +5,7 @@
 //! survive every crash.
 
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::Backend;
 use boxoffice_api::live::Hub;
@@ -23,6 +24,7 @@ use crate::certificates::Certificates;
 use crate::feed::Feed;
 use crate::join_list::JoinLists;
 use crate::journal::Journal;
+use crate::overload::Arrival;
 use crate::passwords::Passwords;
 use crate::payment::PaymentProvider;
 use crate::payment::pacer::Pacer;
@@ -129,6 +131,21 @@ impl Node {
         let seats = service.events.iter().filter_map(|(group, replica)| broken(*group, replica));
         let users = service.users.iter().filter_map(|(group, replica)| broken(*group, replica));
         seats.chain(users).chain(broken(GroupId(0), &service.catalog)).collect()
+    }
+
+    /// Makes this node shed the holds of an event group for an hour. Its limiter sees a backlog that never ends.
+    pub fn overload(&self, group: GroupId) {
+        let Some(limiter) = self.service.hold_limiters.get(&group) else { return };
+        let admit = || limiter.admit(Arrival::now());
+        // One fast hold shows that the group itself is not slow.
+        let _ = admit().and_then(|permit| permit.committed(Instant::now()));
+        std::mem::forget((0..10_000).map_while(|_| admit()).collect::<Vec<_>>());
+        // Further holds take an hour, until the limiter refuses one.
+        let later = Instant::now() + Duration::from_secs(3600);
+        for ms in 0..60_000 {
+            let Some(permit) = admit() else { break };
+            let _ = permit.committed(later + Duration::from_millis(ms));
+        }
     }
 
     /// Stops all workers at once, as a crash does.

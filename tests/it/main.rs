@@ -51,6 +51,7 @@ mod sale_times;
 mod search;
 mod seat_map;
 mod sessions;
+mod shedding;
 mod simulate;
 mod sold_out;
 mod takeover;
