@@ -148,10 +148,11 @@ test("people learn what they can do", () => {
   const turn = told(at("0000000000000005"), { threshold: "0000000000000006" });
   assert.deepEqual([turn.title, turn.can], ["It is your turn", "enter"]);
   assert.match(turn.text, /^You have 10 minutes/);
-  for (const change of [{ sale: "paused" }, { state: "paused" }, { threshold: "0000000000000005" }]) {
+  for (const change of [{ sale: "paused" }, { threshold: "0000000000000005" }, { state: "paused", threshold: "0000000000000005" }]) {
     assert.notEqual(told(at("0000000000000005"), { threshold: "0000000000000006", ...change }).can, "enter");
   }
   assert.equal(told(at(), { state: "drained", threshold: "ffffffffffffffff" }).can, "enter");
+  assert.equal(told(at(), { state: "paused", threshold: "ffffffffffffffff" }).can, "enter", "drained before the draw, then paused");
   const session = { until: "2026-12-18T20:15:00Z" };
   assert.deepEqual([told({ session }).can, told({ session: { until: "2026-12-18T20:05:00Z" } }).can], ["choose", "join"]);
   assert.deepEqual([told({}, { sale: "closed" }).isOver, told({}, { sale: "cancelled" }).isOver], [true, true]);
@@ -340,6 +341,24 @@ test("a person who has entered continues on another device", async () => {
   await seen.submit();
   assert.equal(seen.shown("go"), "Enter and choose seats");
   seen.close();
+});
+
+test("during a pause, only a person who has entered continues on another device", async () => {
+  const state = { state: "paused", threshold: "0000000000000002" };
+  const open = (answer) => visit(serverOf(state, { "POST /event/evt_1/queue/enter": answer }), new Map([[KEY, keptAt(5, 0, { position: "0000000000000001" })]]));
+  const inside = await open(session);
+  assert.deepEqual([inside.shown("title"), inside.shown("go")], ["The queue is paused", "Enter and choose seats"]);
+  await inside.submit();
+  assert.deepEqual([inside.went, inside.shown("error")], [["/#/event/evt_1"], ""]);
+  inside.close();
+
+  const outside = await open(refused(409, "not_your_turn", { reason: "paused" }));
+  await outside.submit();
+  assert.deepEqual([outside.went, outside.shown("title"), outside.shown("error")], [[], "The queue is paused", "not_your_turn."]);
+  state.state = "open";
+  assert.ok((await outside.later()) < 7, "the page soon notices the end of the pause");
+  assert.deepEqual([outside.shown("title"), outside.shown("error")], ["It is your turn", ""]);
+  outside.close();
 });
 
 test("an account joins without a code, unless it is logged out", async () => {

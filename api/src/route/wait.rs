@@ -49,6 +49,10 @@ const JOIN_AGAIN: &str = "<p>Have you used this place, or has the organiser sent
 const NONE_FREE: &str = "<p>Nothing is left at the moment, except perhaps accessible seats. Once all other seats are sold, those that come \
                          back go to the waiting list first. To join it, open the event's page in a browser with JavaScript.</p>";
 
+/// Shown during a pause to people whose turn has come. The cookie does not tell whether they have entered.
+const PAUSED: &str = "<h2>The queue is paused</h2><p>It is your turn when it continues. If you have already entered, you can still choose \
+                      seats: open this page in a browser with JavaScript, and join with the same e-mail address there.</p>";
+
 static PAGE: LazyLock<Page> = LazyLock::new(Page::new);
 
 /// The document as it is sent.
@@ -269,7 +273,11 @@ fn told(queue: &QueueView, position: Option<u64>) -> Shown {
     }
     let is_open = queue.sale == SaleStage::OnSale && queue.state != QueueState::Paused;
     let none_free = if queue.free == 0 { NONE_FREE } else { "" };
-    if is_open && (queue.state == QueueState::Drained || position.is_some_and(|position| position < queue.threshold)) {
+    // A drained queue has the highest threshold, also while it is paused.
+    if queue.sale == SaleStage::OnSale && (queue.threshold == u64::MAX || position.is_some_and(|position| position < queue.threshold)) {
+        if queue.state == QueueState::Paused {
+            return (format!("{PAUSED}{none_free}"), Some(u64::MAX));
+        }
         let text = "<h2>It is your turn</h2><p>To choose seats, open this page in a browser with JavaScript, and join with the same e-mail \
                     address there. Your turn does not expire, but seats can run out.</p>";
         return (format!("{text}{none_free}"), Some(u64::MAX));
@@ -345,7 +353,10 @@ mod tests {
             assert!(!told(&queue, Some(position)).0.contains(NONE_FREE));
             assert!(told(&QueueView { free: 0, ..queue.clone() }, Some(position)).0.contains(NONE_FREE));
         }
-        assert!(told(&QueueView { state: QueueState::Paused, ..queue.clone() }, Some(5)).0.contains("You are number 1<"));
+        let paused = QueueView { state: QueueState::Paused, ..queue.clone() };
+        assert_eq!(told(&paused, Some(5)).0, PAUSED);
+        assert!(told(&paused, Some(6)).0.contains("You are number 1<"));
+        assert_eq!(told(&QueueView { threshold: u64::MAX, ..paused }, None).0, PAUSED);
         assert!(told(&QueueView { state: QueueState::Drawing, ..queue.clone() }, None).0.contains("You are in the queue"));
         assert_eq!(told(&QueueView { sale: SaleStage::Closed, ..queue }, Some(5)).1, None);
     }
