@@ -22,11 +22,11 @@ const FULL_BYTES: usize = COMMAND_BYTES_MAX / 2;
 /// Commands per user group and round. With four user groups, that is 60,000 tickets per second.
 const COMMANDS_MAX: usize = 16;
 
-/// Minimum time between two rounds. After a quiet period the first delivery is immediate. Under load each round is an entry in every user
-/// group, so more rounds would cost as much as the sales themselves.
+/// Minimum time between two rounds. After a quiet period the first delivery is immediate. A round costs an entry in each group that it
+/// serves, so more rounds would cost as much as the sales themselves.
 const ROUNDS_APART: Duration = Duration::from_millis(150);
-/// While records wait for at least [`BUSY_SLOTS`] slots, the user groups take turns, and each is served once in this many intervals. If all
-/// were served together, applying their records would delay the sales on the same nodes.
+/// While records wait for at least [`BUSY_SLOTS`] slots, the user groups take turns. Each is served within this many intervals.
+/// If all were served together, applying their records would delay the sales on the same nodes.
 const TURN_EVERY: usize = 4;
 const BUSY_SLOTS: usize = 100;
 
@@ -72,7 +72,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             match round {
                 Some(0) => break,
                 Some(_) => tokio::time::sleep_until(begun + ROUNDS_APART).await,
-                None => tokio::time::sleep(PAUSE).await,
+                None => tokio::time::sleep_until(begun + PAUSE).await,
             }
         }
     }
