@@ -16,7 +16,8 @@ use crate::scheduling;
 
 /// The limit is computed after each window of this length, or of the latency without load if that is longer.
 const WINDOW: Duration = Duration::from_millis(100);
-/// Windows with a backlog that last this long together are an overload.
+const WINDOW_MAX: Duration = Duration::from_millis(750);
+/// An overload begins once there has been a backlog for this much longer than there has been none.
 const ONSET: Duration = Duration::from_secs(1);
 /// Fewer holds than this fit into the next batch. They are slow because the machine is, and refusing them would not help.
 const BACKLOG_MIN: u32 = 192;
@@ -24,7 +25,7 @@ const BACKLOG_MIN: u32 = 192;
 const PERIOD: Duration = Duration::from_secs(1);
 /// The lowest limit, except to measure the latency without load. With fewer holds, batches are too small to be efficient.
 const LIMIT_MIN: u32 = 80;
-/// With at most this many holds in flight, the fastest shows the latency without load.
+/// With at most this many holds in flight, the fastest shows the latency without load, unless its thread is catching up.
 const FEW: u32 = 32;
 /// The lowest target for the mean latency.
 const TARGET_MIN: Duration = Duration::from_millis(10);
@@ -34,6 +35,8 @@ const TARGET_FACTOR: u32 = 3;
 /// by twice that time.
 const PACE_FACTOR: u32 = 4;
 const PACE_MAX: Duration = Duration::from_millis(20);
+/// A thread that has been busy for longer than this is behind: the holds that it reads may have waited that long.
+const WAIT_MAX: Duration = Duration::from_millis(40);
 /// How long a busy thread refuses all holds to catch up. If that does not help, other requests may be the cause, so it accepts holds for
 /// the rest of [`CATCH_UP_EVERY`] before it tries again.
 const CATCH_UP: Duration = Duration::from_millis(375);
@@ -70,10 +73,8 @@ struct State {
     /// Applies only during an overload.
     limit: u32,
     overload: Option<Overload>,
-    /// How long a hold may have waited before it is read.
-    wait_max: Duration,
-    /// The last windows in a row that had a backlog: their length, and the holds committed in them.
-    backlog: (Duration, u32),
+    /// Windows with a backlog add their length, and others subtract it. A single fast one does not show that the backlog is gone.
+    backlog_for: Duration,
     /// The length of the last windows in a row in which no hold met the target.
     above_target_for: Duration,
     /// The latency of the fastest hold since it was last measured with few holds in flight.
@@ -88,6 +89,7 @@ struct Overload {
     capacity: u32,
     admitted: u32,
     refused: u32,
+    in_flight_max: u32,
 }
 
 /// The holds that were committed since a point in time.
@@ -97,8 +99,8 @@ struct Window {
     total: Duration,
     fastest: Duration,
     in_flight_max: u32,
-    /// The shortest [`Arrival::busy_for`].
-    least_busy: Duration,
+    /// How many were read by a thread that was behind.
+    read_late: u32,
     /// Whether a commit left no hold in flight.
     has_drained: bool,
 }
@@ -150,12 +152,14 @@ impl Drop for HoldPermit<'_> {
 
 impl Overload {
     fn new(now: Instant, capacity: u32) -> Self {
-        Self { until: now + PERIOD, capacity, admitted: 0, refused: 0 }
+        Self { until: now + PERIOD, capacity, admitted: 0, refused: 0, in_flight_max: 0 }
     }
 
-    /// Whether the period needed the limit. If few holds arrived, they came in a burst, or other requests kept the threads busy.
+    /// Whether the period needed the limit. If few holds arrived, they came in a burst. If few were in flight, other requests kept the
+    /// threads busy, such as holds for a sold-out event.
     fn was_needed(&self) -> bool {
-        self.refused > self.admitted / 10 && self.admitted.saturating_add(self.refused) > self.capacity / 2
+        let arrived = self.admitted.saturating_add(self.refused);
+        self.refused > self.admitted / 10 && arrived > self.capacity / 2 && self.in_flight_max >= FEW
     }
 }
 
@@ -176,16 +180,18 @@ impl State {
     }
 
     fn refuses(&mut self, arrival: Arrival) -> bool {
-        let (is_full, late) = (self.in_flight >= self.limit, arrival.busy_for.checked_sub(self.wait_max));
+        let (in_flight, limit, late) = (self.in_flight, self.limit, arrival.busy_for.checked_sub(WAIT_MAX));
         let Some(overload) = self.overload(arrival.at) else { return false };
-        let is_refused = is_full || late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
+        let is_catching_up = late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
+        let is_refused = in_flight >= limit || is_catching_up;
+        overload.in_flight_max = overload.in_flight_max.max(in_flight);
         overload.refused = overload.refused.saturating_add(is_refused.into());
         is_refused
     }
 
     fn record(&mut self, arrival: Arrival, now: Instant) {
         let latency = now.saturating_duration_since(arrival.at);
-        let length = WINDOW.max(self.unloaded.unwrap_or_default());
+        let length = self.unloaded.unwrap_or_default().clamp(WINDOW, WINDOW_MAX);
         if let Some(window) = self.window.take_if(|window| now >= window.since + length) {
             self.adjust(&window, now);
         }
@@ -195,14 +201,14 @@ impl State {
             total: Duration::ZERO,
             fastest: latency,
             in_flight_max: 0,
-            least_busy: arrival.busy_for,
+            read_late: 0,
             has_drained: false,
         });
         window.count += 1;
         window.total += latency;
         window.fastest = window.fastest.min(latency);
         window.in_flight_max = window.in_flight_max.max(self.in_flight);
-        window.least_busy = window.least_busy.min(arrival.busy_for);
+        window.read_late += u32::from(arrival.busy_for > WAIT_MAX);
         window.has_drained |= self.in_flight == 1;
     }
 
@@ -212,23 +218,20 @@ impl State {
         let is_measurement = window.in_flight_max <= FEW && (!is_overloaded || self.limit == FEW);
         let unloaded = self.unloaded.filter(|_| !is_measurement).map_or(window.fastest, |known| known.min(window.fastest));
         self.unloaded = Some(unloaded);
-        self.wait_max = TARGET_MIN.max(unloaded * TARGET_FACTOR) + self.pace();
         // A hold can wait for two batches: one of its node, and one of the leader.
-        let target = self.wait_max + self.pace();
+        let target = TARGET_MIN.max(unloaded * TARGET_FACTOR) + 2 * self.pace();
         // If even the fastest holds stay slow, the group itself may have become slower. A window with few holds shows that.
         self.above_target_for = if is_overloaded && window.fastest > target { self.above_target_for + length } else { Duration::ZERO };
-        let fitting = (target * window.count).div_duration_f64(length) as u32;
-        self.limit = if self.above_target_for >= ONSET { FEW } else { fitting.max(LIMIT_MIN) };
+        let committed_in = |time: Duration| (time * window.count).div_duration_f64(length) as u32;
+        self.limit = if self.above_target_for >= ONSET { FEW } else { committed_in(target).max(LIMIT_MIN) };
         let waits_for_log = window.in_flight_max > BACKLOG_MIN && window.total / window.count > target;
-        // Threads that never pause leave most of the backlog unread.
-        let waits_in_sockets = window.in_flight_max > LIMIT_MIN && window.least_busy > self.wait_max;
+        // Threads that hardly pause leave most of the backlog unread.
+        let waits_in_sockets = window.in_flight_max > LIMIT_MIN && window.read_late > window.count / 2;
         // A burst drains, and a long window contains a failover.
         let has_backlog = (waits_for_log || waits_in_sockets) && !window.has_drained && length < ONSET;
-        self.backlog =
-            if has_backlog { (self.backlog.0 + length, self.backlog.1.saturating_add(window.count)) } else { Default::default() };
-        if self.backlog.0 >= ONSET {
-            let (length, committed) = std::mem::take(&mut self.backlog);
-            self.overload.get_or_insert(Overload::new(now, (PERIOD * committed).div_duration_f64(length) as u32));
+        self.backlog_for = if has_backlog { ONSET.min(self.backlog_for + length) } else { self.backlog_for.saturating_sub(length) };
+        if self.backlog_for == ONSET {
+            self.overload.get_or_insert(Overload::new(now, committed_in(PERIOD)));
         }
     }
 }
@@ -328,12 +331,20 @@ mod tests {
     }
 
     #[test]
-    fn the_limit_lasts_while_a_thread_catches_up_and_commits_nothing() {
+    fn the_limit_lasts_while_a_thread_catches_up_but_not_after_the_event_has_sold_out() {
         let limiter = HoldLimiter::default();
         let mut group = Group::new(&limiter);
         group.run(5_000, 20);
-        group.busy_for = CATCH_UP / 2;
-        assert_eq!(group.run(3_000, 20).refused, 60_000);
+        for _ in 0..5 {
+            group.busy_for = CATCH_UP / 2;
+            assert_eq!(group.run(700, 20).refused, 14_000, "although nothing is committed");
+            group.busy_for = Duration::ZERO;
+            group.run(10, 20);
+        }
+        // The node answers these holds by itself, so it admits none.
+        let refuses = |us| limiter.refuses(Arrival { at: group.now + Duration::from_micros(us), busy_for: CATCH_UP / 2 });
+        group.waiting.clear();
+        assert_eq!((0..3_000_000).step_by(50).map(refuses).collect::<Vec<_>>().last(), Some(&false));
     }
 
     #[test]
@@ -364,6 +375,22 @@ mod tests {
         group.busy_for = CATCH_UP / 2;
         assert_eq!(group.run(900, 10).refused, 0, "it may be a burst");
         assert!(group.run(600, 10).refused > 0);
+    }
+
+    /// A load balancer has a limited number of connections, so the holds in flight do not grow without bounds.
+    #[test]
+    fn a_backlog_is_an_overload_although_the_thread_pauses_at_times() {
+        let limiter = HoldLimiter::default();
+        // The group has never been without load, so it cannot tell that holds are slow.
+        let mut group = Group { delay_ms: 40, ..Group::new(&limiter) };
+        let mut busy_with_a_pause = || {
+            group.busy_for = Duration::ZERO;
+            let paused = group.run(120, 5);
+            group.busy_for = CATCH_UP / 2;
+            paused.refused + group.run(580, 5).refused
+        };
+        assert_eq!(busy_with_a_pause(), 0);
+        assert!(busy_with_a_pause() + busy_with_a_pause() > 0);
     }
 
     #[test]
