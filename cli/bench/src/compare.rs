@@ -1,6 +1,6 @@
 //! Compares a node with a bare handler on the same HTTP stack that sends the same bytes. The same generator measures both in turns, with
-//! the same number of connections, each in a closed loop. The medians of the rounds are compared, so that other load on the machine affects
-//! both alike. The bare handler runs in this process, with as many threads as the node has for HTTP. The generator's address must be in
+//! the same number of open connections, each in a closed loop. The medians of the rounds are compared, so that other load on the machine
+//! affects both alike. The bare handler runs in this process, with as many threads as the node has for HTTP. The generator's address must be in
 //! `trusted_networks`.
 
 use std::cell::Cell;
@@ -183,14 +183,16 @@ impl Bench {
         for round in 0..self.rounds {
             for is_node in [round % 2 == 0, round % 2 != 0] {
                 if is_node {
+                    let mut callers = self.generator.block_on(connect(&self.node, requests, subject))?;
                     let before = self.generator.block_on(Cost::read(&mut self.operators[..working]))?;
-                    let count = self.generator.block_on(ask(&self.node, requests, subject, self.length, &mut node))?;
+                    let count = self.generator.block_on(node.measure(&mut callers, self.length))?;
                     let cost = self.generator.block_on(Cost::read(&mut self.operators[..working]))?.since(before);
                     node.cpu_us.push(cost.cpu_us as f64 / count);
                     log_bytes += cost.log_bytes;
                 } else {
+                    let mut callers = self.generator.block_on(connect(&address, &bare_requests, subject))?;
                     let before = cpu_us_of_threads(BARE)?;
-                    let count = self.generator.block_on(ask(&address, &bare_requests, subject, self.length, &mut bare))?;
+                    let count = self.generator.block_on(bare.measure(&mut callers, self.length))?;
                     bare.cpu_us.push(cpu_us_of_threads(BARE)?.saturating_sub(before) as f64 / count);
                 }
             }
@@ -208,30 +210,35 @@ fn at_root(request: &str) -> String {
     format!("{method} / {rest}")
 }
 
-/// Measures one handler for this long. Returns the number of responses, at least 1.
-async fn ask(address: &str, requests: &[String], subject: &Subject, length: Duration, side: &mut Side) -> anyhow::Result<f64> {
-    let (local, numbers) = (LocalSet::new(), Rc::new(Cell::new(new_id::entropy() as u64)));
-    let begun = Instant::now();
-    let until = begun + length;
-    let varying = || Varying { varied: subject.varied.clone(), numbers: Rc::clone(&numbers) };
-    let repeated = requests.iter().map(|request| repeat(address.to_owned(), request.clone(), subject.status, varying(), until));
-    let clients: Vec<_> = repeated.map(|client| local.spawn_local(client)).collect();
-    let mut times = Histogram::<u64>::new(3)?;
-    local
-        .run_until(async {
-            for client in clients {
-                times.add(client.await.context("a client panicked")??)?;
-            }
-            anyhow::Ok(())
-        })
-        .await?;
-    let count = times.len().max(1) as f64;
-    side.rates.push(times.len() as f64 / begun.elapsed().as_secs_f64());
-    match &mut side.times {
-        Some(all) => all.add(times)?,
-        none => *none = Some(times),
-    }
-    Ok(count)
+/// Opens a connection for each request, and sends the request once. Otherwise the slower handler would divide the cost of the connections
+/// by fewer requests.
+async fn connect(address: &str, requests: &[String], subject: &Subject) -> anyhow::Result<Vec<Caller>> {
+    let numbers = Rc::new(Cell::new(new_id::entropy() as u64));
+    let caller = |request: &String| Caller {
+        connection: Connection::new(address.to_owned()),
+        request: request.clone().into_bytes(),
+        status: subject.status,
+        varied: subject.varied.clone().and_then(|varied| Some((varied.find(request.as_bytes())?, varied))),
+        numbers: Rc::clone(&numbers),
+    };
+    let mut callers = requests.iter().map(caller).collect();
+    repeat_all(&mut callers, Instant::now()).await?;
+    Ok(callers)
+}
+
+/// Lets all callers repeat their requests, each in a task of its own. Returns the latencies in microseconds.
+async fn repeat_all(callers: &mut Vec<Caller>, until: Instant) -> anyhow::Result<Histogram<u64>> {
+    let (local, mut all) = (LocalSet::new(), Histogram::new(3)?);
+    let tasks: Vec<_> = callers.drain(..).map(|caller| local.spawn_local(caller.repeat(until))).collect();
+    let finish = async {
+        for task in tasks {
+            let (caller, times) = task.await.context("a client panicked")??;
+            callers.push(caller);
+            all.add(times)?;
+        }
+        Ok(all)
+    };
+    local.run_until(finish).await
 }
 
 async fn fetch(address: &str, request: &[u8], status: u16) -> anyhow::Result<FixedAnswer> {
@@ -248,31 +255,38 @@ async fn fetch(address: &str, request: &[u8], status: u16) -> anyhow::Result<Fix
     }
 }
 
-/// What differs between the requests of all connections.
-struct Varying {
-    varied: Option<Varied>,
+/// A connection and the request that it repeats.
+struct Caller {
+    connection: Connection,
+    request: Vec<u8>,
+    /// The expected status.
+    status: u16,
+    /// What differs between the repetitions, and where the request has it.
+    varied: Option<(usize, Varied)>,
+    /// The next running number, for all connections.
     numbers: Rc<Cell<u64>>,
 }
 
-/// Repeats a request on one connection. Returns latencies in microseconds.
-async fn repeat(address: String, request: String, status: u16, varying: Varying, until: Instant) -> anyhow::Result<Histogram<u64>> {
-    let (mut times, mut connection, mut request) = (Histogram::new(3)?, Connection::new(address), request.into_bytes());
-    let varied = varying.varied.and_then(|varied| Some((varied.find(&request)?, varied)));
-    loop {
-        let since = Instant::now();
-        if since >= until {
-            return Ok(times);
-        }
-        if let Some((at, varied)) = &varied {
-            varied.write(&mut request, *at, varying.numbers.replace(varying.numbers.get().wrapping_add(1)));
-        }
-        match connection.exchange(&request, TIMEOUT).await {
-            Ok(reply) if reply.status == status => times.record(u64::try_from(since.elapsed().as_micros())?)?,
-            Ok(reply) => {
-                let text = String::from_utf8_lossy(reply.body);
-                bail!("got status {}: {text}; check that this machine is in trusted_networks", reply.status)
+impl Caller {
+    /// Sends the request at least once. Returns the latencies in microseconds.
+    async fn repeat(mut self, until: Instant) -> anyhow::Result<(Self, Histogram<u64>)> {
+        let mut times = Histogram::new(3)?;
+        loop {
+            let since = Instant::now();
+            if since >= until && !times.is_empty() {
+                return Ok((self, times));
             }
-            Err(_) => bail!("no response"),
+            if let Some((at, varied)) = &self.varied {
+                varied.write(&mut self.request, *at, self.numbers.replace(self.numbers.get().wrapping_add(1)));
+            }
+            match self.connection.exchange(&self.request, TIMEOUT).await {
+                Ok(reply) if reply.status == self.status => times.record(u64::try_from(since.elapsed().as_micros())?)?,
+                Ok(reply) => {
+                    let text = String::from_utf8_lossy(reply.body);
+                    bail!("got status {}: {text}; check that this machine is in trusted_networks", reply.status)
+                }
+                Err(_) => bail!("no response"),
+            }
         }
     }
 }
@@ -284,6 +298,19 @@ pub fn median(mut values: Vec<f64>) -> f64 {
 }
 
 impl Side {
+    /// Measures the handler for this long. Returns the number of responses.
+    async fn measure(&mut self, callers: &mut Vec<Caller>, length: Duration) -> anyhow::Result<f64> {
+        let begun = Instant::now();
+        let times = repeat_all(callers, begun + length).await?;
+        let count = times.len() as f64;
+        self.rates.push(count / begun.elapsed().as_secs_f64());
+        match &mut self.times {
+            Some(all) => all.add(times)?,
+            none => *none = Some(times),
+        }
+        Ok(count)
+    }
+
     fn count(&self) -> u64 {
         self.times.as_ref().map_or(0, Histogram::len)
     }

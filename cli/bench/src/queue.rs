@@ -23,6 +23,7 @@ const EARLY: Duration = Duration::from_secs(24 * 3600);
 /// Arguments.
 #[derive(Args, Debug)]
 #[command(mut_arg("clients", |clients| clients.default_value("1000")))]
+#[command(mut_arg("rounds", |rounds| rounds.default_value("15")), mut_arg("millis", |millis| millis.default_value("1000")))]
 pub struct QueueArgs {
     #[command(flatten)]
     compare: CompareArgs,
