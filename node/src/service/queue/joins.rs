@@ -16,6 +16,10 @@ const IN_PROGRESS_MAX: usize = 65_536;
 /// fifty joins, and as much log as ten.
 const DUE: [(usize, Duration); 3] = [(QUEUE_JOINS_MAX, Duration::ZERO), (64, Duration::from_millis(50)), (1, Duration::from_millis(100))];
 
+/// A batch of this many people is also due when nobody has come for this long. Behind a proxy with a pool of connections, nobody can come
+/// until the batch is answered. And a request that waits for more than 40 ms costs a separate TCP acknowledgement.
+const PAUSE: (usize, Duration) = (256, Duration::from_millis(3));
+
 /// Somebody who joins a queue.
 pub struct Join {
     pub event: EventId,
@@ -29,15 +33,15 @@ pub struct Join {
 #[derive(Default)]
 pub struct Joins {
     state: Mutex<State>,
-    /// Notified when the next batch reaches a size in [`DUE`].
+    /// Notified when the next batch reaches a size in [`DUE`] or [`PAUSE`].
     grown: Notify,
 }
 
 #[derive(Default)]
 struct State {
     waiting: Vec<Join>,
-    /// When the first of them came.
-    since: Option<Instant>,
+    /// When the first and the last of them came.
+    arrivals: Option<(Instant, Instant)>,
     /// The joins that were added and are not done.
     in_progress: usize,
 }
@@ -54,9 +58,10 @@ impl Joins {
             return Err(Failure::Overloaded(1_000));
         }
         state.in_progress += 1;
-        state.since.get_or_insert_with(Instant::now);
+        let now = Instant::now();
+        state.arrivals = Some((state.arrivals.map_or(now, |(first, _)| first), now));
         state.waiting.push(Join { event, person, deadline, answer });
-        if DUE.iter().any(|(size, _)| *size == state.waiting.len()) {
+        if DUE.iter().chain([&PAUSE]).any(|(size, _)| *size == state.waiting.len()) {
             self.grown.notify_one();
         }
         Ok(joined)
@@ -73,7 +78,7 @@ impl Joins {
             }
         }
         let mut state = self.state.lock();
-        state.since = None;
+        state.arrivals = None;
         std::mem::take(&mut state.waiting)
     }
 
@@ -86,8 +91,9 @@ impl Joins {
 impl State {
     /// When the waiting people are sent if nobody else comes.
     fn due(&self) -> Option<Instant> {
-        let (_, wait) = DUE.iter().find(|(size, _)| self.waiting.len() >= *size)?;
-        Some(self.since? + *wait)
+        let (first, last) = self.arrivals?;
+        let rules = DUE.iter().map(|(size, wait)| (*size, first + *wait)).chain([(PAUSE.0, last + PAUSE.1)]);
+        rules.filter(|(size, _)| self.waiting.len() >= *size).map(|(_, due)| due).min()
     }
 }
 
@@ -122,6 +128,28 @@ mod tests {
         };
         let (batch, ()) = tokio::join!(joins.take(), arrivals);
         assert_eq!((batch.len(), since.elapsed()), (size + 1, wait));
+    }
+
+    /// The size of the next batch and its wait, if `size` people come at once, and then `more`, one every 2 ms.
+    async fn next_batch(size: usize, more: usize) -> (usize, Duration) {
+        let (joins, since) = (Joins::default(), Instant::now());
+        let arrivals = async {
+            add(&joins, size).unwrap();
+            for _ in 0..more {
+                sleep(Duration::from_millis(2)).await;
+                add(&joins, 1).unwrap();
+            }
+        };
+        tokio::join!(async { (joins.take().await.len(), since.elapsed()) }, arrivals).0
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_large_batch_is_sent_when_nobody_comes_any_more() {
+        let ((size, pause), (_, wait)) = (PAUSE, DUE[1]);
+        assert_eq!(next_batch(size, 0).await, (size, pause));
+        assert_eq!(next_batch(size - 1, 5).await, (size + 4, Duration::from_millis(10) + pause));
+        assert_eq!(next_batch(size - 1, 0).await, (size - 1, wait), "a small batch is not worth an entry yet");
+        assert_eq!(next_batch(size, 100).await.1, wait, "steady arrivals do not delay it for ever");
     }
 
     #[tokio::test]
