@@ -1,12 +1,16 @@
 //! A connection with or without TLS.
 
-use std::io::{self, IoSlice};
+use std::io::{self, IoSlice, Write};
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsStream;
+
+/// Slices of up to this many bytes together are copied and sent with one `send`. That takes less time than `writev`, which goes through the
+/// kernel's file layer.
+const COPIED_BYTES_MAX: usize = 1024;
 
 #[derive(Debug)]
 pub enum Stream {
@@ -49,6 +53,11 @@ impl AsyncWrite for Stream {
 
     fn poll_write_vectored(self: Pin<&mut Self>, cx: &mut Context<'_>, slices: &[IoSlice<'_>]) -> Poll<io::Result<usize>> {
         match self.get_mut() {
+            Self::Plain(stream) if slices.iter().map(|slice| slice.len()).sum::<usize>() <= COPIED_BYTES_MAX => {
+                let mut copy = [0; COPIED_BYTES_MAX];
+                let length = (&mut copy[..]).write_vectored(slices)?;
+                Pin::new(stream).poll_write(cx, &copy[..length])
+            }
             Self::Plain(stream) => Pin::new(stream).poll_write_vectored(cx, slices),
             Self::Tls(stream) => Pin::new(stream.as_mut()).poll_write_vectored(cx, slices),
         }
