@@ -7,7 +7,6 @@ use std::time::Duration;
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::Response;
-use futures::future::BoxFuture;
 
 use crate::audit_denials::Denials;
 use crate::auth::{KeyError, Tokens};
@@ -78,7 +77,7 @@ impl Api {
     }
 
     /// Answers a request that arrived on a connection from this address.
-    pub fn answer(&self, request: Request, from: IpAddr) -> BoxFuture<'static, Response<Body>> {
+    pub fn answer(&self, request: Request, from: IpAddr) -> impl Future<Output = Response<Body>> + use<> {
         let from = client(request.headers(), from, &self.edge.config.proxies);
         dispatch::answer(&self.edge, request, from)
     }

@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock};
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, Method, Response, StatusCode, header};
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, Either};
 
 use crate::call::Params;
 use crate::edge::Edge;
@@ -37,12 +37,17 @@ static PATHS: LazyLock<matchit::Router<Methods>> = LazyLock::new(|| {
     paths
 });
 
-/// Answers a request from the client at this address. The future is boxed at once: each future around it would copy it, and every open
-/// connection would reserve memory for it.
-pub fn answer(edge: &Arc<Edge>, request: Request, from: IpAddr) -> BoxFuture<'static, Response<Body>> {
-    if let Some(answer) = fast_path::answer(edge, &request, from) {
-        return answer;
+/// Answers a request from the client at this address.
+pub fn answer(edge: &Arc<Edge>, request: Request, from: IpAddr) -> impl Future<Output = Response<Body>> + use<> {
+    match fast_path::answer(edge, &request, from) {
+        Some(answer) => Either::Left(answer),
+        None => Either::Right(route(edge, request, from)),
     }
+}
+
+/// Answers a request by its route. The future is large, so it is boxed at once: each future around it would copy it, and every open
+/// connection would reserve memory for it.
+fn route(edge: &Arc<Edge>, request: Request, from: IpAddr) -> BoxFuture<'static, Response<Body>> {
     if let Some(reason) = shedding::reason(edge, &request) {
         return Box::pin(shedding::refuse(edge, request, from, reason));
     }

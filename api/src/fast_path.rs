@@ -12,7 +12,7 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Method, Response, header};
 use boxoffice_ledger::ids::EventId;
-use futures::future::BoxFuture;
+use futures::future::Either;
 use hyper::body::Body as _;
 
 use crate::call::MIN_REVISION;
@@ -22,7 +22,7 @@ use crate::exchange::Exchange;
 use crate::route::queue;
 
 /// The answer to a request; `None` if it needs the router. The future does not keep the request, so the connection can reuse its buffer.
-pub fn answer(edge: &Arc<Edge>, request: &Request, from: IpAddr) -> Option<BoxFuture<'static, Response<Body>>> {
+pub fn answer(edge: &Arc<Edge>, request: &Request, from: IpAddr) -> Option<impl Future<Output = Response<Body>> + use<>> {
     let (uri, headers) = (request.uri(), request.headers());
     let event: EventId = uri.path().strip_suffix("/queue")?.strip_prefix("/event/")?.parse().ok()?;
     let is_unusual = |name| name == header::AUTHORIZATION || name == MIN_REVISION;
@@ -34,12 +34,12 @@ pub fn answer(edge: &Arc<Edge>, request: &Request, from: IpAddr) -> Option<BoxFu
             let page = edge.queues.get(event, edge.config.now_us())?;
             let exchange = Exchange::begin(edge, Verb::Get, Class::Normal, headers);
             let outcome = edge.limits.address(from).map(|()| page.response(headers));
-            Some(Box::pin(std::future::ready(exchange.end(edge, &uri.path(), outcome))))
+            Some(Either::Left(std::future::ready(exchange.end(edge, &uri.path(), outcome))))
         }
         Method::POST => {
             let person = queue::pass_of(edge, headers, event)?.person()?;
             let (exchange, edge) = (Exchange::begin(edge, Verb::Post, Class::Normal, headers), Arc::clone(edge));
-            Some(Box::pin(async move {
+            Some(Either::Right(async move {
                 let joining = async {
                     edge.limits.address(from)?;
                     let _permit = edge.limits.request()?;

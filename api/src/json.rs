@@ -27,6 +27,7 @@ mod total;
 mod waitlist;
 mod webhook;
 
+use std::cell::Cell;
 use std::fmt;
 
 use axum::body::Body;
@@ -171,13 +172,32 @@ impl<T> ListOut<T> {
     }
 }
 
+/// Longest answer that is copied out of [`BUFFER`], in bytes.
+const COPIED_BYTES_MAX: usize = 16 * 1024;
+
+thread_local! {
+    /// The empty buffer into which this thread serialises its next answer.
+    static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+}
+
 /// An answer with a JSON body.
 pub fn answer<T: Serialize>(status: StatusCode, value: &T) -> Response<Body> {
-    let mut bytes = Vec::with_capacity(512);
-    if let Err(error) = serde_json::to_writer(&mut bytes, value) {
+    let mut buffer = BUFFER.take();
+    if let Err(error) = serde_json::to_writer(&mut buffer, value) {
         tracing::error!(%error, "failed to serialize a response");
     }
-    answer_bytes(status, bytes.into())
+    answer_bytes(status, take_bytes(buffer))
+}
+
+/// The content of a buffer. A short one is copied with a single allocation, and the buffer serves the thread's next answer.
+fn take_bytes(mut buffer: Vec<u8>) -> Bytes {
+    if buffer.len() > COPIED_BYTES_MAX {
+        return buffer.into();
+    }
+    let bytes = Bytes::copy_from_slice(&buffer);
+    buffer.clear();
+    BUFFER.set(buffer);
+    bytes
 }
 
 /// An answer with a body that is already serialised as JSON.

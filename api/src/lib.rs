@@ -62,6 +62,7 @@ mod request_log;
 mod route;
 mod router;
 mod shedding;
+mod wake;
 
 #[cfg(test)]
 mod tests;

@@ -14,7 +14,6 @@ use axum::http::Request;
 use boxoffice_tls::stream::Stream;
 use bytes::Bytes;
 use futures::future::{BoxFuture, Either, FutureExt, select};
-use futures::stream::{FuturesUnordered, StreamExt};
 use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -26,6 +25,7 @@ use crate::api::Api;
 use crate::connections::{Connections, IdleTracker, Place, Work};
 use crate::limits::TIDY_EVERY;
 use crate::proxy_protocol::read_client;
+use crate::wake::poll_when_woken;
 
 /// Most headers of a request, and most bytes of its head.
 const HEADERS_MAX: usize = 64;
@@ -143,14 +143,12 @@ impl Connection {
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
         let ended = pin!(async move { self.ended.wait_for(|ended| *ended).await.is_ok() });
         let idle = pin!(self.place.tracker().idle(|| self.connections.idle_timeout(edge.config.header_timeout)));
-        // The set polls them only when they are woken, not whenever the connection is.
-        let mut stop = FuturesUnordered::from_iter([select(ended, idle)]);
         let connection = pin!(connection);
         // The client causes these errors: it disconnected, or did not send HTTP (hyper has answered 400 or 431).
-        if let Either::Right((ended, mut connection)) = select(connection, stop.next()).await {
+        if let Either::Right((ended, mut connection)) = select(connection, poll_when_woken(select(ended, idle))).await {
             connection.as_mut().graceful_shutdown();
             // An idle client may have sent an incomplete head. The server waits only briefly for the rest.
-            let rest = if let Some(Either::Left(_)) = ended { edge.config.drain_timeout } else { IDLE_REST };
+            let rest = if let Either::Left(_) = ended { edge.config.drain_timeout } else { IDLE_REST };
             let _ = tokio::time::timeout(rest, connection).await;
         }
     }

@@ -7,7 +7,7 @@ use super::source::{files, none, production_code};
 
 const API: &str = "
     backend config bounds changes cache bare_handler cursor audit_denials event_version poster proxy_protocol request_log connections
-    api_key calendar client_address compression cors headers layout error
+    wake api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
     auth call change_message client live page_cache queue_page edge refusal
     endpoint authenticate route router
