@@ -30,7 +30,7 @@ use bytes::Bytes;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::Semaphore;
 
-use index::Index;
+use index::{FETCH_MAX, Index};
 use proofs::Blocks;
 pub use shared::{SharedFiles, tile_name};
 use tile_cache::TileCache;
@@ -254,9 +254,7 @@ impl JoinList {
         }
         state.tail.extend_from_slice(people);
         state.is_synced = false;
-        for (number, &person) in (first..).zip(people) {
-            state.added.insert(person, number);
-        }
+        state.added.add(first, people);
     }
 
     /// The number of people in the list.
@@ -289,21 +287,34 @@ impl JoinList {
     /// The numbers of a person, ascending. `None` if this node cannot read the list, or has not checked all of it yet: there may be lower
     /// ones. Blocks.
     pub fn numbers(&self, person: PersonId) -> Option<Vec<u64>> {
-        let (possible, tail_from, is_whole) = {
-            let state = self.state.lock();
-            let similar = state.before.find(person).chain(state.added.find(person));
-            // Ids in memory are compared here, and those in the file without the lock.
-            let possible = similar.filter(|&number| number < state.tail_from || state.in_tail(number) == Some(person));
-            (possible.collect::<Vec<u64>>(), state.tail_from, state.is_whole)
-        };
-        let mut numbers = Vec::new();
-        for number in possible {
-            if number >= tail_from || self.read(number, 1).inspect_err(|_| self.doubt()).ok()? == [person] {
-                numbers.push(number);
+        Some(self.find_all(&[person])?.numbers)
+    }
+
+    /// Like [`Self::numbers`], for many people at once.
+    pub fn find_all(&self, people: &[PersonId]) -> Option<Found> {
+        let (mut found, mut in_file) = (Vec::with_capacity(people.len()), Vec::new());
+        for (first, part) in (0..).step_by(FETCH_MAX).zip(people.chunks(FETCH_MAX)) {
+            let state = Some(self.state.lock()).filter(|state| state.is_whole)?;
+            state.added.fetch(part);
+            for (at, &person) in (first..).zip(part) {
+                // Ids in memory are compared here, and those in the file without the lock.
+                for number in state.before.find(person).chain(state.added.find(person)) {
+                    if number < state.tail_from {
+                        in_file.push((at, number));
+                    } else if state.in_tail(number) == Some(person) {
+                        found.push((at, number));
+                    }
+                }
             }
         }
-        numbers.sort_unstable();
-        is_whole.then_some(numbers)
+        for (at, number) in in_file {
+            if self.read(number, 1).inspect_err(|_| self.doubt()).ok()? == [people[at]] {
+                found.push((at, number));
+            }
+        }
+        found.sort_unstable();
+        let (owners, numbers) = found.into_iter().unzip();
+        Some(Found { owners, numbers })
     }
 
     /// The ids of `count` people, from a number on.
@@ -368,9 +379,7 @@ impl JoinList {
             return Ok(());
         }
         for tile in (0..count.div_ceil(TILE)).filter(|tile| !lost.contains(tile)) {
-            for (number, person) in (tile * TILE..).zip(self.tile(tile, count)?) {
-                before.insert(person, number);
-            }
+            before.add(tile * TILE, &self.tile(tile, count)?);
         }
         let mut state = self.state.lock();
         if state.added_from == count {
@@ -435,6 +444,21 @@ impl JoinList {
             self.state.lock().is_synced = false;
         }
         synced
+    }
+}
+
+/// The result of [`JoinList::find_all`].
+#[derive(Default)]
+pub struct Found {
+    /// For each number, the index of its person. Ascending.
+    owners: Vec<usize>,
+    numbers: Vec<u64>,
+}
+
+impl Found {
+    /// The numbers of the person with this index, ascending.
+    pub fn of(&self, at: usize) -> &[u64] {
+        &self.numbers[self.owners.partition_point(|owner| *owner < at)..self.owners.partition_point(|owner| *owner <= at)]
     }
 }
 

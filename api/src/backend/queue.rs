@@ -1,5 +1,8 @@
 //! Queues: waiting rooms of events with more interest than seats (`docs/queue.md`).
 
+use std::pin::Pin;
+use std::task::{self, Poll};
+
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, PersonId, Request, UserId};
 use boxoffice_ledger::merkle::Hash;
@@ -8,8 +11,10 @@ use boxoffice_ledger::queue::{QueueAction, QueueSession, QueueTerms};
 use boxoffice_ledger::seats::{Closing, Draw, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
+use futures::future::{BoxFuture, FutureExt};
+use tokio::sync::oneshot;
 
-use super::{Answer, Caller, Context, Page, Read, SaleRound, SaleStage, Written};
+use super::{Answer, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, Written};
 
 /// What everyone may know about a queue at this moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,6 +71,27 @@ pub struct QueuePlace {
     pub incarnation: u64,
     /// Their position, once it is known.
     pub position: Option<u64>,
+}
+
+/// A join in progress. It is a future of the person's place.
+#[must_use]
+pub enum Joining<'a> {
+    /// The person waits for their batch, as nearly everyone does. A boxed future would cost each join an allocation and a cache miss.
+    InBatch(oneshot::Receiver<Answer<QueuePlace>>),
+    /// All other cases.
+    Other(BoxFuture<'a, Answer<QueuePlace>>),
+}
+
+impl Future for Joining<'_> {
+    type Output = Answer<QueuePlace>;
+
+    fn poll(self: Pin<&mut Self>, cx: &mut task::Context<'_>) -> Poll<Self::Output> {
+        match self.get_mut() {
+            // A batch that was dropped may have reached the log.
+            Self::InBatch(place) => place.poll_unpin(cx).map(|place| place.unwrap_or(Err(Failure::Unknown))),
+            Self::Other(place) => place.poll_unpin(cx),
+        }
+    }
 }
 
 /// The proof that the join list has a person at a number.
@@ -135,7 +161,7 @@ pub trait Queues: Send + Sync + 'static {
     /// Mails the code that proves access to a mailbox. Returns before it is sent.
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> Answer<()>;
     /// Adds a person to the join list, unless they are in it.
-    async fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Answer<QueuePlace>;
+    fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_>;
     /// Lets a person in whose turn has come. The session may belong to another account of theirs, if that one holds seats.
     async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession>;
 }

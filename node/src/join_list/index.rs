@@ -1,39 +1,52 @@
 //! Finds the numbers of people in a join list, with 8 bytes per entry and some room. A result is only similar: the caller compares the ids.
 
+use std::hint::black_box;
+
 use boxoffice_ledger::ids::PersonId;
 
 /// Tables, so that none takes long to grow.
 const TABLES: usize = 256;
+/// Most people in a call of [`Index::fetch`]. The slots of many more would not stay in the processor's fastest cache.
+pub const FETCH_MAX: usize = 64;
 
 /// Ids are keyed hashes, so their bits are as good as those of another hash.
+#[derive(Default)]
 pub struct Index {
+    /// Empty until somebody is added.
     tables: Vec<Table>,
 }
 
 /// A hash table with linear probing, from which nothing is deleted. An entry has 32 bits of the id, and the number plus one; 0 = empty.
-#[derive(Clone, Default)]
+#[derive(Default)]
 struct Table {
     slots: Vec<u64>,
     used: usize,
 }
 
-impl Default for Index {
-    fn default() -> Self {
-        Self { tables: vec![Table::default(); TABLES] }
-    }
-}
-
 impl Index {
-    /// Adds a person with a number below 2^32 - 1.
-    pub fn insert(&mut self, person: PersonId, number: u64) {
-        let (table, bits) = split(person);
-        self.tables[table].insert(u64::from(bits) << 32 | (number + 1));
+    /// Adds people with consecutive numbers below 2^32 - 1.
+    pub fn add(&mut self, first: u64, people: &[PersonId]) {
+        self.tables.resize_with(TABLES, Table::default);
+        let mut numbers = first..;
+        for part in people.chunks(FETCH_MAX) {
+            self.fetch(part);
+            for ((table, bits), number) in part.iter().copied().map(split).zip(&mut numbers) {
+                self.tables[table].insert(u64::from(bits) << 32 | (number + 1));
+            }
+        }
+    }
+
+    /// Reads the slots of these people into the processor's cache. Nearly every slot is a cache miss. The processor overlaps these reads,
+    /// but not those of a loop that probes.
+    pub fn fetch(&self, people: &[PersonId]) {
+        let slots = people.iter().copied().map(split).filter_map(|(table, bits)| self.tables.get(table)?.first_probe(bits));
+        black_box(slots.fold(0, |all, slot| all | slot));
     }
 
     /// The numbers of this person, and perhaps of others.
     pub fn find(&self, person: PersonId) -> impl Iterator<Item = u64> + '_ {
         let (table, bits) = split(person);
-        self.tables[table].find(bits)
+        self.tables.get(table).unwrap_or(const { &Table { slots: Vec::new(), used: 0 } }).find(bits)
     }
 }
 
@@ -43,6 +56,11 @@ fn split(person: PersonId) -> (usize, u32) {
 }
 
 impl Table {
+    /// The slot at which the search for these bits begins.
+    fn first_probe(&self, bits: u32) -> Option<u64> {
+        self.slots.get(bits as usize & self.slots.len().saturating_sub(1)).copied()
+    }
+
     fn insert(&mut self, entry: u64) {
         if self.used >= self.slots.len() / 4 * 3 {
             let larger = vec![0; (self.slots.len() * 2).max(64)];
@@ -81,9 +99,9 @@ mod tests {
         // The low bits are not used, and the high ones select the table.
         let person = |number: u64| PersonId(u128::from(number) << 64 | u128::from(number % 3) << 120);
         assert_eq!(index.find(person(1)).count(), 0);
-        for number in 0..10_000 {
-            index.insert(person(number % 5_000), number);
-        }
+        let people: Vec<PersonId> = (0..5_000).map(person).collect();
+        index.add(0, &people);
+        index.add(5_000, &people);
         for number in 0..5_000 {
             let mut found: Vec<u64> = index.find(person(number)).collect();
             found.sort_unstable();

@@ -37,6 +37,9 @@ fn people_are_found_before_and_after_they_are_written() {
         (list.numbers(person(7)), list.numbers(person(499)), list.numbers(person(500))),
         (Some(vec![7, 500]), Some(vec![499]), Some(vec![]))
     );
+    let found = list.find_all(&[people(250..550), people(7..8), people(7..8)].concat()).unwrap();
+    assert!((0..250).all(|at| found.of(at) == [250 + at as u64]) && (250..300).all(|at| found.of(at).is_empty()));
+    assert_eq!([found.of(300), found.of(301)], [[7, 500]; 2]);
     assert!(list.read(500, 2).is_err());
     lists.sync(GROUP).unwrap();
     lists.close(EVENT).unwrap();

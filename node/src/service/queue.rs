@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, DrawView, Failure, Freshness, Measure, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues, Read,
-    Revision, SaleRound, SaleStage, Sample, Written,
+    Answer, Caller, Context, DrawView, Failure, Freshness, Joining, Measure, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues,
+    Read, Revision, SaleRound, SaleStage, Sample, Written,
 };
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
@@ -195,13 +195,19 @@ impl Queues for Service {
         self.mail_soon(LinkRequest::Written(templates::queue_code(email, &name, &code, &link)))
     }
 
-    async fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Answer<QueuePlace> {
-        self.must_have_queue(&cx, event).await?;
-        if let Some(place) = self.place(event, person).await? {
-            return Ok(place);
+    fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_> {
+        // Nearly everyone is new, and this node can tell that without waiting.
+        let may_join = cx.freshness == Freshness::Local && matches!(self.place(event, person, Some(&[])), Ok(None));
+        if may_join && self.lists().get(event).lacks(person) {
+            return self.add_to_batch(&cx, event, person);
         }
-        let joins = self.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
-        joins.add(event, person, cx.deadline.into())?.await.unwrap_or(Err(Failure::Unknown))
+        Joining::Other(Box::pin(async move {
+            self.must_have_queue(&cx, event).await?;
+            match self.place(event, person, self.numbers_of(event, person).await?.as_deref())? {
+                Some(place) => Ok(place),
+                None => self.add_to_batch(&cx, event, person).await,
+            }
+        }))
     }
 
     async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
@@ -334,11 +340,10 @@ impl Service {
     /// The places of people who were added to the join list, in the same order. `None` for those whom this node does not find there.
     pub async fn places(&self, event: EventId, people: Vec<PersonId>) -> Answer<Vec<Option<QueuePlace>>> {
         let (list, incarnation) = (self.lists().get(event), self.group(self.event_group(event))?.incarnation());
-        let numbered = move |person| (person, list.numbers(person).unwrap_or_default());
-        let found: Vec<(PersonId, Vec<u64>)> = read_list(move || Ok(people.into_iter().map(numbered).collect())).await?;
+        let (found, people) = read_list(move || Ok((list.find_all(&people).unwrap_or_default(), people))).await?;
         let ledger = self.seats(event)?.read();
         let (_, queue) = queue_in(&ledger, event)?;
-        Ok(found.iter().map(|(person, numbers)| place_in(queue, *person, numbers, incarnation)).collect())
+        Ok(people.into_iter().enumerate().map(|(at, person)| place_in(queue, person, found.of(at), incarnation)).collect())
     }
 
     /// The position with which a person joins the event's waiting list; `None` = they have none.
@@ -347,13 +352,21 @@ impl Service {
         Ok(queue_in(&self.seats(event)?.read(), event)?.1.waitlist_position(person, &numbers))
     }
 
-    /// The place of a person who is in the join list. `None` if they can join now.
-    async fn place(&self, event: EventId, person: PersonId) -> Answer<Option<QueuePlace>> {
-        let (group, replica, numbers) = (self.event_group(event), self.seats(event)?, self.numbers_of(event, person).await?);
+    fn add_to_batch(&self, cx: &Context, event: EventId, person: PersonId) -> Joining<'static> {
+        let joins = self.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"));
+        match joins.and_then(|joins| joins.add(event, person, cx.deadline.into())) {
+            Ok(place) => Joining::InBatch(place),
+            Err(failure) => Joining::Other(Box::pin(std::future::ready(Err(failure)))),
+        }
+    }
+
+    /// The place of a person, given the result of [`Self::numbers_of`]. `None` if they can join now.
+    fn place(&self, event: EventId, person: PersonId, numbers: Option<&[u64]>) -> Answer<Option<QueuePlace>> {
+        let (group, replica) = (self.event_group(event), self.seats(event)?);
         let (incarnation, end, now) = (self.group(group)?.incarnation(), self.sale_end(event), self.clock());
         let ledger = replica.read();
         let (sale, queue) = queue_in(&ledger, event)?;
-        if let Some(place) = place_in(queue, person, numbers.as_deref().unwrap_or_default(), incarnation) {
+        if let Some(place) = place_in(queue, person, numbers.unwrap_or_default(), incarnation) {
             return Ok(Some(place));
         }
         let revision = Revision { incarnation, group: group.0, index: replica.index() };

@@ -1,6 +1,6 @@
 //! Adds people who join queues to the log. Those who come at the same time share an entry. Runs on every node, for each event group.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, HashSet};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -70,7 +70,7 @@ async fn answer_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answe
 
 /// Adds people in the order in which they came, and returns their places.
 async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<Answer<QueuePlace>> {
-    let (mut known, mut failed) = (BTreeSet::new(), BTreeMap::new());
+    let (mut known, mut failed) = (HashSet::with_capacity(people.len()), BTreeMap::new());
     let distinct: Vec<PersonId> = people.iter().copied().filter(|person| known.insert(*person)).collect();
     for part in distinct.chunks(QUEUE_JOINS_MAX) {
         if let Err(failure) = add(service, event, part).await {

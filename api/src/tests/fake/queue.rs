@@ -129,11 +129,13 @@ impl Queues for Fake {
         self.enter(&format!("mail_queue_code {email} {code}"))
     }
 
-    async fn join_queue(&self, _: Context, event: EventId, _: PersonId) -> Answer<QueuePlace> {
-        self.enter("join_queue")?;
-        self.known(event)?;
-        let position = if self.inner.lock().has_bypass { 0 } else { 5 };
-        Ok(QueuePlace { number: 7, early: true, incarnation: 0, position: Some(position) })
+    fn join_queue(&self, _: Context, event: EventId, _: PersonId) -> Joining<'_> {
+        Joining::Other(Box::pin(async move {
+            self.enter("join_queue")?;
+            self.known(event)?;
+            let position = if self.inner.lock().has_bypass { 0 } else { 5 };
+            Ok(QueuePlace { number: 7, early: true, incarnation: 0, position: Some(position) })
+        }))
     }
 
     async fn enter_queue(&self, _: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
