@@ -128,9 +128,10 @@ impl Hub {
         self.applied.get(group as usize).map_or(0, |at| at.load(Ordering::SeqCst))
     }
 
-    /// Asks all readers to reconnect to another node.
-    pub fn drain(&self) {
+    /// Asks all readers to reconnect to another node. Completes when all of them have dropped their signal.
+    pub async fn drain(&self) {
         self.draining.send_replace(true);
+        self.draining.closed().await;
     }
 
     /// Completes when the node shuts down.
@@ -207,10 +208,15 @@ impl Hub {
     }
 }
 
-/// A signal that the node shuts down.
+/// A signal that the node shuts down. The shutdown waits until it is dropped.
 pub(crate) struct Drained(watch::Receiver<bool>);
 
 impl Drained {
+    /// Whether the node shuts down.
+    pub(crate) fn is_set(&self) -> bool {
+        *self.0.borrow()
+    }
+
     /// Completes when the node shuts down.
     pub(crate) async fn wait(&mut self) {
         // An error means that the hub no longer exists, and neither does the node.

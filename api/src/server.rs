@@ -13,7 +13,7 @@ use axum::body::Body;
 use axum::http::Request;
 use boxoffice_tls::stream::Stream;
 use bytes::Bytes;
-use futures::future::{BoxFuture, Either, FutureExt, select};
+use futures::future::{BoxFuture, Either, FutureExt, join, select};
 use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -76,15 +76,16 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
     }
     drop(listener);
     drop(ended);
-    api.edge().hub.drain();
     ending.send_replace(true);
-    let _ = tokio::time::timeout(config.drain_timeout, ending.closed()).await;
+    // WebSockets have left their connections' tasks, so the hub waits for them.
+    let _ = tokio::time::timeout(config.drain_timeout, join(api.edge().hub.drain(), ending.closed())).await;
     Ok(())
 }
 
 struct Connection {
     http: Arc<http1::Builder>,
     api: Api,
+    /// True once the server shuts down. The server then waits until all receivers are dropped, so a connection keeps it to its end.
     ended: watch::Receiver<bool>,
     connections: Arc<Connections>,
     place: Place,
@@ -141,7 +142,7 @@ impl Connection {
             })
         });
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
-        let ended = pin!(async move { self.ended.wait_for(|ended| *ended).await.is_ok() });
+        let ended = pin!(async { self.ended.wait_for(|ended| *ended).await.is_ok() });
         let idle = pin!(self.place.tracker().idle(|| self.connections.idle_timeout(edge.config.header_timeout)));
         let connection = pin!(connection);
         // The client causes these errors: it disconnected, or did not send HTTP (hyper has answered 400 or 431).

@@ -29,5 +29,6 @@ mod queues;
 mod roles;
 mod routes;
 mod searches;
+mod shutdown;
 mod sockets;
 mod waitlists;

@@ -180,7 +180,7 @@ struct Reader {
 impl Reader {
     /// The next chunk of the body, or `None` when the client has to reconnect.
     async fn next(mut self) -> Option<(Result<Bytes, std::io::Error>, Self)> {
-        while Instant::now() < self.until {
+        while Instant::now() < self.until && !self.drained.is_set() {
             let page = match self.page.take() {
                 Some(page) => page,
                 None => self.look().await?,

@@ -15,6 +15,7 @@ use crate::call::Call;
 use crate::edge::Edge;
 use crate::error::{Code, HttpProblem};
 use crate::limits::SocketPermit;
+use crate::live::Drained;
 
 const PROTOCOL: &str = "boxoffice.seat.v1";
 /// Largest message that a client may send, in bytes.
@@ -56,7 +57,8 @@ pub async fn watch(edge: Arc<Edge>, mut call: Call) -> Outcome {
     let upgrade = upgrade.map_err(|refused| HttpProblem::new(Code::MalformedRequest, format!("Not a WebSocket handshake: {refused}.")))?;
     let upgrade = upgrade.protocols([PROTOCOL]).max_message_size(MESSAGE_BYTES_MAX).max_frame_size(MESSAGE_BYTES_MAX);
     let upgrade = upgrade.read_buffer_size(4 * 1024).write_buffer_size(0);
-    Ok(upgrade.on_upgrade(move |socket| Reader { edge, event, socket, _permit: permit }.run()))
+    let drained = edge.hub.drained();
+    Ok(upgrade.on_upgrade(move |socket| Reader { edge, event, socket, _permit: permit }.run(drained)))
 }
 
 struct Reader {
@@ -75,16 +77,17 @@ enum End {
 }
 
 impl Reader {
-    async fn run(mut self) {
-        if let End::Close(code, reason) = self.talk().await {
+    async fn run(mut self, mut drained: Drained) {
+        let end = tokio::select! {
+            Err(end) = self.converse() => end,
+            () = drained.wait() => {
+                self.send(Message::Text(Utf8Bytes::from_static(BYE))).await.err().unwrap_or(End::Close(GOING_AWAY, "draining"))
+            }
+        };
+        if let End::Close(code, reason) = end {
             let frame = CloseFrame { code, reason: Utf8Bytes::from_static(reason) };
             let _ = timeout(TIMEOUT, self.socket.send(Message::Close(Some(frame)))).await;
         }
-    }
-
-    async fn talk(&mut self) -> End {
-        let Err(end) = self.converse().await;
-        end
     }
 
     async fn converse(&mut self) -> Result<std::convert::Infallible, End> {
@@ -98,7 +101,6 @@ impl Reader {
             Err(Failure::NotFound(_) | Failure::Rejected(..)) => return Err(End::Close(NO_EVENT, "event not found")),
             Err(_) => return Err(End::Close(GOING_AWAY, "seat map unavailable")),
         };
-        let mut drained = hub.drained();
         let mut ping = tokio::time::interval_at(Instant::now() + PING_EVERY, PING_EVERY);
         let mut heard = Instant::now();
         let mut asked = (Instant::now(), 0);
@@ -117,10 +119,6 @@ impl Reader {
                         return Err(End::Gone);
                     }
                     self.send(Message::Ping(bytes::Bytes::new())).await?;
-                }
-                () = drained.wait() => {
-                    self.send(Message::Text(Utf8Bytes::from_static(BYE))).await?;
-                    return Err(End::Close(GOING_AWAY, "draining"));
                 }
             }
         }

@@ -27,14 +27,14 @@ use crate::connections::{ADDRESS_MAX, IDLE_MIN};
 use crate::server::serve;
 
 /// A timeout that is long enough on a busy machine. Passing tests never wait that long.
-const SOON: Duration = Duration::from_secs(20);
+pub const SOON: Duration = Duration::from_secs(20);
 
 /// An edge that listens on a port.
 pub struct Server {
     pub edge: Edge,
-    address: SocketAddr,
-    stop: Option<oneshot::Sender<()>>,
-    done: JoinHandle<()>,
+    pub address: SocketAddr,
+    pub stop: Option<oneshot::Sender<()>>,
+    pub done: JoinHandle<()>,
 }
 
 impl Server {
@@ -72,7 +72,7 @@ impl Server {
     }
 }
 
-async fn read_until(stream: &mut TcpStream, until: &str) -> String {
+pub async fn read_until(stream: &mut TcpStream, until: &str) -> String {
     let mut text = String::new();
     let mut buffer = [0; 4096];
     while until.is_empty() || !text.contains(until) {
