@@ -213,8 +213,8 @@ impl Queues for Service {
     async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
         self.must_have_queue(&cx, event).await?;
         let mut turn = self.turn(event, person, user).await;
-        if matches!(turn, Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::JoinAgain }, _))) {
-            // Perhaps another node added them a moment ago.
+        if matches!(turn, Ok(Turn::Session(_)) | Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::JoinAgain }, _))) {
+            // This node may be behind: perhaps a purchase has ended the session, or another node has added them.
             self.barrier(cx, self.event_group(event)).await?;
             turn = self.turn(event, person, user).await;
         }
