@@ -52,7 +52,7 @@ impl Blobs for BlobFiles {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_file_is_stored_on_other_nodes_and_fetched_from_them() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let stores: Vec<Arc<BlobFiles>> = (1..=3)
         .map(|node| {
             let store = Arc::new(BlobFiles { files: Mutex::default(), peers: cluster.nodes[&node].blob_peers() });

@@ -167,13 +167,16 @@ pub fn book(members: &[u64], removed: &[u64]) -> AddressBook {
 pub const DATA_DIR: &str = "/data";
 
 impl Cluster {
-    pub fn new(groups: u32, tuning: Tuning) -> Self {
+    /// Starts the nodes and waits until each of them has heard from both others. Two nodes can elect a leader before that, and a fault that
+    /// begins so early can keep the third one from ever verifying its peers.
+    pub async fn new(groups: u32, tuning: Tuning) -> Self {
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
         let mut cluster = Self { wires: Wires::default(), nodes: BTreeMap::new(), disks, groups, tuning, level: 0, views: BTreeMap::new() };
         for node in 1..=3 {
             cluster.start(node);
         }
+        eventually("all nodes to hear from each other", || cluster.nodes.values().all(|node| node.status().reachable.len() == 2)).await;
         cluster
     }
 
@@ -323,7 +326,7 @@ pub async fn insist(group: &Group, command: String) -> Result<Committed, Propose
 pub async fn undisturbed<T>(groups: u32, scene: impl AsyncFn(&Cluster) -> T) -> T {
     const TRIES: usize = 20;
     for _ in 0..TRIES {
-        let cluster = Cluster::new(groups, quick());
+        let cluster = Cluster::new(groups, quick()).await;
         cluster.leader(0).await;
         let term = cluster.term(0);
         let seen = scene(&cluster).await;

@@ -19,7 +19,7 @@ fn steps(dir: &DataDir, until: Until) -> Vec<Step> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stopped_nodes_directory_contains_the_history_of_its_group() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     for number in 1..=9 {
         cluster.add(1, 0, number).await.expect("healthy");
     }
@@ -55,7 +55,7 @@ async fn a_stopped_nodes_directory_contains_the_history_of_its_group() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replay_starts_from_a_snapshot_and_reports_purged_entries() {
     let forgetful = Tuning { snapshot_every_entries: 10, keep_entries: 5, ..quick() };
-    let mut cluster = Cluster::new(1, forgetful);
+    let mut cluster = Cluster::new(1, forgetful).await;
     for number in 1..=60 {
         cluster.add(1, 0, number).await.expect("healthy");
     }

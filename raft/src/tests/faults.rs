@@ -11,7 +11,7 @@ use crate::status::Role;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_leader_costs_no_acknowledged_command() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     for round in 0..3 {
         let leader = cluster.leader(0).await;
         let others: Vec<u64> = (1..=3).filter(|node| *node != leader).collect();
@@ -36,13 +36,13 @@ async fn a_killed_leader_costs_no_acknowledged_command() {
             cluster.kill(node);
             cluster.disks.insert(node, crate::disk::SimDisk::new());
         }
-        cluster = Cluster::new(1, quick());
+        cluster = Cluster::new(1, quick()).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_a_power_failure_of_all_nodes_everything_is_back() {
-    let mut cluster = Cluster::new(2, quick());
+    let mut cluster = Cluster::new(2, quick()).await;
     cluster.leader(0).await;
     for seed in 1..=3 {
         let before = cluster.state(1, 0).numbers;
@@ -67,13 +67,13 @@ async fn after_a_power_failure_of_all_nodes_everything_is_back() {
         for node in 1..=3 {
             cluster.disks.insert(node, crate::disk::SimDisk::new());
         }
-        cluster = Cluster::new(2, quick());
+        cluster = Cluster::new(2, quick()).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_isolated_leader_commits_nothing_and_the_majority_continues() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let old = cluster.leader(0).await;
     let other = old % 3 + 1;
     cluster.add(old, 0, 1).await.expect("healthy");
@@ -91,7 +91,7 @@ async fn an_isolated_leader_commits_nothing_and_the_majority_continues() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deadline_without_a_leader_never_reads_as_overload() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let lone = cluster.leader(0).await % 3 + 1;
     cluster.add(lone, 0, 1).await.expect("healthy");
     cluster.converge(0).await;
@@ -112,7 +112,7 @@ async fn a_deadline_without_a_leader_never_reads_as_overload() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_whose_core_died_is_reopened_from_the_log() {
-    let cluster = Cluster::new(2, quick());
+    let cluster = Cluster::new(2, quick()).await;
     cluster.add(1, 1, 5).await.expect("healthy");
     cluster.converge(1).await;
     for node in 1..=3 {
@@ -132,7 +132,7 @@ async fn a_group_whose_core_died_is_reopened_from_the_log() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_halt_stops_only_one_group_and_for_good() {
     for poison in ["halt", "panic"] {
-        let cluster = Cluster::new(2, quick());
+        let cluster = Cluster::new(2, quick()).await;
         cluster.leader(0).await;
         // The last node may never learn that the entry is committed, because no other node is left to report it.
         let halted = || (1..=3).filter(|node| cluster.group(*node, 0).status().halted.is_some()).collect::<Vec<_>>();
@@ -155,7 +155,7 @@ async fn a_halt_stops_only_one_group_and_for_good() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_shuts_down_in_order_transfers_its_groups() {
-    let mut cluster = Cluster::new(3, quick());
+    let mut cluster = Cluster::new(3, quick()).await;
     for group in 0..3 {
         cluster.add(1, group, 1).await.expect("healthy");
     }
@@ -176,7 +176,7 @@ async fn a_node_that_shuts_down_in_order_transfers_its_groups() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_node_stamps_before_the_clocks_of_a_quorum_are_known() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
     (1..=3).for_each(|node| cluster.kill(node));
     cluster.wires.refuse(|request| matches!(request.body, Some(crate::proto::request::Body::Ping(_))));

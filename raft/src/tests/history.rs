@@ -125,7 +125,7 @@ fn restore(cluster: &mut Cluster, node: u64) {
 /// To the old node, the restored ones have lost their data. If they listened to it, they would stop for good.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restored_nodes_ignore_one_that_still_runs_with_the_old_data() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(3, 0, 1).await.expect("healthy");
     cluster.converge(0).await;
     for node in [1, 2] {
@@ -141,7 +141,7 @@ async fn restored_nodes_ignore_one_that_still_runs_with_the_old_data() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_with_empty_directories_join_a_restored_cluster_and_found_no_other() {
-    let mut cluster = Cluster::new(2, quick());
+    let mut cluster = Cluster::new(2, quick()).await;
     for node in 1..=3 {
         cluster.kill(node);
         cluster.disks.insert(node, SimDisk::new());

@@ -30,7 +30,7 @@ async fn answer(cluster: &Cluster, request: proto::Request) -> Option<Reason> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_from_foreign_nodes_and_for_other_nodes_are_refused() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     assert_eq!(answer(&cluster, ping("other", 2, 1)).await, Some(Reason::WrongCluster));
     assert_eq!(answer(&cluster, ping(&cluster_id().0, 2, 3)).await, Some(Reason::WrongNode));
     assert_eq!(answer(&cluster, ping(&cluster_id().0, 7, 1)).await, Some(Reason::WrongNode));
@@ -46,9 +46,9 @@ async fn calls_from_foreign_nodes_and_for_other_nodes_are_refused() {
     assert_eq!(answer(&cluster, ping(&cluster_id().0, 2, 1)).await, None, "this is how nodes learn of a start");
 }
 
-#[test]
-fn contradictory_options_and_foreign_data_are_refused() {
-    let mut cluster = Cluster::new(1, quick());
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn contradictory_options_and_foreign_data_are_refused() {
+    let mut cluster = Cluster::new(1, quick()).await;
     cluster.kill(1);
     let env = Env { disk: Arc::new(cluster.disks[&1].clone()), peers: Some(Arc::new(cluster.wires.clone())), ..Env::real() };
     let start = |change: fn(&mut RaftOptions)| {
@@ -80,7 +80,7 @@ enum Loss {
 
 /// Nodes 1 and 3 commit an entry. If node 3 then forgot it and still took part, nodes 2 and 3 could decide differently.
 async fn nothing_is_decided_twice(loss: Loss) {
-    let mut cluster = Cluster::new(2, quick());
+    let mut cluster = Cluster::new(2, quick()).await;
     cluster.add(3, 0, 1).await.expect("all are well");
     cluster.converge(0).await;
     cluster.kill(3);
@@ -162,7 +162,7 @@ fn start_elsewhere(cluster: &Cluster, node: u64, disk: &SimDisk) -> RaftNode {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn of_two_processes_with_the_same_data_one_takes_part() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(3, 0, 1).await.expect("all are well");
     cluster.converge(0).await;
     let copy = start_elsewhere(&cluster, 3, &cluster.disks[&3].fork());
@@ -180,7 +180,7 @@ async fn of_two_processes_with_the_same_data_one_takes_part() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_node_acknowledged_is_remembered_over_restarts_of_its_peers() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(3, 0, 1).await.expect("all are well");
     cluster.converge(0).await;
     let old = cluster.disks[&3].fork();

@@ -10,7 +10,7 @@ use crate::error::StartError;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_build_that_is_too_old_takes_no_part() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
     cluster.level = 2;
     for node in [1, 2] {
@@ -45,7 +45,7 @@ async fn a_build_that_is_too_old_takes_no_part() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_differs_from_a_majority_stops() {
-    let cluster = Cluster::new(2, quick());
+    let cluster = Cluster::new(2, quick()).await;
     for group in 0..2 {
         cluster.add(1, group, 1).await.expect("healthy");
         cluster.converge(group).await;

@@ -46,7 +46,7 @@ fn voters(cluster: &Cluster, node: u64, group: u32) -> (BTreeSet<NodeId>, BTreeS
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_joins_by_snapshot_under_load_and_replaces_another() {
-    let mut cluster = Cluster::new(1, forgetful());
+    let mut cluster = Cluster::new(1, forgetful()).await;
     cluster.leader(0).await;
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     writers.progress(60).await;
@@ -85,7 +85,7 @@ async fn a_node_joins_by_snapshot_under_load_and_replaces_another() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_and_dead_nodes_are_removed() {
-    let mut cluster = Cluster::new(2, quick());
+    let mut cluster = Cluster::new(2, quick()).await;
     for group in 0..2 {
         cluster.add(1, group, 1).await.expect("healthy");
     }
@@ -120,7 +120,7 @@ async fn leaders_and_dead_nodes_are_removed() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_interrupted_change_is_completed_by_the_next_leader() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
     cluster.join(4);
     change_members(&cluster, 1, 0, &shape(&[1, 2, 3], &[1, 2, 3, 4])).await;
@@ -143,7 +143,7 @@ async fn an_interrupted_change_is_completed_by_the_next_leader() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_operator_chooses_the_leader() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     for to in [2, 3, 1] {
         let begun = Instant::now();
         while cluster.leader(0).await != to {

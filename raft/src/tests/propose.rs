@@ -15,7 +15,7 @@ use crate::queue::Proposal;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_command_is_executed_through_any_node() {
-    let cluster = Cluster::new(2, quick());
+    let cluster = Cluster::new(2, quick()).await;
     let mut total = 0;
     for number in 1..=10 {
         for node in 1..=3 {
@@ -56,7 +56,7 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
     // A leader that has lost its peers for two seconds refuses everything with `NoLeader`. If a stalling machine takes that long, try
     // again.
     let refused = async || {
-        let cluster = Cluster::new(1, Tuning { waiting_max: 4, ..quick() });
+        let cluster = Cluster::new(1, Tuning { waiting_max: 4, ..quick() }).await;
         let leader = cluster.leader(0).await;
         // A leader proposes only once it knows the clocks of a quorum.
         cluster.add(leader, 0, 1).await.expect("healthy");
@@ -88,7 +88,7 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn without_a_leader_the_deadline_gives_a_definite_refusal() {
-    let mut cluster = Cluster::new(1, quick());
+    let mut cluster = Cluster::new(1, quick()).await;
     let written = cluster.add(2, 0, 5).await.expect("a healthy cluster takes commands");
     let term = cluster.term(0);
     cluster.kill(1);
@@ -182,7 +182,7 @@ async fn a_deadline_of_the_machine_gets_a_pulse_without_traffic() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_are_spread_over_the_nodes() {
-    let cluster = Cluster::new(6, Tuning { spread_after: Duration::from_millis(300), ..quick() });
+    let cluster = Cluster::new(6, Tuning { spread_after: Duration::from_millis(300), ..quick() }).await;
     let cluster = Arc::new(cluster);
     let spread = || {
         (0..6).all(|group| (1..=3).filter(|node| cluster.group(*node, group).is_leader()).collect::<Vec<_>>() == [u64::from(group) % 3 + 1])

@@ -12,7 +12,7 @@ use crate::error::ReadError;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_read_on_any_node_shows_what_was_acknowledged_before_it() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
     let (acknowledged, stop) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
     let writer = tokio::spawn({
@@ -42,7 +42,7 @@ async fn a_read_on_any_node_shows_what_was_acknowledged_before_it() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_reads_at_once_share_rounds() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let written = cluster.add(1, 0, 1).await.expect("healthy").position.index;
     let follower = cluster.leader(0).await % 3 + 1;
     let group = cluster.group(follower, 0);
@@ -57,7 +57,7 @@ async fn many_reads_at_once_share_rounds() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_is_cut_off_gives_no_read_point() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
     let old = cluster.leader(0).await;
     cluster.wires.isolate(old);
@@ -74,7 +74,7 @@ async fn a_leader_that_is_cut_off_gives_no_read_point() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn waiting_for_an_index_ends_at_the_deadline() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let index = cluster.add(1, 0, 1).await.expect("healthy").position.index;
     let group = cluster.group(3, 0);
     assert_eq!(group.wait_applied(index, Instant::now() + SOON).await, Ok(()));

@@ -22,7 +22,7 @@ fn files(cluster: &Cluster, node: u64) -> Vec<PathBuf> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_follower_that_missed_everything_catches_up_by_snapshot_under_load() {
-    let mut cluster = Cluster::new(1, forgetful());
+    let mut cluster = Cluster::new(1, forgetful()).await;
     cluster.leader(0).await;
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     writers.progress(20).await;
@@ -54,7 +54,7 @@ async fn a_follower_that_missed_everything_catches_up_by_snapshot_under_load() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn power_cuts_during_installs_leave_a_node_that_can_start() {
-    let mut cluster = Cluster::new(1, forgetful());
+    let mut cluster = Cluster::new(1, forgetful()).await;
     insist(&cluster.group(1, 0), "bulk 300000".to_owned()).await.expect("healthy");
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     for seed in 1..=5 {
@@ -79,7 +79,7 @@ async fn power_cuts_during_installs_leave_a_node_that_can_start() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_snapshot_is_replaced_by_the_older_one_or_by_a_peers() {
-    let mut cluster = Cluster::new(1, forgetful());
+    let mut cluster = Cluster::new(1, forgetful()).await;
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     eventually("two snapshots on node 3", || files(&cluster, 3).len() == 2).await;
     let mut written = writers.stop().await;
@@ -105,7 +105,7 @@ async fn a_damaged_snapshot_is_replaced_by_the_older_one_or_by_a_peers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restart_replays_from_snapshot_and_log() {
-    let mut cluster = Cluster::new(3, forgetful());
+    let mut cluster = Cluster::new(3, forgetful()).await;
     for number in 1..=120 {
         cluster.add(number % 3 + 1, 1, number).await.expect("healthy");
     }
@@ -128,7 +128,7 @@ async fn a_restart_replays_from_snapshot_and_log() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_snapshot_on_demand_and_many_groups_taking_turns() {
-    let cluster = Cluster::new(8, forgetful());
+    let cluster = Cluster::new(8, forgetful()).await;
     // Write until all groups have purged: a snapshot is due after a number of entries, and a log is purged up to the second newest one.
     let begun = Instant::now();
     let purged = || (1..=3).all(|node| (0..8).all(|group| cluster.group(node, group).status().purged_index > 0));
@@ -149,7 +149,7 @@ async fn a_snapshot_on_demand_and_many_groups_taking_turns() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_follower_catches_up_although_snapshots_are_taken_faster_than_it_reads_one() {
-    let mut cluster = Cluster::new(1, forgetful());
+    let mut cluster = Cluster::new(1, forgetful()).await;
     insist(&cluster.group(1, 0), "bulk 80000".to_owned()).await.expect("healthy");
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     let missing = cluster.group(3, 0).applied();
@@ -177,7 +177,7 @@ async fn every_node_keeps_the_log_for_the_backup_until_its_disk_runs_short() {
         is_backed_up: true,
         ..forgetful()
     };
-    let cluster = Cluster::new(1, tuning);
+    let cluster = Cluster::new(1, tuning).await;
     cluster.leader(0).await;
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     let is_over = || cluster.nodes.values().all(|node| node.status().log.segment_bytes > MIB);

@@ -16,9 +16,17 @@ fn reported(cluster: &Cluster, node: u64, group: u32) -> Option<NodeId> {
     cluster.group(node, group).status().leader
 }
 
+/// Fills the disk of `node`, and waits until both that node and `observer` know it.
+async fn fill_disk(cluster: &Cluster, node: u64, observer: u64) {
+    let disk = &cluster.disks[&node];
+    disk.set_capacity(Some(disk.used()));
+    let is_seen = || cluster.group(observer, 0).core.peers.health(node, SOON).is_some_and(|seen| !seen.writable);
+    eventually("two nodes to know of a full disk", || !cluster.nodes[&node].status().writable && is_seen()).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_survivor_without_a_quorum_reports_no_leader() {
-    let mut cluster = Cluster::new(2, quick());
+    let mut cluster = Cluster::new(2, quick()).await;
     let leader = cluster.leader(0).await;
     for node in 1..=3 {
         eventually("all nodes to report the leader", || reported(&cluster, node, 0).is_some()).await;
@@ -43,7 +51,7 @@ async fn a_survivor_without_a_quorum_reports_no_leader() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn followers_of_a_leader_without_a_quorum_report_no_leader() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let leader = cluster.leader(0).await;
     let followers: Vec<u64> = (1..=3).filter(|node| *node != leader).collect();
     // Heartbeats arrive, so no node campaigns. Their answers are lost, so nothing commits.
@@ -55,7 +63,7 @@ async fn followers_of_a_leader_without_a_quorum_report_no_leader() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_is_cut_off_reports_no_leader_and_the_others_do() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let leader = cluster.leader(0).await;
     cluster.wires.isolate(leader);
     eventually("the majority to report another leader", || {
@@ -69,7 +77,7 @@ async fn a_node_that_is_cut_off_reports_no_leader_and_the_others_do() {
 /// Its state is fresh, but commands through it fail.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_cannot_call_the_leader_reports_that() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     while cluster.leader(0).await == 3 {
         let _ = cluster.group(3, 0).transfer_leader(NodeId(1)).await;
     }
@@ -101,7 +109,7 @@ async fn a_leader_with_a_full_disk_keeps_a_group_that_nobody_else_can_lead() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn state_ages_on_a_follower_whose_disk_is_full() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     let leader = cluster.leader(0).await;
     let follower = leader % 3 + 1;
     cluster.add(leader, 0, 1).await.expect("healthy");
@@ -121,7 +129,7 @@ async fn state_ages_on_a_follower_whose_disk_is_full() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn state_ages_where_a_group_has_halted() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     cluster.leader(0).await;
     let halted = || (1..=3).find(|node| cluster.group(*node, 0).status().halted.is_some());
     while halted().is_none() {
@@ -135,37 +143,51 @@ async fn state_ages_where_a_group_has_halted() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_full_disk_makes_impossible_is_refused_at_once() {
-    let cluster = Cluster::new(1, quick());
-    let leader = cluster.leader(0).await;
-    let [full, other] = [leader % 3 + 1, (leader + 1) % 3 + 1];
-    let fill = async |node: u64| {
-        let disk = &cluster.disks[&node];
-        disk.set_capacity(Some(disk.used()));
-        eventually("the leader to know of a full disk", || {
-            !cluster.nodes[&node].status().writable
-                && cluster.group(leader, 0).core.peers.health(node, SOON).is_some_and(|seen| !seen.writable)
-        })
-        .await;
-    };
-    fill(full).await;
-    let begun = Instant::now();
-    cluster.add(full, 0, 1).await.expect("it is forwarded, and the others are a quorum");
-    let read = cluster.group(full, 0).read_barrier(begun + SOON).await;
+    let (read, refused, took) = undisturbed(1, async |cluster| {
+        let leader = cluster.leader(0).await;
+        let [full, other] = [leader % 3 + 1, (leader + 1) % 3 + 1];
+        let has_room = |node: u64| cluster.group(node, 0).status().has_room;
+        fill_disk(cluster, full, leader).await;
+        let begun = Instant::now();
+        cluster.add(full, 0, 1).await.expect("it is forwarded, and the others are a quorum");
+        let read = cluster.group(full, 0).read_barrier(begun + SOON).await;
+        eventually("all nodes to know that two disks have room", || (1..=3).all(has_room)).await;
+        fill_disk(cluster, other, leader).await;
+        let refused = cluster.group(leader, 0).propose(Bytes::from_static(b"+2"), begun + SOON).await;
+        let took = begun.elapsed();
+        eventually("all nodes to know that nothing commits", || !(1..=3).any(has_room)).await;
+        cluster.disks.values().for_each(|disk| disk.set_capacity(None));
+        eventually("all disks to have room", || (1..=3).all(|node| cluster.nodes[&node].status().writable && has_room(node))).await;
+        cluster.add(full, 0, 4).await.expect("it heals by itself");
+        (read, refused, took)
+    })
+    .await;
     assert_eq!(read, Err(ReadError::DiskFull), "the entry cannot come here");
-    assert!(cluster.group(full, 0).status().has_room);
-    fill(other).await;
-    let refused = cluster.group(leader, 0).propose(Bytes::from_static(b"+2"), begun + SOON).await;
     assert_eq!(refused.err(), Some(ProposeError::DiskFull), "one of three disks has room");
-    assert!(begun.elapsed() < SOON / 2, "nobody waited for a deadline");
-    eventually("all nodes to know that nothing commits", || (1..=3).all(|node| !cluster.group(node, 0).status().has_room)).await;
-    cluster.disks.values().for_each(|disk| disk.set_capacity(None));
-    eventually("all disks to have room", || (1..=3).all(|node| cluster.group(node, 0).status().has_room)).await;
-    cluster.add(full, 0, 4).await.expect("it heals by itself");
+    assert!(took < SOON / 2, "nobody waited for a deadline");
+}
+
+/// A node records the start of a peer on its disk before they work together, because that record exposes an old copy of the peer's data.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_without_a_free_byte_accepts_a_restarted_peer_once_it_has_room() {
+    let mut cluster = Cluster::new(1, quick()).await;
+    let leader = cluster.leader(0).await;
+    let [full, restarted] = [leader % 3 + 1, (leader + 1) % 3 + 1];
+    cluster.disks[&full].set_capacity(Some(0));
+    cluster.kill(restarted);
+    cluster.start(restarted);
+    let reachable = |node: u64| cluster.nodes[&node].status().reachable;
+    eventually("both to hear only from the third node", || [full, restarted].map(reachable) == [[NodeId(leader)]; 2]).await;
+    cluster.add(restarted, 0, 1).await.expect("the nodes with room are a quorum");
+    assert!(!reachable(full).contains(&NodeId(restarted)), "the start is not recorded yet");
+    cluster.disks[&full].set_capacity(None);
+    eventually("all nodes to hear from each other", || (1..=3).all(|node| reachable(node).len() == 2)).await;
+    cluster.converge(0).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_detect_where_their_settings_differ() {
-    let cluster = Cluster::new(1, quick());
+    let cluster = Cluster::new(1, quick()).await;
     for (node, fingerprint) in [(1, 7), (2, 7), (3, 9)] {
         cluster.nodes[&node].announce_settings(BTreeMap::from([("secret".to_owned(), fingerprint)]));
     }
