@@ -1,8 +1,10 @@
-//! Queue sessions that have ended. The nodes are those of the simulator, in real time, so that a test can overload or isolate one.
+//! Queue sessions and places that have ended. The nodes are those of the simulator, in real time, so that a test can overload or isolate
+//! one.
 
+use std::ops::Range;
 use std::sync::Arc;
 
-use boxoffice_api::backend::{Caller, Freshness, HoldInput};
+use boxoffice_api::backend::{Backend, Caller, Freshness, HoldInput, Payment, WaitlistInput};
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
 use boxoffice_ledger::plan::SeatIndex;
@@ -34,6 +36,16 @@ fn a_node_that_is_behind_does_not_return_a_session_that_has_ended() {
     in_a_cluster(enter_at_an_isolated_node);
 }
 
+#[test]
+fn a_node_that_is_behind_does_not_return_a_place_that_is_used_up() {
+    in_a_cluster(join_again_at_an_isolated_node);
+}
+
+#[test]
+fn a_node_that_is_behind_does_not_put_a_used_place_on_the_waiting_list() {
+    in_a_cluster(join_the_waiting_list_at_a_node_with_a_full_disk);
+}
+
 fn in_a_cluster(test: impl AsyncFnOnce(&World) + Send + 'static) {
     let _permit = permit();
     let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(|| {
@@ -51,7 +63,7 @@ fn in_a_cluster(test: impl AsyncFnOnce(&World) + Send + 'static) {
 
 /// A cluster without faults.
 fn options() -> Options {
-    let small = Options { nodes: 3, event_groups: 1, events: 1, seats: 4, snapshot_every: 1000, ..Options::draw(1, 0) };
+    let small = Options { nodes: 3, event_groups: 1, events: 1, seats: 4, price: 0, snapshot_every: 1000, ..Options::draw(1, 0) };
     Options { loss: 0, repeat: 0, delay_us: (50, 1_000), disk_us: 500, timers: (300, 1000, 2000), all_ahead_h: 0, ..small }
 }
 
@@ -84,18 +96,70 @@ fn accounts() -> [UserId; 2] {
     [1, 2].map(|number| UserId::new(0, Slot::new(3), number))
 }
 
-async fn enter_at_an_isolated_node(world: &World) {
-    let (event, [ended, open]) = (open_queue(world).await, accounts());
-    enter(world, 3, event, ended).await;
-    let (backend, rng) = (world.look(3, Node::backend).expect("the node runs"), Rng::new(1, "isolated"));
+fn customer(user: UserId) -> Caller {
+    Caller { user, role: Role::Customer }
+}
+
+fn hold_of(seats: Range<u32>) -> HoldInput {
+    let choice = Choice::Chosen { seats: seats.map(SeatIndex).collect(), areas: Vec::new() };
+    HoldInput { choice, expect_total: None, promo: None, sale_round: None, has_entered: true }
+}
+
+/// Lets [`PERSON`] enter with an account, and waits until node 3 knows it.
+async fn enter_at_node_3(world: &World, event: EventId, user: UserId) -> Arc<dyn Backend> {
+    enter(world, 3, event, user).await;
+    let (backend, rng) = (world.look(3, Node::backend).expect("the node runs"), Rng::new(1, "catching up"));
     eventually("the session on node 3", TIMEOUT, async || backend.queue(context(&rng, Freshness::Linearizable), event).await.ok()).await;
+    backend
+}
+
+fn isolate_node_3(world: &World) {
     for other in [1, 2] {
         world.net.cut(3, other);
         world.net.cut(other, 3);
     }
+}
+
+/// Buys all seats through node 1. That ends the session of the account, and uses up the place.
+async fn buy_all(world: &World, event: EventId, user: UserId) {
+    let (backend, rng) = (world.look(1, Node::backend).expect("the node runs"), Rng::new(1, "buying"));
+    let (cx, caller, [holding, paying]) = (|| context(&rng, Freshness::Local), customer(user), [(); 2].map(|()| fresh_request(&rng)));
+    let hold = async || backend.hold(cx(), caller, holding, event, hold_of(0..world.options.seats)).await.ok();
+    let hold = eventually("a hold", TIMEOUT, hold).await.value.hold;
+    let pay = async || backend.pay(cx(), caller, paying, event, hold, "card".to_owned()).await.ok();
+    eventually("a purchase", TIMEOUT, async || pay().await.filter(|paid| matches!(paid.value, Payment::Confirmed(_)))).await;
+}
+
+async fn enter_at_an_isolated_node(world: &World) {
+    let (event, [ended, open]) = (open_queue(world).await, accounts());
+    let behind = enter_at_node_3(world, event, ended).await;
+    isolate_node_3(world);
     enter(world, 1, event, open).await;
-    let answer = backend.enter_queue(context(&rng, Freshness::Local), ended, event, PERSON).await;
+    let answer = behind.enter_queue(context(&Rng::new(1, "isolated"), Freshness::Local), ended, event, PERSON).await;
     assert!(answer.is_err(), "{answer:?}");
+}
+
+async fn join_again_at_an_isolated_node(world: &World) {
+    let (event, [user, _]) = (open_queue(world).await, accounts());
+    let behind = enter_at_node_3(world, event, user).await;
+    isolate_node_3(world);
+    buy_all(world, event, user).await;
+    let answer = behind.join_queue(context(&Rng::new(1, "isolated"), Freshness::Local), event, PERSON).await;
+    assert!(answer.is_err(), "{answer:?}");
+}
+
+/// Such a node receives no entries, but still forwards commands.
+async fn join_the_waiting_list_at_a_node_with_a_full_disk(world: &World) {
+    let (event, [buyer, second]) = (open_queue(world).await, accounts());
+    let behind = enter_at_node_3(world, event, buyer).await;
+    world.disks[&3].set_capacity(Some(world.disks[&3].used()));
+    eventually("a full disk", TIMEOUT, async || world.look(3, |node| node.raft().status().writable).filter(|has_room| !has_room)).await;
+    buy_all(world, event, buyer).await;
+    let (rng, input) = (Rng::new(1, "waiting list"), WaitlistInput { quantity: 1, max_price: None, person: Some(PERSON) });
+    let answer = behind.join_waitlist(context(&rng, Freshness::Local), customer(second), fresh_request(&rng), event, input).await;
+    let current = world.look(1, Node::backend).expect("the node runs");
+    let entries = async || current.waitlists(context(&rng, Freshness::Linearizable), customer(second)).await.ok();
+    assert_eq!(eventually("the entries of the second account", TIMEOUT, entries).await, [], "{answer:?}");
 }
 
 async fn hold_during_an_overload(world: &World) {
@@ -107,11 +171,7 @@ async fn hold_during_an_overload(world: &World) {
     world.look(1, |node| node.overload(world.event_group(event))).expect("the node runs");
     let shed = backend.can_take_hold(event).expect_err("the node is overloaded");
     // Both accounts have a pass.
-    let hold = async |user, request, seat| {
-        let choice = Choice::Chosen { seats: vec![SeatIndex(seat)], areas: Vec::new() };
-        let input = HoldInput { choice, expect_total: None, promo: None, sale_round: None, has_entered: true };
-        backend.hold(cx(), Caller { user, role: Role::Customer }, request, event, input).await
-    };
+    let hold = async |user, request, seat| backend.hold(cx(), customer(user), request, event, hold_of(seat..seat + 1)).await;
     let request = fresh_request(&rng);
     eventually("a hold in the open session", TIMEOUT, async || hold(open, request, 0).await.ok()).await;
     assert_eq!(hold(ended, fresh_request(&rng), 1).await.err(), Some(shed));

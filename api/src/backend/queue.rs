@@ -160,7 +160,7 @@ pub trait Queues: Send + Sync + 'static {
     fn can_mail_queue_code(&self) -> Answer<()>;
     /// Mails the code that proves access to a mailbox. Returns before it is sent.
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> Answer<()>;
-    /// Adds a person to the join list, unless they are in it.
+    /// Adds a person to the join list, unless they have a place that is not used up. Either answer needs a quorum.
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_>;
     /// Lets a person in whose turn has come. The session may belong to another account of theirs, if that one holds seats.
     async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession>;

@@ -203,6 +203,10 @@ impl Queues for Service {
         }
         Joining::Other(Box::pin(async move {
             self.must_have_queue(&cx, event).await?;
+            if !self.lists().get(event).lacks(person) {
+                // This node may be behind: perhaps they have used up their place, and need a new one.
+                self.barrier(cx, self.event_group(event)).await?;
+            }
             match self.place(event, person, self.numbers_of(event, person).await?.as_deref())? {
                 Some(place) => Ok(place),
                 None => self.add_to_batch(&cx, event, person).await,
@@ -346,8 +350,10 @@ impl Service {
         Ok(people.into_iter().enumerate().map(|(at, person)| place_in(queue, person, found.of(at), incarnation)).collect())
     }
 
-    /// The position with which a person joins the event's waiting list; `None` = they have none.
-    pub(super) async fn waitlist_position(&self, event: EventId, person: PersonId) -> Answer<Option<u64>> {
+    /// The position with which a person joins the event's waiting list; `None` = they have none. The ledger trusts it, so a quorum first
+    /// confirms that this node has missed neither their join nor their purchase.
+    pub(super) async fn waitlist_position(&self, cx: Context, event: EventId, person: PersonId) -> Answer<Option<u64>> {
+        self.barrier(cx, self.event_group(event)).await?;
         let numbers = self.numbers_of(event, person).await?.ok_or(Failure::Overloaded(1_000))?;
         Ok(queue_in(&self.seats(event)?.read(), event)?.1.waitlist_position(person, &numbers))
     }

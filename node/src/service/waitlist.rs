@@ -20,11 +20,11 @@ impl Waitlists for Service {
     ) -> Answer<Written<WaitlistView>> {
         self.must_be_open()?;
         let WaitlistInput { quantity, max_price, person } = input;
+        let _permit = self.permit_to_hold(event)?;
         let position = match person {
-            Some(person) => self.waitlist_position(event, person).await?,
+            Some(person) => self.waitlist_position(cx, event, person).await?,
             None => None,
         };
-        let _permit = self.permit_to_hold(event)?;
         let (user, bounds) = (caller.user, self.hold_bounds(cx, caller, event).await?);
         let join = QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price, bounds };
         let (applied, now) = (self.queue_write(cx, None, join).await?, self.times(self.event_group(event)));
