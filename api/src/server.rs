@@ -77,8 +77,9 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
     drop(listener);
     drop(ended);
     ending.send_replace(true);
-    // WebSockets have left their connections' tasks, so the hub waits for them.
-    let _ = tokio::time::timeout(config.drain_timeout, join(api.edge().hub.drain(), ending.closed())).await;
+    // WebSockets have left their connections' tasks, so the hub waits for them. The last requests can still open some.
+    let hub = &api.edge().hub;
+    let _ = tokio::time::timeout(config.drain_timeout, join(hub.drain(), ending.closed()).then(|_| hub.drain())).await;
     Ok(())
 }
 
@@ -97,11 +98,7 @@ impl Connection {
     async fn handshake(&mut self, stream: TcpStream) -> Option<Stream> {
         let config = &self.api.edge().config;
         let Some(tls) = &config.tls else { return Some(Stream::Plain(stream)) };
-        let accepted = tokio::select! {
-            accepted = tokio::time::timeout(config.header_timeout, tls.accept(stream)) => accepted,
-            _ = self.ended.wait_for(|ended| *ended) => return None,
-        };
-        match accepted {
+        match unless_ended(&mut self.ended, tokio::time::timeout(config.header_timeout, tls.accept(stream))).await? {
             Ok(Ok(stream)) => Some(stream),
             Ok(Err(_)) | Err(_) => {
                 self.api.edge().metrics.handshake_failed();
@@ -118,7 +115,8 @@ impl Connection {
         }
         let mut from = from.ip().to_canonical();
         if edge.config.proxy_protocol && edge.limits.is_proxy(from) {
-            let Ok(Ok(client)) = tokio::time::timeout(edge.config.header_timeout, read_client(&mut stream)).await else { return };
+            let header = tokio::time::timeout(edge.config.header_timeout, read_client(&mut stream));
+            let Some(Ok(Ok(client))) = unless_ended(&mut self.ended, header).await else { return };
             from = client.unwrap_or(from);
         }
         // Proxies have thousands of clients, so the limits per address do not apply to them.
@@ -152,6 +150,14 @@ impl Connection {
             let rest = if let Either::Left(_) = ended { edge.config.drain_timeout } else { IDLE_REST };
             let _ = tokio::time::timeout(rest, connection).await;
         }
+    }
+}
+
+/// Performs a step that precedes the first request of a connection. `None` if the server shuts down first.
+async fn unless_ended<T>(ended: &mut watch::Receiver<bool>, step: impl Future<Output = T>) -> Option<T> {
+    tokio::select! {
+        done = step => Some(done),
+        _ = ended.wait_for(|ended| *ended) => None,
     }
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures::StreamExt;
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_tungstenite::connect_async;
@@ -11,7 +11,7 @@ use tokio_tungstenite::connect_async;
 use super::fake::event_id;
 use super::harness::config;
 use super::sockets::{SOON, Server, read_until};
-use crate::config::ApiConfig;
+use crate::config::{ApiConfig, Network};
 
 /// A server that waits for nothing returns within this time. If the machine is too busy for that, a test passes without showing anything.
 const MOMENT: Duration = Duration::from_millis(200);
@@ -60,5 +60,34 @@ async fn the_server_waits_until_every_socket_is_closed() {
     assert!(told.to_text().unwrap().contains("\"bye\""), "{told}");
     assert!(timeout(MOMENT, &mut server.done).await.is_err(), "a socket is still open");
     drop(slow_socket);
+    timeout(SOON, server.done).await.unwrap().unwrap();
+}
+
+#[tokio::test]
+async fn the_server_waits_for_a_socket_that_opens_during_the_shutdown() {
+    let mut server = start().await;
+    let mut request = begin_request(&server).await;
+    server.stop.take().unwrap().send(()).unwrap();
+    timeout(SOON, server.edge.api.edge().hub.drained().wait()).await.unwrap();
+    assert!(timeout(MOMENT, &mut server.done).await.is_err(), "the request has no answer yet");
+    let late_socket = server.edge.api.edge().hub.drained();
+    request.write_all(b"{}").await.unwrap();
+    read_until(&mut request, "").await;
+    assert!(timeout(MOMENT, &mut server.done).await.is_err(), "a socket is still open");
+    drop(late_socket);
+    timeout(SOON, server.done).await.unwrap().unwrap();
+}
+
+#[tokio::test]
+async fn the_server_does_not_wait_for_a_proxy_that_has_sent_nothing() {
+    let (proxies, long) = (vec![Network::parse("127.0.0.1").unwrap()], SOON * 2);
+    let config = ApiConfig { proxies, proxy_protocol: true, drain_timeout: long, header_timeout: long, ..config() };
+    let mut server = Server::start(config).await;
+    let _silent = TcpStream::connect(server.address).await.unwrap();
+    // Connections are accepted in order. The server closes this one, because it has no PROXY header.
+    let mut later = TcpStream::connect(server.address).await.unwrap();
+    later.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
+    let _ = timeout(SOON, later.read_u8()).await.unwrap();
+    server.stop.take().unwrap().send(()).unwrap();
     timeout(SOON, server.done).await.unwrap().unwrap();
 }
