@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
+use anyhow::Context;
 use boxoffice_api::bare_handler::{self, FixedAnswer};
 use boxoffice_ledger::command::Role;
 use bytes::Bytes;
@@ -31,8 +31,6 @@ pub const NUMBER: &str = "################";
 
 /// The timeout of a response.
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// The pause before a request is sent again.
-const RETRY_PAUSE: Duration = Duration::from_millis(50);
 /// The name of the bare handler's threads.
 const BARE: &str = "bare-handler";
 
@@ -245,29 +243,11 @@ async fn repeat_all(callers: &mut Vec<Caller>, until: Instant) -> anyhow::Result
 
 async fn fetch(address: &str, request: &[u8], status: u16) -> anyhow::Result<FixedAnswer> {
     let mut connection = Connection::new(address.to_owned());
-    let body = send(&mut connection, request, status, Bytes::copy_from_slice).await.with_context(|| format!("cannot measure {address}"))?;
+    let body = connection.send(request, status, TIMEOUT, Bytes::copy_from_slice).await?;
     let mut headers = connection.headers();
     // The HTTP library writes these.
     headers.retain(|line| !line.starts_with("date:") && !line.starts_with("content-length:"));
     Ok(FixedAnswer { status, headers, body })
-}
-
-/// Sends a request, and reads the body of a response with the expected `status`. Retries while the cluster is briefly unavailable, as in
-/// an election. The node's figures include the time and the CPU that this takes.
-async fn send<T>(connection: &mut Connection, request: &[u8], status: u16, read: impl FnOnce(&[u8]) -> T) -> anyhow::Result<T> {
-    let mut failed_at = None;
-    loop {
-        let Ok(reply) = connection.exchange(request, TIMEOUT).await else { bail!("no response") };
-        if reply.status == status {
-            return Ok(read(reply.body));
-        }
-        let text = String::from_utf8_lossy(reply.body);
-        match reply.status {
-            503 | 504 if failed_at.get_or_insert_with(Instant::now).elapsed() < TIMEOUT => tokio::time::sleep(RETRY_PAUSE).await,
-            429 => bail!("got status 429: {text}; check that this machine is in trusted_networks"),
-            other => bail!("got status {other}: {text}"),
-        }
-    }
 }
 
 /// A connection and the request that it repeats.
@@ -294,7 +274,7 @@ impl Caller {
             if let Some((at, varied)) = &self.varied {
                 varied.write(&mut self.request, *at, self.numbers.replace(self.numbers.get().wrapping_add(1)));
             }
-            send(&mut self.connection, &self.request, self.status, |_| ()).await?;
+            self.connection.send(&self.request, self.status, TIMEOUT, |_| ()).await?;
             times.record(u64::try_from(since.elapsed().as_micros())?)?;
         }
     }
@@ -383,28 +363,11 @@ impl Compared {
 
 #[cfg(test)]
 mod tests {
-    use tokio::io::{AsyncReadExt, AsyncWriteExt};
-
     use super::*;
 
     #[test]
     fn the_bare_handler_gets_the_same_request_at_its_own_path() {
         let request = format!("POST /event/e/hold HTTP/1.1\r\nIdempotency-Key: {NUMBER}\r\n\r\n{{}}");
         assert_eq!(at_root(&request), format!("POST / HTTP/1.1\r\nIdempotency-Key: {NUMBER}\r\n\r\n{{}}"));
-    }
-
-    #[tokio::test]
-    async fn an_election_does_not_end_a_comparison_but_a_wrong_status_does() {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let mut connection = Connection::new(listener.local_addr().unwrap().to_string());
-        tokio::spawn(async move {
-            let (mut stream, _) = listener.accept().await.unwrap();
-            for status in [503, 504, 200, 404] {
-                stream.read_u8().await.unwrap();
-                stream.write_all(format!("HTTP/1.1 {status} X\r\ncontent-length: 3\r\n\r\n{status}").as_bytes()).await.unwrap();
-            }
-        });
-        assert_eq!(send(&mut connection, b"?", 200, <[u8]>::to_vec).await.unwrap(), b"200");
-        assert_eq!(send(&mut connection, b"?", 200, |_| ()).await.unwrap_err().to_string(), "got status 404: 404");
     }
 }

@@ -2,11 +2,12 @@
 //! response, only the status line, `connection`, `content-length` and the body are parsed.
 
 use std::io;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use anyhow::bail;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 /// Bytes read at a time.
 const READ_BYTES: usize = 16 * 1024;
@@ -14,6 +15,8 @@ const READ_BYTES: usize = 16 * 1024;
 const HEAD_BYTES_MAX: usize = 64 * 1024;
 /// The timeout of connecting.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The pause before a request is sent again.
+const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// Why there is no response.
 #[derive(Debug, PartialEq, Eq)]
@@ -64,6 +67,27 @@ impl Connection {
             _ => {
                 self.stream = None;
                 Err(Lost::NoAnswer)
+            }
+        }
+    }
+
+    /// Sends a request, and passes the body of the response to `read`. Repeats the request for up to `time_limit` while the cluster is
+    /// unavailable, as in an election, so it must be idempotent.
+    ///
+    /// # Errors
+    /// If there is no response within `time_limit`, or it does not have this `status`.
+    pub async fn send<T>(&mut self, request: &[u8], status: u16, time_limit: Duration, read: impl FnOnce(&[u8]) -> T) -> anyhow::Result<T> {
+        let mut failed_at = None;
+        loop {
+            let (other, text) = match self.exchange(request, time_limit).await {
+                Ok(reply) if reply.status == status => return Ok(read(reply.body)),
+                Ok(reply) => (reply.status, String::from_utf8_lossy(reply.body).into_owned()),
+                Err(_) => bail!("no response from {}", self.address),
+            };
+            match other {
+                503 | 504 if failed_at.get_or_insert_with(Instant::now).elapsed() < time_limit => sleep(RETRY_PAUSE).await,
+                429 => bail!("{} returned 429: {text}; check that this machine is in trusted_networks", self.address),
+                _ => bail!("{} returned {other}: {text}", self.address),
             }
         }
     }
@@ -208,5 +232,22 @@ mod tests {
         assert_eq!(text_field(body, "nothing"), None);
         assert_eq!(number_field(br#"{"number":8123456,"early":true}"#, "number"), Some(8_123_456));
         assert_eq!(number_field(body, "id"), None, "it is a text");
+    }
+
+    #[tokio::test]
+    async fn an_election_does_not_end_a_benchmark_but_a_wrong_status_does() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let mut connection = Connection::new(listener.local_addr().unwrap().to_string());
+        tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            for status in [503, 504, 200, 404] {
+                stream.read_u8().await.unwrap();
+                stream.write_all(format!("HTTP/1.1 {status} X\r\ncontent-length: 3\r\n\r\n{status}").as_bytes()).await.unwrap();
+            }
+        });
+        let time_limit = Duration::from_secs(60);
+        assert_eq!(connection.send(b"?", 200, time_limit, <[u8]>::to_vec).await.unwrap(), b"200");
+        let error = connection.send(b"?", 200, time_limit, |_| ()).await.unwrap_err().to_string();
+        assert!(error.ends_with("returned 404: 404"), "{error}");
     }
 }

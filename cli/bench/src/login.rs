@@ -142,11 +142,7 @@ async fn post(connection: &mut Connection, address: &str, path: &str, body: &str
         "POST {path} HTTP/1.1\r\nHost: {address}\r\nContent-Type: application/json\r\nIdempotency-Key: {key:032x}\r\n\
          Content-Length: {length}\r\n\r\n{body}"
     );
-    match connection.exchange(request.as_bytes(), TIMEOUT).await {
-        Ok(reply) if reply.status == status => Ok(()),
-        Ok(reply) => bail!("POST {path} returned {}; check that this machine is in trusted_networks", reply.status),
-        Err(_) => bail!("no response from {address}"),
-    }
+    connection.send(request.as_bytes(), status, TIMEOUT, |_| ()).await.with_context(|| format!("POST {path} failed"))
 }
 
 /// Logs in repeatedly, each time to another account.

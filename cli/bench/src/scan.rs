@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
+use anyhow::Context;
 use boxoffice_ledger::command::Role;
 use clap::Args;
 use hdrhistogram::Histogram;
@@ -128,11 +128,8 @@ impl Gate {
                  Content-Length: {length}\r\n\r\n{body}"
             );
             let since = Instant::now();
-            match connection.exchange(request.as_bytes(), TIMEOUT).await {
-                Ok(reply) if reply.status == 200 => times.record(u64::try_from(since.elapsed().as_micros())?)?,
-                Ok(reply) => bail!("POST /scan returned {}: {}", reply.status, String::from_utf8_lossy(reply.body)),
-                Err(_) => bail!("no response from {address}"),
-            }
+            connection.send(request.as_bytes(), 200, TIMEOUT, |_| ()).await.context("POST /scan failed")?;
+            times.record(u64::try_from(since.elapsed().as_micros())?)?;
         }
         Ok(times)
     }
