@@ -58,6 +58,7 @@ async fn only_people_who_entered_can_hold_seats() {
     assert_eq!(enter(&there).await["pass"], session["pass"], "entering again changes nothing");
     let held = there.hold(&session, &[0]).await.expect(201);
     assert_eq!(there.join().await["number"], 0, "during the session, another device finds the same place");
+    let _ = buyer(1).get(&format!("{}/entry?consistency=linearizable", queue.path())).await.expect(200);
     let _ = there.with(buyer(1)).enter().await.problem(409, "wrong_state");
     let _ = shop::hold(&fan.client, &queue.event, &[1]).await.problem(403, "admission_required");
     let other = queue.person(buyer(2), "ben").await;
@@ -176,20 +177,22 @@ async fn places_survive_a_crash_and_the_loss_of_a_list() {
     let raft = RaftTuning { snapshot_entries: 20, keep_entries: 10, ..Options::default().raft };
     let cluster = Cluster::start(Options { raft, ..Options::default() }).expect("the cluster starts");
     let queue = Queue::open(&cluster.client(1, Role::Coordinator), 4, || at_second(3600)).await;
-    let mut fans = Vec::new();
+    let (mut fans, mut numbers) = (Vec::new(), Vec::new());
     // Each join is an entry of its own, so the group takes snapshots.
     for number in 0..60 {
         let fan = queue.person(cluster.client(number % 3 + 1, Role::Customer), &format!("fan {number}")).await;
-        assert_eq!(fan.join().await["number"], number);
+        numbers.push(fan.join().await["number"].as_u64().expect("a number"));
         fans.push(fan);
     }
+    // A join that is sent again after an election can take two numbers.
+    assert!(numbers[0] == 0 && numbers.is_sorted_by(|before, after| before < after), "{numbers:?}");
     (1..=3).for_each(|node| cluster.kill(node));
     std::fs::remove_dir_all(cluster.config(3).with_file_name("data").join("queues")).expect("the list was there");
     (1..=3).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready again");
     for number in [0, 31, 59] {
         for node in 1..=3 {
-            assert_eq!(fans[number].at(&cluster.url(node)).join().await["number"], number, "node {node}");
+            assert_eq!(fans[number].at(&cluster.url(node)).join().await["number"], numbers[number], "node {node}");
         }
     }
     // If no node has the list any more, nobody's place is known. But people can join again.
@@ -200,6 +203,6 @@ async fn places_survive_a_crash_and_the_loss_of_a_list() {
     (1..=3).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready again");
     let again = fans[0].join().await;
-    assert!(again["number"].as_u64() >= Some(60), "{again}");
+    assert!(again["number"].as_u64() > numbers.last().copied(), "{again}");
     assert_eq!(fans[0].at(&cluster.url(2)).join().await["number"], again["number"]);
 }

@@ -39,7 +39,8 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
         assert!(message.contains(words), "{words:?} is missing in {message}");
     }
     let _ = shop::hold(&buyer(1), &event, &[0]).await.problem(409, "seat_unavailable");
-    assert_eq!(ben.get(&path).await.expect(200)["position"], 1, "the next person goes on waiting");
+    let waiting = ben.get(&format!("{path}?consistency=linearizable")).await.expect(200);
+    assert_eq!(waiting["position"], 1, "the next person goes on waiting");
     let lists = ada.get("/user/waitlist?consistency=linearizable").await.expect(200);
     let offer = &lists["data"][0]["offer"];
     let paid = shop::pay(&ada, &event, &shop::id(offer)).await;

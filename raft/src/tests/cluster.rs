@@ -309,12 +309,13 @@ pub async fn add_once(group: &Group, number: u64) -> Result<Committed, ProposeEr
     insist(group, format!("+{number} {}", KEYS.fetch_add(1, Ordering::SeqCst))).await
 }
 
-/// Retries a command while there is no leader, or if its outcome is unknown. On a machine that stalls, there are elections without a fault.
+/// Retries a command while there is no leader, or if its outcome is unknown. On a machine that stalls, there are elections without a fault,
+/// and a leader briefly does not know which disks have room.
 pub async fn insist(group: &Group, command: String) -> Result<Committed, ProposeError> {
     let begun = Instant::now();
     loop {
         match group.propose(Bytes::from(command.clone()), Instant::now() + SOON).await {
-            Err(ProposeError::Unknown | ProposeError::NoLeader) if begun.elapsed() < SOON => {}
+            Err(ProposeError::Unknown | ProposeError::NoLeader | ProposeError::DiskFull) if begun.elapsed() < SOON => {}
             outcome => return outcome,
         }
         tokio::time::sleep(Duration::from_millis(20)).await;

@@ -152,7 +152,11 @@ async fn a_forward_lost_before_it_was_sent_is_tried_again() {
             let group = group.clone();
             async move { group.propose(Bytes::from_static(b"+7"), Instant::now() + SOON).await }
         });
-        let short = group.propose(Bytes::from_static(b"+100"), Instant::now() + Duration::from_millis(150)).await;
+        // The outcome is unknown if the deadline passes during an attempt to send.
+        let (mut short, begun) = (Err(ProposeError::Unknown), Instant::now());
+        while short == Err(ProposeError::Unknown) && begun.elapsed() < SOON / 4 {
+            short = group.propose(Bytes::from_static(b"+100"), Instant::now() + Duration::from_millis(150)).await;
+        }
         cluster.wires.heal();
         (short, waiting.await.expect("no panic"))
     })

@@ -181,8 +181,11 @@ async fn every_node_keeps_the_log_for_the_backup_until_its_disk_runs_short() {
     cluster.leader(0).await;
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     let is_over = || cluster.nodes.values().all(|node| node.status().log.segment_bytes > MIB);
-    eventually("logs above their limit", is_over).await;
     let status = |node| cluster.group(node, 0).status();
+    // This takes thousands of entries, so a fixed timeout would fail on a slow machine.
+    while !is_over() && (1..=3).all(|node| status(node).purged_index == 0) {
+        writers.progress(20).await;
+    }
     let kept = || (1..=3).all(|node| status(node).purged_index == 0 && status(node).kept_for_backup > 0);
     assert!(kept(), "nothing is in the backup yet");
     (1..=3).for_each(|node| cluster.group(node, 0).keep_entries_after(Some(100)));

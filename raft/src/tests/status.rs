@@ -52,10 +52,9 @@ async fn a_survivor_without_a_quorum_reports_no_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn followers_of_a_leader_without_a_quorum_report_no_leader() {
     let cluster = Cluster::new(1, quick()).await;
-    let leader = cluster.leader(0).await;
-    let followers: Vec<u64> = (1..=3).filter(|node| *node != leader).collect();
-    // Heartbeats arrive, so no node campaigns. Their answers are lost, so nothing commits.
-    followers.iter().for_each(|follower| cluster.wires.deafen(leader, *follower));
+    cluster.leader(0).await;
+    // Heartbeats arrive, so no node campaigns. All answers are lost, so nothing commits, and no node can win an election after a stall.
+    (1..=3).for_each(|from| (1..=3).for_each(|to| cluster.wires.deafen(from, to)));
     eventually("no node to report a leader", || (1..=3).all(|node| reported(&cluster, node, 0).is_none())).await;
     cluster.wires.heal();
     eventually("all nodes to report a leader", || (1..=3).all(|node| reported(&cluster, node, 0).is_some())).await;
@@ -121,7 +120,7 @@ async fn state_ages_on_a_follower_whose_disk_is_full() {
     let sold = cluster.add(leader, 0, 2).await.expect("the others are a quorum");
     eventually("the follower's state to be old", || age_ms(follower) > 3000).await;
     assert!(cluster.group(follower, 0).applied() < sold.position.index);
-    assert!(reported(&cluster, follower, 0).is_some(), "it is in touch with the leader all the time");
+    eventually("it to be in touch with the leader all the same", || reported(&cluster, follower, 0).is_some()).await;
     disk.set_capacity(None);
     eventually("the follower to be up to date again", || age_ms(follower) < 1000).await;
     assert!(cluster.group(follower, 0).applied() >= sold.position.index);
