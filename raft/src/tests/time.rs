@@ -1,5 +1,6 @@
 //! Timestamps: an effect has a later stamp than its cause, and a group that is ahead does not affect the others.
 
+use boxoffice_cluster_config::ids::NodeId;
 use bytes::Bytes;
 use tokio::time::Instant;
 
@@ -7,16 +8,27 @@ use super::cluster::{SOON, eventually, undisturbed};
 use crate::env::Lane;
 use crate::group::Group;
 use crate::peers::CallError;
-use crate::proto::{self, refused::Reason, reply, request};
+use crate::proto::{self, forward_outcome::Result as Outcome, refused::Reason, reply, request};
 use crate::state_machine::Stamp;
 
 const HOUR_US: u64 = 3_600_000_000;
 
-/// Forwards a command to a group's leader. The command depends on an entry with this stamp.
+/// Forwards a command to a group's leader. The command depends on an entry with this stamp. Tries again while the leader has no contact
+/// with a quorum, as after a stall.
 async fn forward(group: &Group, leader: u64, after_us: u64) -> Result<reply::Body, CallError> {
     let command = proto::ForwardedCommand { command: Bytes::from_static(b"+10"), deadline_ms: 30_000, ..Default::default() };
     let body = request::Body::Forward(proto::Forward { commands: vec![command], after_us });
-    group.core.peers.call(leader, group.id().0, Lane::Data, body, SOON).await
+    loop {
+        match group.core.peers.call(leader, group.id().0, Lane::Data, body.clone(), SOON).await {
+            Ok(reply::Body::Forwarded(reply)) if reply.outcomes[0].result() == Outcome::NoLeader => {
+                eventually("a leader with a quorum", || group.status().leader.is_some()).await;
+                if group.status().leader != Some(NodeId(leader)) {
+                    return Ok(reply::Body::Forwarded(reply));
+                }
+            }
+            other => return other,
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
