@@ -59,6 +59,7 @@ async fn a_replica_that_differs_from_a_majority_stops() {
         eventually("the others to see it too", || status(node, 0).digest_mismatches > 0).await;
         assert_eq!((status(node, 0).halted, status(node, 1).digest_mismatches), (None, 0));
     }
+    eventually("a healthy node to lead", || status(1, 0).leader.is_some_and(|leader| leader.0 != 3)).await;
     cluster.add(1, 0, 3).await.expect("the others are a majority");
     cluster.add(3, 1, 4).await.expect("other groups go on");
 }
