@@ -88,15 +88,11 @@ impl Api {
     }
 
     /// The state that all routes share.
-    #[must_use]
     pub fn edge(&self) -> &Arc<Edge> {
         &self.edge
     }
 
     /// Issues an access token for this caller that belongs to no session. A development cluster prints such tokens.
-    ///
-    /// # Errors
-    /// If the cryptographic library refuses to sign.
     pub fn issue_token(&self, caller: Caller, ttl: Duration) -> Result<String, KeyError> {
         self.edge.tokens.issue(caller, ttl, self.edge.config.now_us())
     }

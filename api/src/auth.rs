@@ -108,17 +108,11 @@ impl Tokens {
 
     /// Issues a token for this caller, signed with the key for holders of the cluster's secret. It is valid for `ttl` from `now_us`
     /// (microseconds since the Unix epoch). The account need not exist.
-    ///
-    /// # Errors
-    /// If the cryptographic library refuses to sign.
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
         self.sign(&self.standing, &Grant { caller, version: None, session: None }, ttl, now_us)
     }
 
     /// Issues a token of a session, signed with the newest key.
-    ///
-    /// # Errors
-    /// If the cryptographic library refuses to sign.
     pub fn grant(&self, grant: &Grant, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
         let ring = Arc::clone(&self.ring.read());
         self.sign(ring.newest(), grant, ttl, now_us)
@@ -145,7 +139,6 @@ impl Tokens {
     }
 
     /// The grant of a token at `now_us`. `None` if the token is malformed, expired, not valid yet, or not from this cluster.
-    #[must_use]
     pub fn check(&self, token: &str, now_us: u64) -> Option<Grant> {
         if token.is_empty() || token.len() > TOKEN_BYTES_MAX {
             return None;
@@ -173,9 +166,6 @@ impl Tokens {
     }
 
     /// Signs a text with the newest key. Returns the id of the key and the signature in base64url.
-    ///
-    /// # Errors
-    /// If the cryptographic library refuses to sign.
     pub fn sign_text(&self, text: &[u8]) -> Result<String, KeyError> {
         let ring = Arc::clone(&self.ring.read());
         let key = ring.newest();
@@ -183,7 +173,6 @@ impl Tokens {
     }
 
     /// The public keys, as `GET /.well-known/jwks.json` lists them.
-    #[must_use]
     pub fn public_keys(&self) -> Vec<Value> {
         let ring = Arc::clone(&self.ring.read());
         ring.keys().chain([&self.standing]).map(SigningKey::public).collect()
@@ -216,7 +205,6 @@ impl Tokens {
 pub const ROLES: [Role; 6] = [Role::Guest, Role::Customer, Role::Gate, Role::Coordinator, Role::Operator, Role::Admin];
 
 /// The role with this name.
-#[must_use]
 pub fn role_of(name: &str) -> Option<Role> {
     ROLES.into_iter().find(|&role| json::role(role) == name)
 }

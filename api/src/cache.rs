@@ -14,7 +14,6 @@ pub struct Cache<K, V> {
 
 impl<K: Hash + Eq + Copy, V: Clone> Cache<K, V> {
     /// An empty cache for at most `most` entries.
-    #[must_use]
     pub fn new(most: usize) -> Self {
         Self { inner: RwLock::new((HashMap::new(), HashMap::new())), most }
     }

@@ -13,7 +13,6 @@ const LINE_BYTES_MAX: usize = 75;
 const USUAL_DURATION: Millis = Millis::from_mins(3 * 60);
 
 /// The calendar of one event.
-#[must_use]
 pub fn entry(view: &EventView) -> String {
     let event = &view.event;
     let mut out = String::with_capacity(1024);

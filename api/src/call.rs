@@ -59,7 +59,6 @@ pub struct Params(Vec<(&'static str, String)>);
 
 impl Params {
     /// The value of a parameter; "" if the path has no such parameter.
-    #[must_use]
     pub fn get(&self, name: &str) -> &str {
         self.0.iter().find(|(key, _)| *key == name).map_or("", |(_, value)| value)
     }
@@ -92,20 +91,17 @@ impl Call {
     }
 
     /// The context of a read. Its freshness is `default` unless the client requested another.
-    #[must_use]
     pub fn fresh(&self, default: Freshness) -> Context {
         let freshness = self.freshness.unwrap_or(default);
         Context { deadline: self.deadline, freshness, from: Some(self.address), request: self.tag, grant: self.grant }
     }
 
     /// The context of a write, or of a read for which any state is recent enough.
-    #[must_use]
     pub fn context(&self) -> Context {
         self.fresh(Freshness::Local)
     }
 
     /// A parameter of the path, percent-decoded.
-    #[must_use]
     pub fn param(&self, name: &str) -> &str {
         self.params.get(name)
     }
@@ -119,7 +115,6 @@ impl Call {
     }
 
     /// A parameter of the query.
-    #[must_use]
     pub fn asked(&self, name: &str) -> Option<&str> {
         self.query.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
@@ -175,21 +170,18 @@ impl Call {
     }
 
     /// Whether the client already has the version with this ETag.
-    #[must_use]
     pub fn has_tag(&self, tag: &[u8]) -> bool {
         has_tag(&self.parts.headers, tag)
     }
 }
 
 /// Whether `If-None-Match` lists this ETag, in any content coding.
-#[must_use]
 pub fn has_tag(headers: &HeaderMap, tag: &[u8]) -> bool {
     let Some(tags) = headers.get(header::IF_NONE_MATCH) else { return false };
     tags.as_bytes().split(|&byte| byte == b',').any(|one| plain_tag(one.trim_ascii()) == plain_tag(tag))
 }
 
 /// Parses a number in its canonical form: digits only, without leading zeros.
-#[must_use]
 pub fn number<T: FromStr + ToString>(text: &str) -> Option<T> {
     text.parse().ok().filter(|number: &T| number.to_string() == text)
 }
@@ -198,7 +190,6 @@ pub fn number<T: FromStr + ToString>(text: &str) -> Option<T> {
 pub const BEARER: HeaderValue = HeaderValue::from_static("Bearer");
 
 /// 401 with the challenge that HTTP requires.
-#[must_use]
 pub fn unauthenticated() -> HttpProblem {
     HttpProblem::new(Code::Unauthenticated, "Send a valid access token.").header(header::WWW_AUTHENTICATE, BEARER)
 }

@@ -83,7 +83,6 @@ impl Data {
 
 impl ChangeOut {
     /// The message of a change. `None` for internal changes.
-    #[must_use]
     pub fn new(view: &ChangeView) -> Option<Self> {
         Some(Self {
             id: Text(view.id),
@@ -97,20 +96,17 @@ impl ChangeOut {
 }
 
 /// The message of a change as JSON text. Empty for internal changes.
-#[must_use]
 pub fn message(view: &ChangeView) -> Vec<u8> {
     ChangeOut::new(view).and_then(|out| serde_json::to_vec(&out).ok()).unwrap_or_default()
 }
 
 /// A message without data, to test a webhook.
-#[must_use]
 pub fn test_message(id: &str, at: boxoffice_ledger::time::Timestamp) -> Vec<u8> {
     let message = serde_json::json!({"id": id, "type": TEST_KIND, "created_at": Rfc3339(at).to_string(), "event": null, "data": {}});
     message.to_string().into_bytes()
 }
 
 /// The message that some changes of a group are no longer available: clients must read its events again.
-#[must_use]
 pub fn gap_message(id: &str, after: ChangeId, next: ChangeId, at: boxoffice_ledger::time::Timestamp) -> Vec<u8> {
     let data = serde_json::json!({"group": after.group, "after": after.to_string(), "resumed_after": next.to_string()});
     let message = serde_json::json!({"id": id, "type": GAP_KIND, "created_at": Rfc3339(at).to_string(), "event": null, "data": data});

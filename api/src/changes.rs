@@ -47,7 +47,6 @@ pub const KINDS: [&str; 35] = [
 pub struct Kind;
 
 /// The type of a change. `None` for internal changes.
-#[must_use]
 pub fn kind(change: &Change) -> Option<&'static str> {
     Some(match change {
         Change::CatalogEvent { what, .. } => match what {
@@ -111,7 +110,6 @@ fn order_kind(state: OrderState) -> &'static str {
 }
 
 /// The event that a change belongs to.
-#[must_use]
 pub fn event(change: &Change) -> Option<EventId> {
     match change {
         Change::CatalogEvent { event, .. }
@@ -128,7 +126,6 @@ pub fn event(change: &Change) -> Option<EventId> {
 }
 
 /// Whether a filter of these types includes this one. An empty filter includes every type.
-#[must_use]
 pub fn wants(types: &[String], kind: &str) -> bool {
     types.is_empty() || types.iter().any(|wanted| wanted == kind)
 }

@@ -119,14 +119,12 @@ impl Check {
 }
 
 /// Parses an RFC 3339 time with its offset from UTC.
-#[must_use]
 pub fn moment(text: &str) -> Option<Timestamp> {
     let at: jiff::Timestamp = text.parse().ok()?;
     u64::try_from(at.as_microsecond()).ok().map(Timestamp)
 }
 
 /// Parses an RFC 3339 time, or a day such as `2026-07-19`.
-#[must_use]
 pub fn moment_or_day(text: &str) -> Option<Bound> {
     if text.len() != "2026-07-19".len() {
         return moment(text).map(Bound::Moment);
@@ -136,7 +134,6 @@ pub fn moment_or_day(text: &str) -> Option<Bound> {
 
 /// Parses a day as people write it: `2027-05-01`, `1.5.2027`, and with slashes if it is clear which number is the month. Returns its
 /// midnight in UTC.
-#[must_use]
 pub fn written_day(text: &str) -> Option<Timestamp> {
     if let Some(Bound::Day(midnight)) = moment_or_day(text) {
         return Some(midnight);
@@ -155,7 +152,6 @@ pub fn written_day(text: &str) -> Option<Timestamp> {
 }
 
 /// Normalises an e-mail address: trimmed, in lower case. `None` if it cannot be an address.
-#[must_use]
 pub fn email(text: &str) -> Option<String> {
     let email = text.trim().to_lowercase();
     let (local, domain) = email.rsplit_once('@')?;
@@ -171,7 +167,6 @@ pub fn email(text: &str) -> Option<String> {
 
 /// The mailbox behind a normalised e-mail address, as far as that is known: the text after a plus sign is a label that its owner chooses,
 /// Gmail ignores dots, and all spellings of an internationalised domain have one ASCII form. Other texts stay as they are.
-#[must_use]
 pub fn mailbox(email: &str) -> String {
     let Some((local, domain)) = email.rsplit_once('@') else { return email.to_owned() };
     // Phone numbers begin with a plus sign.

@@ -139,7 +139,6 @@ impl Client {
     }
 
     /// The same client with this access token.
-    #[must_use]
     pub fn with_token(&self, token: &str) -> Self {
         Self { token: Some(token.to_owned()), ..self.clone() }
     }
@@ -159,17 +158,11 @@ impl Client {
     }
 
     /// Reads a path.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn get(&self, path: &str) -> Result<Value, ClientError> {
         self.with_optional_token(async |client| client.call(Method::GET, path, None, None).await).await
     }
 
     /// Reads a path. Returns the body as it was sent: it may not be JSON, or signed.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn get_bytes(&self, path: &str) -> Result<Bytes, ClientError> {
         let received = self.with_optional_token(async |client| client.send(Method::GET, path, None, None).await).await?;
         Ok(received.bytes)
@@ -186,25 +179,16 @@ impl Client {
     }
 
     /// Posts to a path with an idempotency key.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn post(&self, path: &str, body: &Value, key: &str) -> Result<Value, ClientError> {
         self.call(Method::POST, path, Some(body.to_string().into_bytes()), Some(key)).await
     }
 
     /// Creates a performer and returns its id.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn create_performer(&self, name: &str, genre: &str, key: &str) -> Result<String, ClientError> {
         id_of(&self.post("/performer", &json!({"name": name, "genre": genre}), key).await?)
     }
 
     /// Creates a venue and returns its id.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn create_venue(&self, name: &str, city: &str, country: &str, time_zone: &str, key: &str) -> Result<String, ClientError> {
         let body = json!({"name": name, "city": city, "country": country, "time_zone": time_zone});
         id_of(&self.post("/venue", &body, key).await?)
@@ -227,18 +211,12 @@ impl Client {
     }
 
     /// Generates a seating plan with an exact capacity for a venue. `shape` is `bowl` for a stadium, or `hall`.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn order_plan(&self, venue: &str, shape: &str, name: &str, capacity: u32, key: &str) -> Result<VenuePlan, ClientError> {
         let order = json!({shape: {"name": name, "capacity": capacity}});
         self.upload_plan(venue, order.to_string().into_bytes(), None, key).await
     }
 
     /// Creates an event. It is published and on sale, unless its prices or dates prevent that.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn create_event(&self, event: &EventOrder, key: &str) -> Result<CreatedEvent, ClientError> {
         let moment = |us: u64| i64::try_from(us).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok()).map(|at| at.to_string());
         let body = json!({
@@ -360,7 +338,6 @@ fn text_of(answer: &Value, field: &str) -> Result<String, ClientError> {
 }
 
 /// Quotes a text as JSON, for the commands that write a few lines of JSON themselves.
-#[must_use]
 pub fn json_text(text: &str) -> String {
     Value::from(text).to_string()
 }

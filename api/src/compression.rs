@@ -81,7 +81,6 @@ fn hash(parts: &[&[u8]]) -> u64 {
 }
 
 /// An ETag without the suffix for its content coding.
-#[must_use]
 pub fn plain_tag(tag: &[u8]) -> &[u8] {
     let tag = tag.strip_prefix(b"W/").unwrap_or(tag);
     let inner = tag.strip_prefix(b"\"").and_then(|tag| tag.strip_suffix(b"\"")).unwrap_or(tag);
@@ -99,7 +98,6 @@ pub enum Coding {
 
 impl Coding {
     /// Its name in `Content-Encoding`. `None` for identity.
-    #[must_use]
     pub fn header(self) -> Option<HeaderValue> {
         match self {
             Self::Identity => None,
@@ -119,7 +117,6 @@ impl Coding {
     }
 
     /// The coding that the client rates highest. Zstandard is preferred to gzip if both have the same rating.
-    #[must_use]
     pub fn asked(headers: &HeaderMap) -> Self {
         let Some(text) = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()) else { return Self::Identity };
         let (mut zstd, mut gzip, mut any) = (None, None, 0);
@@ -140,7 +137,6 @@ impl Coding {
     }
 
     /// Compresses a body. `None` if it is too short or would not get smaller.
-    #[must_use]
     pub fn pack(self, body: &[u8]) -> Option<Bytes> {
         if body.len() < PACKED_BYTES_MIN {
             return None;

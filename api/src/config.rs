@@ -61,7 +61,6 @@ pub struct ApiConfig {
 
 impl ApiConfig {
     /// The defaults for a cluster with this name and secret.
-    #[must_use]
     pub fn new(cluster_id: impl Into<String>, secret: [u8; 32]) -> Self {
         Self {
             cluster_id: cluster_id.into(),
@@ -92,7 +91,6 @@ impl ApiConfig {
     }
 
     /// The current time, in microseconds since the Unix epoch.
-    #[must_use]
     pub fn now_us(&self) -> u64 {
         (self.clock)()
     }
@@ -154,7 +152,6 @@ pub struct Network {
 
 impl Network {
     /// Parses `address/bits`, or an address alone.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let (base, bits) = match text.split_once('/') {
             Some((base, bits)) => (base.parse().ok()?, Some(bits.parse::<u8>().ok()?)),
@@ -165,7 +162,6 @@ impl Network {
         (bits <= widest).then_some(Self { base, bits })
     }
 
-    #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
         match (self.base, address.to_canonical()) {
             (IpAddr::V4(base), IpAddr::V4(address)) => {

@@ -65,14 +65,12 @@ impl Place {
 
 impl Connections {
     /// Limits for a listener with at most `most` connections.
-    #[must_use]
     pub fn new(most: usize) -> Arc<Self> {
         let (places, draws) = (Mutex::default(), AtomicUsize::new(0));
         Arc::new(Self { places, most, draws, addresses: Shares::new(ADDRESS_MAX), networks: Shares::new(NETWORK_MAX) })
     }
 
     /// Takes a slot for a new connection. If all are in use, a connection that has been idle for long is closed. `None` if all are busy.
-    #[must_use]
     pub fn take(self: &Arc<Self>) -> Option<Place> {
         let mut places = self.places.lock();
         if places.len() >= self.most {
@@ -86,7 +84,6 @@ impl Connections {
 
     /// Counts a connection for its address and network. If one of them is at its limit, its connection that has been idle the longest is
     /// closed to make room: thousands of phones share the addresses of their carrier. `None` if none of them is idle.
-    #[must_use]
     pub fn take_share(&self, place: &Place, address: IpAddr) -> Option<(Share, Share)> {
         let (own, around) = (household(address), network(address));
         let shares = match self.addresses.take(own) {
@@ -244,13 +241,11 @@ pub struct Share(Arc<Shares>, IpAddr);
 
 impl Shares {
     /// At most `most` items for each address.
-    #[must_use]
     pub fn new(most: u32) -> Arc<Self> {
         Arc::new(Self { taken: Mutex::default(), most })
     }
 
     /// Counts one more item for an address. `None` at the limit.
-    #[must_use]
     pub fn take(self: &Arc<Self>, address: IpAddr) -> Option<Share> {
         let mut taken = self.taken.lock();
         let count = taken.entry(address).or_default();
@@ -281,7 +276,6 @@ impl Drop for Share {
 }
 
 /// The address, or for IPv6 its /56: a household usually has a whole /56, which counts as one client.
-#[must_use]
 pub fn household(address: IpAddr) -> IpAddr {
     cut(address, 0, 72)
 }

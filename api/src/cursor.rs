@@ -13,19 +13,16 @@ pub struct Cursors {
 
 impl Cursors {
     /// Derives the key from the cluster's secret.
-    #[must_use]
     pub fn new(secret: &[u8; 32]) -> Self {
         Self { key: blake3::derive_key("boxoffice 2026-11 cursors of lists", secret) }
     }
 
     /// The cursor for a position in a list.
-    #[must_use]
     pub fn seal(&self, list: &str, place: &str) -> String {
         BASE64.encode([&self.tag(list, place)[..], place.as_bytes()].concat())
     }
 
     /// The position of a cursor. `None` if the cursor does not belong to this list.
-    #[must_use]
     pub fn open(&self, list: &str, cursor: &str) -> Option<String> {
         let bytes = BASE64.decode(cursor).ok()?;
         let (tag, place) = bytes.split_at_checked(TAG_BYTES)?;

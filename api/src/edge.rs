@@ -62,7 +62,6 @@ pub struct Edge {
 impl Edge {
     /// The grant of an access token. `None` if the token is not valid. If the check fails, the signing keys are read again from the
     /// backend, and the check is repeated if they have changed.
-    #[must_use]
     pub fn grant_of(&self, token: &str) -> Option<Grant> {
         let now = self.config.now_us();
         self.tokens.check(token, now).or_else(|| {
@@ -72,7 +71,6 @@ impl Edge {
     }
 
     /// The current time, by the cluster's clock.
-    #[must_use]
     pub fn now(&self) -> Timestamp {
         Timestamp(self.config.now_us())
     }

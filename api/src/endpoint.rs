@@ -89,7 +89,6 @@ pub struct Route {
 }
 
 impl Verb {
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Get => "GET",
@@ -102,7 +101,6 @@ impl Verb {
 
 impl Route {
     /// Whether other sites link to it. Such links can carry their own parameters, which are ignored here.
-    #[must_use]
     pub fn is_page(&self) -> bool {
         matches!(self.path, "/" | "/docs" | "/problem/{code}" | "/event/{id}/wait" | "/event/{id}/wait/plain")
     }

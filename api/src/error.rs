@@ -53,21 +53,18 @@ impl HttpProblem {
     }
 
     /// Adds a member to the JSON object.
-    #[must_use]
     pub fn with(mut self, name: &'static str, value: Value) -> Self {
         self.more.members.push((name, value));
         self
     }
 
     /// Sets how long to wait before a retry.
-    #[must_use]
     pub fn after_ms(mut self, ms: u64) -> Self {
         self.more.retry_after_ms = Some(ms);
         self
     }
 
     /// Converts `retry_at` to a time to wait. `now_us` is the cluster's clock, in microseconds since the Unix epoch.
-    #[must_use]
     pub fn at(self, now_us: u64) -> Self {
         match self.more.retry_at {
             Some(Timestamp(retry_us)) => self.after_ms((retry_us.saturating_sub(now_us) / 1000).clamp(1, RETRY_AFTER_MAX_MS)),
@@ -76,14 +73,12 @@ impl HttpProblem {
     }
 
     /// Adds a header.
-    #[must_use]
     pub fn header(mut self, name: HeaderName, value: HeaderValue) -> Self {
         self.more.headers.push((name, value));
         self
     }
 
     /// The problem for invalid fields, each with its pointer.
-    #[must_use]
     pub fn invalid(problems: &[Problem]) -> Self {
         let errors = problems.iter().map(|one| json!({"pointer": one.pointer, "code": one.code, "detail": one.detail})).collect();
         let detail = match problems {
@@ -95,19 +90,16 @@ impl HttpProblem {
     }
 
     /// The problem for one invalid field.
-    #[must_use]
     pub fn field(pointer: impl Into<String>, code: &'static str, detail: impl Into<String>) -> Self {
         Self::invalid(&[Problem { pointer: pointer.into(), code, detail: detail.into() }])
     }
 
     /// 404 for an object that does not exist or does not belong to the caller.
-    #[must_use]
     pub fn not_found(what: &str) -> Self {
         Self::new(Code::NotFound, format!("This {what} does not exist, or you have no access to it."))
     }
 
     /// The HTTP response. `instance` is the request's path.
-    #[must_use]
     pub fn response(self, instance: &str, request_id: &str) -> Response<Body> {
         let entry = self.code.entry();
         let mut bytes = Vec::with_capacity(512);
@@ -158,7 +150,6 @@ impl HttpProblem {
 }
 
 /// The help page of a code, or `None` if there is no such code.
-#[must_use]
 pub fn help_page(name: &str) -> Option<String> {
     let entry = Code::by_name(name)?.entry();
     let retry =

@@ -79,14 +79,12 @@ const BODIES: [Reader; 43] = [
 ];
 
 /// Parses a request body. The first byte selects its type.
-#[must_use]
 pub fn request_body(bytes: &[u8]) -> bool {
     let Some((kind, body)) = bytes.split_first() else { return false };
     BODIES[usize::from(*kind) % BODIES.len()](body)
 }
 
 /// Parses the head of a request: the target in the first line, and headers in the others.
-#[must_use]
 pub fn request_head(bytes: &[u8]) -> bool {
     let mut lines = bytes.split(|byte| *byte == b'\n');
     let Some(uri) = lines.next().and_then(|line| Uri::try_from(line).ok()) else { return false };
@@ -119,7 +117,6 @@ fn same<T: ToString, E>(text: &str, read: impl Fn(&str) -> Result<T, E>) -> bool
 }
 
 /// Parses a text that identifies something: an id, a revision, a time, an address.
-#[must_use]
 pub fn word(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
     let _ = (check::moment(text), check::moment_or_day(text), api_key::is_key(text), call::number::<u64>(text));
@@ -141,7 +138,6 @@ pub fn word(bytes: &[u8]) -> bool {
 }
 
 /// Checks a text that requires the secret to create: a cursor, a pass of a queue or an access token.
-#[must_use]
 pub fn sealed(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
     if let Some(pass) = text.strip_prefix("pass ") {
@@ -157,7 +153,6 @@ pub fn sealed(bytes: &[u8]) -> bool {
 }
 
 /// Valid input, with the name of the function that parses it.
-#[must_use]
 pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
     let bodies: [(u8, &str); 9] = [
         (0, r#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"},"promo":"EARLY"}"#),

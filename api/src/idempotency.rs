@@ -19,14 +19,12 @@ pub struct Requests {
 
 impl Requests {
     /// For a cluster with this secret. `process` is random and makes ids for requests without a key.
-    #[must_use]
     pub fn new(secret: &[u8; 32], process: [u8; 16]) -> Self {
         Self { key: blake3::derive_key("boxoffice 2026 request id", secret), process, drawn: AtomicU64::new(0) }
     }
 
     /// The id and fingerprint of a request. `scope` is the caller's id or a replacement for it (the e-mail of a registration), so that
     /// equal keys of different callers do not collide.
-    #[must_use]
     pub fn derive(&self, scope: &[u8], method: &Method, target: &str, key: Option<&str>, body: &[u8]) -> Request {
         let path = target.split('?').next().unwrap_or(target);
         let id = match key {

@@ -123,7 +123,6 @@ impl fmt::Display for Code {
     }
 }
 
-#[must_use]
 pub fn money(amount: u64, currency: Currency) -> MoneyOut {
     MoneyOut { amount, currency: Text(Code(currency)), decimals: decimals(currency) }
 }
@@ -133,7 +132,6 @@ fn decimals(currency: Currency) -> u32 {
 }
 
 /// An amount with its currency, as a JSON value.
-#[must_use]
 pub fn money_value(amount: u64, currency: Currency) -> Value {
     serde_json::to_value(money(amount, currency)).unwrap_or_default()
 }
@@ -159,14 +157,12 @@ pub fn list<T>(data: Vec<T>, next: Option<String>) -> ListOut<T> {
 
 impl<T> ListOut<T> {
     /// Sets whether everything that belongs in the list could be read.
-    #[must_use]
     pub fn complete(mut self, complete: bool) -> Self {
         self.complete = Some(complete);
         self
     }
 
     /// The cursor of the next page.
-    #[must_use]
     pub fn next_cursor(&self) -> Option<&str> {
         self.next_cursor.as_deref()
     }
@@ -238,7 +234,6 @@ pub fn done<T>(written: &Written<T>) -> Response<Body> {
 }
 
 /// A seat by index and label, as a member of problems.
-#[must_use]
 pub fn seat_value(seat: SeatIndex, offer: Option<&Offer>) -> Value {
     match offer.and_then(|offer| offer.layout.place(seat)) {
         Some(place) => json!({
@@ -249,7 +244,6 @@ pub fn seat_value(seat: SeatIndex, offer: Option<&Offer>) -> Value {
 }
 
 /// An area by index and name with a count, as a member of problems.
-#[must_use]
 pub fn area_value(area: AreaIndex, offer: Option<&Offer>, count_name: &str, count: u32) -> Value {
     let mut value = json!({"index": area.0, count_name: count});
     if let Some(found) = offer.and_then(|offer| offer.layout.plan().areas.get(usize::from(area.0))) {
@@ -259,7 +253,6 @@ pub fn area_value(area: AreaIndex, offer: Option<&Offer>, count_name: &str, coun
 }
 
 /// The public name of a seat's state. Pinned seats count as held, killed ones as blocked.
-#[must_use]
 pub fn seat_state(state: SeatState) -> &'static str {
     STATE_NAMES[usize::from(state.two_bits())]
 }
@@ -268,13 +261,11 @@ pub fn seat_state(state: SeatState) -> &'static str {
 pub const STATE_NAMES: [&str; 4] = ["available", "held", "sold", "blocked"];
 
 /// Name of a sale's state, without regard to its opening time.
-#[must_use]
 pub fn sale_state(state: SaleState) -> &'static str {
     sale_stage(state.into())
 }
 
 /// Name of a sale's stage.
-#[must_use]
 pub fn sale_stage(stage: SaleStage) -> &'static str {
     match stage {
         SaleStage::Published => "published",
@@ -287,7 +278,6 @@ pub fn sale_stage(stage: SaleStage) -> &'static str {
 }
 
 /// Name of a hold's state.
-#[must_use]
 pub fn hold_state(state: HoldState) -> &'static str {
     match state {
         HoldState::Active => "active",
@@ -300,7 +290,6 @@ pub fn hold_state(state: HoldState) -> &'static str {
 }
 
 /// Name of an order's state.
-#[must_use]
 pub fn order_state(state: OrderState) -> &'static str {
     match state {
         OrderState::AwaitingPayment => "awaiting_payment",
@@ -313,7 +302,6 @@ pub fn order_state(state: OrderState) -> &'static str {
 }
 
 /// Name of a payment attempt's state.
-#[must_use]
 pub fn attempt_state(state: AttemptState) -> &'static str {
     match state {
         AttemptState::Created => "created",
@@ -329,7 +317,6 @@ pub fn attempt_state(state: AttemptState) -> &'static str {
 }
 
 /// The public name of an event's status.
-#[must_use]
 pub fn public_status(event: &Event) -> &'static str {
     match event.status {
         EventStatus::Published if event.previous_start.is_some() => POSTPONED,
@@ -341,7 +328,6 @@ pub fn public_status(event: &Event) -> &'static str {
 pub const POSTPONED: &str = "postponed";
 
 /// Name of an event's status.
-#[must_use]
 pub fn event_status(status: EventStatus) -> &'static str {
     match status {
         EventStatus::Draft => "draft",
@@ -351,7 +337,6 @@ pub fn event_status(status: EventStatus) -> &'static str {
 }
 
 /// Name of a role.
-#[must_use]
 pub fn role(role: Role) -> &'static str {
     match role {
         Role::Guest => "guest",
@@ -364,7 +349,6 @@ pub fn role(role: Role) -> &'static str {
 }
 
 /// Name of a scope of API keys.
-#[must_use]
 pub fn scope(scope: Scope) -> &'static str {
     match scope {
         Scope::Book => "book",

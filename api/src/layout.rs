@@ -34,55 +34,46 @@ pub struct Place<'a> {
 
 impl Layout {
     /// Indexes a plan.
-    #[must_use]
     pub fn new(hash: PlanHash, plan: &Arc<Plan>) -> Self {
         Self { hash, index: PlanIndex::new(Arc::clone(plan)) }
     }
 
-    #[must_use]
     pub fn plan(&self) -> &Plan {
         self.index.plan()
     }
 
     /// Number of numbered seats.
-    #[must_use]
     pub fn seat_count(&self) -> u32 {
         self.index.seat_count()
     }
 
     /// The seat at an index.
-    #[must_use]
     pub fn place(&self, index: SeatIndex) -> Option<Place<'_>> {
         self.index.parts(index).map(|(section, row, seat)| Place { section, row, seat })
     }
 
     /// The seat with this label, `SECTION-ROW-SEAT`.
-    #[must_use]
     pub fn seat_by_label(&self, label: &str) -> Option<SeatIndex> {
         self.index.find(label)
     }
 
     /// The index of a seat's section.
-    #[must_use]
     pub fn section_of(&self, seat: SeatIndex) -> Option<SectionIndex> {
         self.index.place(seat).map(|place| place.section)
     }
 
     /// The seat indexes of a section. Empty if there is no such section.
-    #[must_use]
     pub fn section_seats(&self, section: SectionIndex) -> Range<u32> {
         self.index.section_seats(section).unwrap_or(0..0)
     }
 
     /// The section with this name.
-    #[must_use]
     pub fn section_by_name(&self, name: &str) -> Option<SectionIndex> {
         let at = self.plan().sections.iter().position(|section| section.name == name)?;
         u16::try_from(at).ok().map(SectionIndex)
     }
 
     /// The area with this name.
-    #[must_use]
     pub fn area_by_name(&self, name: &str) -> Option<AreaIndex> {
         let at = self.plan().areas.iter().position(|area| area.name == name)?;
         u16::try_from(at).ok().map(AreaIndex)
@@ -91,7 +82,6 @@ impl Layout {
 
 impl Place<'_> {
     /// The seat's label, `SECTION-ROW-SEAT`.
-    #[must_use]
     pub fn label(&self) -> String {
         [self.section.name.as_str(), &self.row.name, &self.seat.name].join("-")
     }
@@ -108,14 +98,12 @@ pub struct Offer {
 
 impl Offer {
     /// The price of a seat, in minor units.
-    #[must_use]
     pub fn price(&self, seat: SeatIndex) -> Option<u64> {
         let level = self.layout.place(seat)?.seat.level;
         self.prices.get(usize::from(level.0)).copied()
     }
 
     /// The total price of these seats, in minor units.
-    #[must_use]
     pub fn total(&self, seats: &[SeatIndex]) -> Option<u64> {
         seats.iter().try_fold(0_u64, |sum, &seat| sum.checked_add(self.price(seat)?))
     }
@@ -135,7 +123,6 @@ impl Default for Offers {
 
 impl Offers {
     /// The offer of an event, if it is cached.
-    #[must_use]
     pub fn known(&self, event: EventId) -> Option<Arc<Offer>> {
         self.events.get(&event)
     }

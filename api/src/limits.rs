@@ -135,7 +135,6 @@ impl Failures {
 
 impl Limits {
     /// The limits of a configuration.
-    #[must_use]
     pub fn new(config: &ApiConfig) -> Self {
         let Rate { per_minute, burst } = config.limits.address;
         let light = Rate { per_minute: per_minute.saturating_mul(LIGHT), burst: burst.saturating_mul(LIGHT) };
@@ -285,7 +284,6 @@ impl Limits {
     }
 
     /// Number of open live sockets.
-    #[must_use]
     pub fn sockets_open(&self) -> usize {
         self.sockets_max.saturating_sub(self.sockets.available_permits())
     }

@@ -58,7 +58,6 @@ pub struct Hub {
 
 impl Hub {
     /// A hub without a backend. The node's state machines need the hub before the backend exists.
-    #[must_use]
     pub fn new() -> Arc<Self> {
         Arc::new(Self {
             backend: OnceLock::new(),
@@ -123,7 +122,6 @@ impl Hub {
     }
 
     /// The last published index of a group; 0 if it is unknown.
-    #[must_use]
     pub fn published(&self, group: u32) -> u64 {
         self.applied.get(group as usize).map_or(0, |at| at.load(Ordering::SeqCst))
     }

@@ -33,7 +33,6 @@ pub fn text() -> &'static str {
     TEXT.get_or_init(|| document().to_string())
 }
 
-#[must_use]
 pub fn document() -> Value {
     let mut schemas = Schemas::default();
     let mut shared = BTreeMap::new();

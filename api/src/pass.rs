@@ -57,7 +57,6 @@ pub enum Pass {
 
 impl Pass {
     /// The holder of an identity pass.
-    #[must_use]
     pub fn person(self) -> Option<PersonId> {
         match self {
             Self::Email(person) | Self::Account(person) | Self::Other(person) => Some(person),
@@ -73,13 +72,11 @@ pub struct Passes {
 
 impl Passes {
     /// The passes of the cluster with this secret.
-    #[must_use]
     pub fn new(secret: &[u8; 32]) -> Self {
         Self { key: blake3::derive_key("boxoffice 2026 queue pass", secret) }
     }
 
     /// The id of a person in an event's queue.
-    #[must_use]
     pub fn person(&self, event: EventId, subject: Subject<'_>) -> PersonId {
         let hash = match subject {
             Subject::Email(email) => self.hash(b"email", event, mailbox(email).as_bytes()),
@@ -92,7 +89,6 @@ impl Passes {
     }
 
     /// The text form of a pass for an event.
-    #[must_use]
     pub fn issue(&self, event: EventId, pass: Pass) -> String {
         let (kind, id) = match pass {
             Pass::Email(person) => (0, person.0),
@@ -109,7 +105,6 @@ impl Passes {
     }
 
     /// Reads a pass. `None` if it is not valid for this event.
-    #[must_use]
     pub fn read(&self, event: EventId, text: &str) -> Option<Pass> {
         let (bytes, pass) = decoded(text)?;
         let (content, seal) = bytes.split_at(17);
@@ -120,7 +115,6 @@ impl Passes {
 
     /// The code that is mailed to an address, to prove that the mailbox is theirs. It is always the same for an event and a mailbox, so it
     /// need not be stored, and it does not matter which of several e-mails arrives.
-    #[must_use]
     pub fn code(&self, event: EventId, email: &str) -> String {
         let hash = self.hash(b"code", event, mailbox(email).as_bytes());
         let bits = hash.as_bytes().iter().take(8).fold(0_u64, |bits, &byte| bits << 8 | u64::from(byte));
@@ -128,20 +122,17 @@ impl Passes {
     }
 
     /// Whether a text is the code for this address. Case, spaces and hyphens do not matter.
-    #[must_use]
     pub fn is_code(&self, event: EventId, email: &str, text: &str) -> bool {
         let typed: String = text.chars().filter(char::is_ascii_alphanumeric).map(intended).collect();
         blake3::hash(typed.as_bytes()) == blake3::hash(self.code(event, email).as_bytes())
     }
 
     /// The key with which a partner signs the names of people for an event.
-    #[must_use]
     pub fn partner_key(&self, event: EventId) -> Hash {
         Hash(*self.hash(b"partner key", event, &[]).as_bytes())
     }
 
     /// Whether a partner signed this name: `signature` is its HMAC-SHA-256 with the partner's key.
-    #[must_use]
     pub fn is_signed(&self, event: EventId, name: &str, signature: &Hash) -> bool {
         let key = hmac::Key::new(hmac::HMAC_SHA256, &self.partner_key(event).0);
         hmac::verify(&key, name.as_bytes(), &signature.0).is_ok()
@@ -155,7 +146,6 @@ impl Passes {
 }
 
 /// The holder of an identity pass. Only a node can tell whether the pass is valid.
-#[must_use]
 pub fn holder(text: &str) -> Option<PersonId> {
     decoded(text)?.1.person()
 }
@@ -186,13 +176,11 @@ fn intended(letter: char) -> char {
 
 impl Work {
     /// Whether it is a solution for this event, at this hour.
-    #[must_use]
     pub fn is_done(self, event: EventId, now: u64) -> bool {
         self.hour.abs_diff(now) <= 1 && is_solution(&format!("{event}:{}:", self.hour), self.nonce)
     }
 
     /// Finds a solution. Takes about a second on one core.
-    #[must_use]
     pub fn find(event: EventId, hour: u64) -> Self {
         let prefix = format!("{event}:{hour}:");
         let nonce = (0..u64::MAX).find(|&nonce| is_solution(&prefix, nonce));

@@ -23,7 +23,6 @@ struct Size {
 }
 
 /// Draws the poster as SVG, without scripts or references.
-#[must_use]
 pub fn draw(event: &Event, venue: &Venue) -> String {
     let dice = *blake3::hash(format!("{}\n{}", event.name, event.category).as_bytes()).as_bytes();
     let hue = u32::from(dice[0]) * 360 / 256;

@@ -46,9 +46,6 @@ impl QueuePages {
     }
 
     /// Renders a queue, signs it and keeps the page.
-    ///
-    /// # Errors
-    /// If the cryptographic library refuses to sign.
     pub fn put(&self, event: EventId, queue: &QueueOut, tokens: &Tokens, now_us: u64) -> Result<Arc<QueuePage>, KeyError> {
         let mut body = serde_json::to_vec(queue).unwrap_or_default();
         // The signature covers everything before it.

@@ -21,7 +21,6 @@ impl From<Failure> for HttpProblem {
 }
 
 /// The problem for a failure. `offer` provides the labels and prices of seats, if the event is known.
-#[must_use]
 pub fn from_failure(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
     match failure {
         Failure::Rejected(rejection, revision) => {
@@ -93,7 +92,6 @@ pub fn from_failure(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
 }
 
 /// 401 for a wrong e-mail or password. The answer does not reveal which one is wrong.
-#[must_use]
 pub fn bad_credentials() -> HttpProblem {
     HttpProblem::new(Code::BadCredentials, "There is no account with this e-mail and password.").header(WWW_AUTHENTICATE, BEARER)
 }
@@ -178,7 +176,6 @@ fn from_choice(rejection: Rejection, offer: Option<&Offer>) -> HttpProblem {
 }
 
 /// 422 for a promo code that cannot be used.
-#[must_use]
 pub fn promo_refused(reason: PromoReason) -> HttpProblem {
     let detail = match reason {
         PromoReason::Unknown => "This promo code does not exist or is not active.",
@@ -191,7 +188,6 @@ pub fn promo_refused(reason: PromoReason) -> HttpProblem {
 }
 
 /// The problem for a person whom a queue does not let in.
-#[must_use]
 pub fn queue_refused(reason: QueueReason) -> HttpProblem {
     let (code, detail) = match reason {
         QueueReason::AdmissionRequired => {

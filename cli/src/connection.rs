@@ -75,9 +75,6 @@ impl Connection {
     }
 
     /// One client per node, each with the node's address.
-    ///
-    /// # Errors
-    /// See [`Self::client`].
     pub fn each(&self) -> anyhow::Result<Vec<(String, Client)>> {
         let target = self.target()?;
         target.endpoints.into_iter().map(|url| Ok((url.clone(), Client::new(vec![url], target.token.clone())?))).collect()

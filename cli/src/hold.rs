@@ -101,9 +101,6 @@ pub struct PayArgs {
 }
 
 /// Runs a command.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub fn run(command: HoldCommand) -> anyhow::Result<ExitCode> {
     super::runtime(1)?.block_on(async {
         match command {

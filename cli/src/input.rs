@@ -6,9 +6,6 @@ use anyhow::Context as _;
 use serde_json::Value;
 
 /// Reads the text of a file.
-///
-/// # Errors
-/// When it cannot be read.
 pub fn text(file: &str) -> anyhow::Result<String> {
     if file != "-" {
         return std::fs::read_to_string(file).with_context(|| format!("cannot read {file}"));

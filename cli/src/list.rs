@@ -19,7 +19,6 @@ pub struct Page {
 
 impl Page {
     /// The page as query parameters.
-    #[must_use]
     pub fn query(&self) -> Vec<(&'static str, String)> {
         let cursor = self.cursor.iter().map(|cursor| ("cursor", cursor.clone()));
         std::iter::once(("limit", self.limit.to_string())).chain(cursor).collect()
@@ -52,16 +51,12 @@ pub fn print_object(output: Output, value: &Value) {
 }
 
 /// Gets a path with a query string.
-///
-/// # Errors
-/// See [`ClientError`].
 pub async fn read(client: &Client, path: &str, query: &[(&str, String)]) -> Result<Value, ClientError> {
     let query: Vec<String> = query.iter().map(|(name, value)| format!("{name}={}", percent(value))).collect();
     client.get(&format!("{path}?{}", query.join("&"))).await
 }
 
 /// Percent-encodes a part of a URL.
-#[must_use]
 pub fn percent(text: &str) -> String {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
     text.bytes().map(|byte| if plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") }).collect()

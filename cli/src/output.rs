@@ -29,7 +29,6 @@ impl Output {
 
 /// Formats rows in columns, each as wide as its widest cell. The last column is not padded. A column is right-aligned if all its cells
 /// start with a digit or are empty.
-#[must_use]
 pub fn table(head: &[&str], rows: &[Vec<String>]) -> String {
     let cell = |row: &Vec<String>, column: usize| row.get(column).cloned().unwrap_or_default();
     let columns: Vec<(usize, bool)> = (0..head.len())
@@ -76,7 +75,6 @@ pub fn flatten(path: &str, value: &Value, fields: &mut Vec<(String, String)>) {
 }
 
 /// Formats a value for one cell: text unchanged, amounts with their currency, lists separated by spaces, null as a dash.
-#[must_use]
 pub fn cell(value: &Value) -> String {
     match value {
         Value::Null => "-".to_owned(),
@@ -98,13 +96,11 @@ fn amount(value: &Value) -> String {
 }
 
 /// An amount in minor units with its currency, such as `48.00 EUR`. Empty if the currency is unknown.
-#[must_use]
 pub fn money(amount: u64, currency: &str) -> String {
     Currency::parse(currency).map_or_else(String::new, |currency| Money { amount, currency }.to_string())
 }
 
 /// A time in the format of the API (RFC 3339).
-#[must_use]
 pub fn moment(at: Timestamp) -> String {
     let at = i64::try_from(at.0).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok());
     at.map_or_else(|| "-".to_owned(), |at| at.to_string())

@@ -90,9 +90,6 @@ pub struct RefundArgs {
 }
 
 /// Runs a command.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub fn run(command: TicketCommand) -> anyhow::Result<ExitCode> {
     super::runtime(1)?.block_on(async {
         match command {

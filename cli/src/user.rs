@@ -92,9 +92,6 @@ pub struct RoleArgs {
 }
 
 /// Runs a command.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
     super::runtime(1)?.block_on(async {
         match command {

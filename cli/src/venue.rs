@@ -75,9 +75,6 @@ pub struct CreateArgs {
 }
 
 /// Runs a command.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub fn run(command: VenueCommand) -> anyhow::Result<ExitCode> {
     super::runtime(1)?.block_on(async {
         match command {

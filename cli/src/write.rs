@@ -18,7 +18,6 @@ pub struct Attempt {
 
 impl Attempt {
     /// The given key, or a new random one.
-    #[must_use]
     pub fn key(&self) -> String {
         self.key.clone().unwrap_or_else(|| format!("cli-{:032x}", new_id::entropy()))
     }

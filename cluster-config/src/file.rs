@@ -238,7 +238,6 @@ pub struct Threads {
 
 impl Threads {
     /// The numbers for a machine with `cores` cores.
-    #[must_use]
     pub fn on(self, cores: usize) -> Self {
         let or = |set: usize, default: usize| if set == 0 { default } else { set };
         Self { http: or(self.http, cores.max(1)), consensus: or(self.consensus, (cores / 2).clamp(1, 4)) }
@@ -268,19 +267,16 @@ impl Config {
     }
 
     /// The peers' addresses by node.
-    #[must_use]
     pub fn peers(&self) -> BTreeMap<NodeId, String> {
         self.members.iter().map(|member| (member.node, member.peer.clone())).collect()
     }
 
     /// Whether this node is a founder of the cluster.
-    #[must_use]
     pub fn is_founder(&self) -> bool {
         self.members.iter().any(|member| member.node == self.node)
     }
 
     /// The public address of the page, without a trailing slash.
-    #[must_use]
     pub fn links(&self) -> String {
         // A node that joined later uses the address of a founder, because every node serves the page.
         let own = || self.members.iter().find(|member| member.node == self.node).or(self.members.first());

@@ -54,19 +54,16 @@ impl GroupCounts {
     }
 
     /// The group that holds the events of a slot.
-    #[must_use]
     pub fn of_event_slot(self, slot: u16) -> GroupId {
         GroupId(1 + u32::from(slot) % self.events)
     }
 
     /// The group that holds the users of a slot.
-    #[must_use]
     pub fn of_user_slot(self, slot: u16) -> GroupId {
         GroupId(1 + self.events + u32::from(slot) % self.users)
     }
 
     /// The kind of a group; `None` if the cluster has no such group.
-    #[must_use]
     pub fn kind(self, group: GroupId) -> Option<GroupKind> {
         match group.0 {
             0 => Some(GroupKind::Catalog),

@@ -50,7 +50,6 @@ impl Media {
     }
 
     /// The prefix of the addresses of images, without a trailing slash; empty if each node serves them.
-    #[must_use]
     pub fn base(&self) -> &str {
         self.base_url.as_deref().unwrap_or_default().trim_end_matches('/')
     }

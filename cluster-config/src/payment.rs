@@ -83,7 +83,6 @@ impl Payment {
     }
 
     /// Time for buyers to confirm a payment at their bank, in milliseconds.
-    #[must_use]
     pub fn bank_time_ms(&self) -> u64 {
         self.bank_time_s.unwrap_or(BANK_TIME_S_MAX).saturating_mul(1000)
     }

@@ -19,7 +19,6 @@ impl RequestTag {
     pub const NONE: Self = Self([0; REQUEST_TAG_BYTES]);
 
     /// The tag of a request id. Only letters, digits, `-`, `_` and `.` are kept, so that other nodes cannot forge log lines.
-    #[must_use]
     pub fn of(id: &[u8]) -> Self {
         let mut tag = [0; REQUEST_TAG_BYTES];
         let plain = |byte: &&u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
@@ -31,20 +30,17 @@ impl RequestTag {
     }
 
     /// Whether there is no request.
-    #[must_use]
     pub fn is_none(&self) -> bool {
         self.0[0] == 0
     }
 
     /// The tag as two numbers, for the wire format. Both are 0 without a request.
-    #[must_use]
     pub fn halves(&self) -> [u64; 2] {
         let number = u128::from_be_bytes(self.0);
         [(number >> 64) as u64, number as u64]
     }
 
     /// The tag from the two numbers of the wire format.
-    #[must_use]
     pub fn from_halves(high: u64, low: u64) -> Self {
         Self::of(&(u128::from(high) << 64 | u128::from(low)).to_be_bytes())
     }

@@ -52,7 +52,6 @@ const LABEL_DIGITS: usize = 60;
 /// The DNS name in a node's certificate: `node-<id>.<cluster>`. A cluster id that is not a valid DNS label (it starts with a digit or
 /// a hyphen, ends with a hyphen, or is too long) is written in hexadecimal, in as many labels as necessary, followed by the label
 /// `hex`. So the names of two clusters always differ.
-#[must_use]
 pub fn peer_name(cluster: &ClusterId, node: NodeId) -> String {
     let id = cluster.0.as_bytes();
     let is_label = id.first().is_some_and(u8::is_ascii_lowercase) && id.last() != Some(&b'-') && id.len() <= LABEL_BYTES_MAX;

@@ -40,7 +40,6 @@ pub struct Reply {
 
 impl Reply {
     /// The code of a problem, or an empty text.
-    #[must_use]
     pub fn code(&self) -> &str {
         self.body["code"].as_str().unwrap_or_default()
     }

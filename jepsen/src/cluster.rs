@@ -177,63 +177,51 @@ impl Cluster {
     }
 
     /// The number of founding nodes.
-    #[must_use]
     pub fn size(&self) -> u64 {
         self.options.nodes
     }
 
     /// The members that network faults can reach. Links exist only between founding nodes.
-    #[must_use]
     pub fn linked(&self) -> Vec<u64> {
         self.nodes().into_iter().filter(|node| *node <= self.size() || self.network.reaches_everybody()).collect()
     }
 
     /// A node's base URL.
-    #[must_use]
     pub fn url(&self, node: u64) -> String {
         format!("http://{}", self.node(node).http)
     }
 
     /// The base URL of the payment provider, and its key.
-    #[must_use]
     pub fn provider(&self) -> (String, &'static str) {
         (format!("http://{}", self.provider_at), "sk_test_jepsen")
     }
 
     /// A node's configuration file.
-    #[must_use]
     pub fn config(&self, node: u64) -> PathBuf {
         self.node(node).folder.join("config.toml")
     }
 
     /// A node's data directory.
-    #[must_use]
     pub fn data(&self, node: u64) -> &Path {
         &self.node(node).data
     }
 
     /// A node's log.
-    #[must_use]
     pub fn log(&self, node: u64) -> String {
         fs::read_to_string(self.node(node).folder.join("log")).unwrap_or_default()
     }
 
     /// The file from which libfaketime reads the offset of a node's clock.
-    #[must_use]
     pub fn clock_file(&self, node: u64) -> PathBuf {
         self.node(node).folder.join("faketime")
     }
 
     /// Whether the nodes run with libfaketime.
-    #[must_use]
     pub fn clocks_can_lie(&self) -> bool {
         self.options.faketime.is_some()
     }
 
     /// A token with this role, from the command line. Without `user` it belongs to the role's default account.
-    ///
-    /// # Errors
-    /// When the command fails.
     pub fn token(&self, role: &str, user: Option<&str>) -> anyhow::Result<String> {
         let config = self.config(1);
         let mut command = Command::new(&self.options.binary);
@@ -247,9 +235,6 @@ impl Cluster {
     }
 
     /// Starts a stopped node.
-    ///
-    /// # Errors
-    /// When the process cannot be started.
     pub fn spawn(&self, node: u64) -> anyhow::Result<()> {
         let folder = &self.node(node).folder;
         let log = File::options().create(true).append(true).open(folder.join("log"))?;
@@ -307,13 +292,11 @@ impl Cluster {
     }
 
     /// The process id of a running node.
-    #[must_use]
     pub fn pid(&self, node: u64) -> Option<u32> {
         lock(&self.node(node).child).as_ref().map(Child::id)
     }
 
     /// Whether a node's process runs. Forgets a process that has ended.
-    #[must_use]
     pub fn is_running(&self, node: u64) -> bool {
         let mut child = lock(&self.node(node).child);
         let runs = child.as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)));
@@ -370,9 +353,6 @@ impl Cluster {
     }
 
     /// Starts the payment provider and waits until it listens.
-    ///
-    /// # Errors
-    /// When it does not start.
     pub fn start_provider(&self) -> anyhow::Result<()> {
         let folder = self.options.folder.join("provider");
         let files = self.options.folder.join("cluster");
@@ -432,7 +412,6 @@ pub fn run(command: &mut Command) -> anyhow::Result<String> {
 }
 
 /// The last lines of a log.
-#[must_use]
 pub fn tail(log: &str) -> String {
     let lines: Vec<&str> = log.lines().collect();
     lines[lines.len().saturating_sub(20)..].join("\n")

@@ -25,7 +25,6 @@ pub struct Disk {
 
 impl Disk {
     /// Why disks cannot be created here; `None` when they can.
-    #[must_use]
     pub fn unavailable() -> Option<&'static str> {
         // SAFETY: geteuid touches no memory and cannot fail.
         let is_root = unsafe { libc::geteuid() } == 0;
@@ -38,9 +37,6 @@ impl Disk {
     }
 
     /// Creates and mounts a file system of `mib` MiB below `folder`.
-    ///
-    /// # Errors
-    /// When a command fails.
     pub fn create(folder: &Path, name: &str, mib: u64) -> anyhow::Result<Self> {
         let (image, mount) = (folder.join(format!("{name}.img")), folder.join(name));
         fs::create_dir_all(&mount)?;
@@ -52,13 +48,11 @@ impl Disk {
     }
 
     /// The mount point.
-    #[must_use]
     pub fn path(&self) -> &Path {
         &self.mount
     }
 
     /// The data directory for a node.
-    #[must_use]
     pub fn data(&self) -> PathBuf {
         self.mount.join("data")
     }
@@ -76,9 +70,6 @@ impl Disk {
     }
 
     /// Mounts the disk again, as after a reboot. No process may have open files on it.
-    ///
-    /// # Errors
-    /// When a command fails.
     pub fn reboot(&mut self) -> anyhow::Result<()> {
         run(Command::new("umount").arg(&self.mount))?;
         self.mounted = false;

@@ -6,13 +6,11 @@ pub struct Draw(u64);
 
 impl Draw {
     /// A generator with this seed.
-    #[must_use]
     pub fn new(seed: u64) -> Self {
         Self(seed)
     }
 
     /// An independent generator for the part of a run with this name and number.
-    #[must_use]
     pub fn of(seed: u64, name: &str, number: u64) -> Self {
         let mut mixed = Self(seed ^ number.wrapping_mul(0x9e37_79b9_7f4a_7c15));
         for byte in name.bytes() {

@@ -34,7 +34,6 @@ pub struct Position {
 
 impl Position {
     /// Parses `group:index`. Of a list of positions, the first counts.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let (group, index) = text.split(',').next()?.trim().split_once(':')?;
         Some(Self { group: group.parse().ok()?, index: index.parse().ok()? })
@@ -76,7 +75,6 @@ pub const LOOKS: [&str; 12] =
 
 impl Record {
     /// Whether it belongs to an operation that changes the cluster's state.
-    #[must_use]
     pub fn is_of_a_write(&self) -> bool {
         self.process != NEMESIS && !LOOKS.contains(&self.f.as_str())
     }
@@ -107,7 +105,6 @@ pub struct Op {
 }
 
 /// Pairs invocations with completions. Faults are left out.
-#[must_use]
 pub fn operations(records: &[Record]) -> Vec<Op> {
     let mut open: BTreeMap<u64, usize> = BTreeMap::new();
     let mut ops: Vec<Op> = Vec::new();
@@ -141,9 +138,6 @@ pub fn operations(records: &[Record]) -> Vec<Op> {
 }
 
 /// Writes a history as lines of JSON.
-///
-/// # Errors
-/// When the file cannot be written.
 pub fn write(path: &Path, records: &[Record]) -> anyhow::Result<()> {
     let mut file = std::io::BufWriter::new(std::fs::File::create(path)?);
     for record in records {
@@ -166,7 +160,6 @@ pub fn read(path: &Path) -> anyhow::Result<Vec<Record>> {
 }
 
 /// A record in Jepsen's EDN format, for other checkers.
-#[must_use]
 pub fn edn(record: &Record) -> String {
     let process = if record.process == NEMESIS { ":nemesis".to_owned() } else { record.process.to_string() };
     let kind = format!("{:?}", record.kind).to_lowercase();

@@ -59,7 +59,6 @@ impl Links {
     }
 
     /// The address at which `from` reaches `to`.
-    #[must_use]
     pub fn address(&self, from: u64, to: u64) -> Option<SocketAddr> {
         self.addresses.get(&(from, to)).copied()
     }
@@ -79,7 +78,6 @@ impl Links {
     }
 
     /// The number of chunks that faults have affected so far.
-    #[must_use]
     pub fn touched(&self) -> u64 {
         self.touched.load(Relaxed)
     }

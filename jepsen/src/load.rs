@@ -50,9 +50,6 @@ pub struct Load {
 
 impl Load {
     /// Puts an event on sale and starts clients that book as fast as they can.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn begin(cluster: &Arc<Cluster>, clients: u64, seed: u64) -> anyhow::Result<Self> {
         let (http, coordinator) = (Http::new()?, cluster.token("coordinator", None)?);
         let event = setup::event(cluster, &http, &coordinator, "Full House", SEATS, 0).await?;
@@ -66,13 +63,11 @@ impl Load {
     }
 
     /// The group of the event.
-    #[must_use]
     pub fn group(&self) -> u64 {
         self.group
     }
 
     /// The number of bookings so far.
-    #[must_use]
     pub fn done(&self) -> u64 {
         self.done.load(Relaxed)
     }
@@ -195,14 +190,12 @@ impl Client {
 }
 
 /// The time from `from` until the response to the first successful request that was sent after it.
-#[must_use]
 pub fn back(times: &Times, from: Instant) -> Option<Duration> {
     let times = times.lock().unwrap_or_else(PoisonError::into_inner);
     times.iter().find(|(begun, _)| *begun >= from).map(|(_, ended)| *ended - from)
 }
 
 /// The longest time without a successful response between `from` and `to`.
-#[must_use]
 pub fn gap(times: &Times, from: Instant, to: Instant) -> Duration {
     let times = times.lock().unwrap_or_else(PoisonError::into_inner);
     let within = times.iter().map(|(_, ended)| *ended).filter(|ended| (from..=to).contains(ended));

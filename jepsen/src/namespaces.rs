@@ -37,7 +37,6 @@ struct State {
 }
 
 /// Why namespaces are not available here; `None` when they are.
-#[must_use]
 pub fn unavailable() -> Option<String> {
     let is_root = std::fs::metadata("/proc/self").is_ok_and(|of| std::os::unix::fs::MetadataExt::uid(&of) == 0);
     let folders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin"].map(Path::new);
@@ -51,9 +50,6 @@ pub fn unavailable() -> Option<String> {
 
 impl Namespaces {
     /// Creates namespaces for this number of nodes.
-    ///
-    /// # Errors
-    /// When a command fails.
     pub fn create(nodes: u64) -> anyhow::Result<Self> {
         for attempt in 0..NETWORKS {
             let number = (std::process::id() + attempt) % NETWORKS + 1;
@@ -94,19 +90,16 @@ impl Namespaces {
     }
 
     /// The addresses of a node: for clients, and for other nodes.
-    #[must_use]
     pub fn addresses(&self, node: u64) -> [SocketAddr; 2] {
         PORTS.map(|port| SocketAddr::from((self.address(node), port)))
     }
 
     /// The address of the payment provider.
-    #[must_use]
     pub fn provider(&self) -> SocketAddr {
         SocketAddr::from((self.address(CLIENTS), PROVIDER_PORT))
     }
 
     /// A command that runs a program in a node's namespace. The program keeps the process id.
-    #[must_use]
     pub fn command(&self, node: u64, program: &Path) -> Command {
         let mut command = Command::new("nsenter");
         command.arg(format!("--net=/run/netns/{}", self.name(node))).arg(program);
@@ -130,7 +123,6 @@ impl Namespaces {
     }
 
     /// The number of packets that faults have dropped so far.
-    #[must_use]
     pub fn touched(&self) -> u64 {
         self.state().dropped + (1..=self.nodes).map(|node| self.dropped_at(node)).sum::<u64>()
     }

@@ -41,7 +41,6 @@ impl Network {
     }
 
     /// The number of chunks or packets that faults have affected. It proves that faults took effect.
-    #[must_use]
     pub fn touched(&self) -> u64 {
         match self {
             Self::Links(links) => links.touched(),
@@ -50,7 +49,6 @@ impl Network {
     }
 
     /// Whether faults also reach clients and nodes that joined later.
-    #[must_use]
     pub fn reaches_everybody(&self) -> bool {
         matches!(self, Self::Namespaces(_))
     }

@@ -32,14 +32,12 @@ pub struct Draw {
 
 impl Published {
     /// The seed that follows from the secret, the join list and the beacon; `None` until the draw.
-    #[must_use]
     pub fn seed(&self) -> Option<Hash> {
         let ((early, root), draw) = (self.closing?, self.draw.as_ref()?);
         Some(sha256(&[&draw.secret, &root, &early.to_be_bytes(), draw.beacon.as_bytes()]))
     }
 
     /// The position of the person with this number in the join list; `None` until it is known.
-    #[must_use]
     pub fn position(&self, person: u128, number: u64) -> Option<u64> {
         let (early, _) = self.closing?;
         if number >= early {
@@ -51,7 +49,6 @@ impl Published {
 }
 
 /// The SHA-256 hash of these parts, one after the other.
-#[must_use]
 pub fn sha256(parts: &[&[u8]]) -> Hash {
     let mut hasher = Sha256::new();
     parts.iter().for_each(|part| hasher.update(part));
@@ -59,7 +56,6 @@ pub fn sha256(parts: &[&[u8]]) -> Hash {
 }
 
 /// HMAC-SHA-256.
-#[must_use]
 pub fn hmac(key: &Hash, text: &[u8]) -> Hash {
     let padded = |pad: u8| {
         let mut block = [pad; 64];
@@ -71,7 +67,6 @@ pub fn hmac(key: &Hash, text: &[u8]) -> Hash {
 }
 
 /// The root of the Merkle tree of RFC 9162 over a join list.
-#[must_use]
 pub fn root(people: &[u128]) -> Hash {
     match people {
         [] => sha256(&[]),
@@ -85,13 +80,11 @@ pub fn root(people: &[u128]) -> Hash {
 }
 
 /// Bytes as hexadecimal digits.
-#[must_use]
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Parses a hash in hexadecimal digits.
-#[must_use]
 pub fn hash(text: &str) -> Option<Hash> {
     let mut hash = Hash::default();
     if text.len() != 2 * hash.len() {

@@ -32,7 +32,6 @@ impl Default for Recorder {
 
 impl Recorder {
     /// Nanoseconds since the run started.
-    #[must_use]
     pub fn now(&self) -> u64 {
         u64::try_from(self.begun.elapsed().as_nanos()).unwrap_or(u64::MAX)
     }
@@ -54,14 +53,12 @@ impl Recorder {
     }
 
     /// The number of operations that have completed with `ok`.
-    #[must_use]
     pub fn done(&self) -> u64 {
         let records = self.records.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         records.iter().filter(|record| record.kind == Kind::Ok && record.process != NEMESIS).count() as u64
     }
 
     /// All records so far.
-    #[must_use]
     pub fn records(&self) -> Vec<Record> {
         self.records.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone()
     }

@@ -81,7 +81,6 @@ fn colour(kind: Kind) -> &'static str {
 }
 
 /// The latency of each operation, on a logarithmic scale.
-#[must_use]
 pub fn latency(records: &[Record]) -> String {
     let mut plot = Plot::new("latency: green = successful, yellow = refused, red = unknown; shaded = fault", records);
     let y = |seconds: f64| HEIGHT - EDGE - (HEIGHT - 2.0 * EDGE) * ((seconds.max(1e-4).log10() + 4.0) / 6.0).min(1.0);
@@ -99,7 +98,6 @@ pub fn latency(records: &[Record]) -> String {
 }
 
 /// Completed operations per second, by outcome.
-#[must_use]
 pub fn rate(records: &[Record]) -> String {
     let mut plot = Plot::new("operations per second: green = successful, yellow = refused; shaded = fault", records);
     let seconds = plot.end.ceil() as usize + 1;
@@ -124,7 +122,6 @@ pub fn rate(records: &[Record]) -> String {
 }
 
 /// An HTML page with all results.
-#[must_use]
 pub fn page(plan: &Plan, records: &[Record], outcome: &Outcome) -> String {
     let mut text = format!(
         "<!doctype html><meta charset=\"utf-8\"><title>{name}: {valid}</title><style>\

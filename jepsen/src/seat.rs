@@ -77,7 +77,6 @@ impl Model for SeatModel {
 
 impl Seat {
     /// The state on a seat map.
-    #[must_use]
     pub fn shown(self) -> Shown {
         match self {
             Self::Free => Shown::Free,

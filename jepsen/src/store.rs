@@ -14,9 +14,6 @@ use crate::run::{Outcome, Plan};
 use crate::workload::Workload;
 
 /// Writes the results of a run.
-///
-/// # Errors
-/// When a file cannot be written.
 pub fn write(plan: &Plan, records: &[Record], outcome: &Outcome) -> anyhow::Result<()> {
     let file = |name: &str| plan.store.join(name);
     history::write(&file("history.jsonl"), records)?;
@@ -41,7 +38,6 @@ fn test(plan: &Plan) -> Value {
 }
 
 /// The command that repeats the run.
-#[must_use]
 pub fn again(plan: &Plan) -> String {
     let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
     let net = if plan.net == Net::Namespaces { " --net namespaces" } else { "" };
@@ -65,9 +61,6 @@ fn explained(records: &[Record], verdict: &Verdict) -> String {
 }
 
 /// Checks the history of a stored run again.
-///
-/// # Errors
-/// When it cannot be read.
 pub fn judge(store: &Path) -> anyhow::Result<(Verdict, String)> {
     let records = history::read(&store.join("history.jsonl"))?;
     let text = std::fs::read_to_string(store.join("test.json")).context("cannot read test.json")?;
@@ -97,7 +90,6 @@ pub fn folder(root: &Path, name: &str) -> anyhow::Result<PathBuf> {
 }
 
 /// The longest time without a successful write, in seconds, from the start of a fault to the first success after its end.
-#[must_use]
 pub fn back_after(records: &[Record], struck: &Struck) -> Option<f64> {
     let is_write = |record: &&Record| record.kind == Kind::Ok && record.is_of_a_write();
     let end = records.iter().filter(is_write).map(|record| record.time).find(|time| *time > struck.to)?;

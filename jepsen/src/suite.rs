@@ -78,9 +78,6 @@ impl Suite {
     }
 
     /// Executes the runs that are not complete. A run that fails is reported, and tried again the next time.
-    ///
-    /// # Errors
-    /// When a file cannot be written.
     pub async fn run(&self) -> anyhow::Result<()> {
         std::fs::create_dir_all(&self.folder)?;
         let is_meant = |cell: &Cell| self.only.is_empty() || self.only.iter().any(|part| cell.name.contains(part));
@@ -102,7 +99,6 @@ impl Suite {
 
     /// The tables of completed runs in Markdown: one line per run, and one line per fault. The second value is false when a run found an
     /// anomaly.
-    #[must_use]
     pub fn table(&self) -> (String, bool) {
         let head = "| run | operations | faults | no writes for, p50 | max | reads: all, failed, over 1 s | valid |\n";
         let (mut text, mut is_good) = (format!("{head}|---|---|---|---|---|---|---|\n"), true);

@@ -118,47 +118,39 @@ pub struct AccountLedger {
 /// Read access.
 impl AccountLedger {
     /// Creates a ledger that remembers at most `limit` requests. The limit must be the same on every replica.
-    #[must_use]
     pub fn with_request_limit(limit: u64) -> Self {
         Self { requests: Requests::with_limit(limit), ..Self::default() }
     }
 
     /// The wall time of the last applied entry.
-    #[must_use]
     pub fn at(&self) -> Timestamp {
         self.now.at
     }
 
     /// The times of the last applied entry.
-    #[must_use]
     pub fn now(&self) -> Now {
         self.now
     }
 
     /// The number of accounts.
-    #[must_use]
     pub fn user_count(&self) -> usize {
         self.accounts.len()
     }
 
-    #[must_use]
     pub fn user(&self, id: UserId) -> Option<&Account> {
         self.accounts.get(&id).map(|account| &**account)
     }
 
     /// The account with this normalised e-mail, if it is the account's first address.
-    #[must_use]
     pub fn user_by_email(&self, email: &str) -> Option<&Account> {
         self.user(*self.emails.get(email)?)
     }
 
     /// The account with this normalised e-mail, if it is not the account's first address.
-    #[must_use]
     pub fn pointer(&self, email: &str) -> Option<Pointer> {
         self.pointers.get(email).copied()
     }
 
-    #[must_use]
     pub fn guesses(&self) -> &GuessLog {
         &self.guesses
     }
@@ -178,30 +170,25 @@ impl AccountLedger {
         self.holdings.get(&user).map_or(0, |holdings| holdings.orders().len() as u32)
     }
 
-    #[must_use]
     pub fn identity(&self) -> &ClusterIdentity {
         &self.identity
     }
 
     /// The audit trail.
-    #[must_use]
     pub fn audit(&self) -> &Audit {
         &self.audit
     }
 
     /// The audit trail of denied requests.
-    #[must_use]
     pub fn denied(&self) -> &Audit {
         &self.denied
     }
 
-    #[must_use]
     pub fn requests(&self) -> &Requests {
         &self.requests
     }
 
     /// The remembered answer to a request: its first answer, or the refusal of another fingerprint.
-    #[must_use]
     pub fn first_answer(&self, request: Request) -> Option<Answer<AccountOutcome>> {
         self.requests.first_answer(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
     }

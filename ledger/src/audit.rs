@@ -161,24 +161,20 @@ impl Audit {
     }
 
     /// The hash before the first entry that is kept; zeros if none was deleted.
-    #[must_use]
     pub fn root(&self) -> [u8; 32] {
         self.root
     }
 
     /// The number of the first entry that is kept, and the number of the next new one.
-    #[must_use]
     pub fn range(&self) -> (u64, u64) {
         (self.entries.first_number(), self.entries.next_number())
     }
 
-    #[must_use]
     pub fn entry(&self, number: u64) -> Option<&AuditEntry> {
         self.entries.get(number)
     }
 
     /// The trail's contribution to the state's digest. Empty until the first entry is added.
-    #[must_use]
     pub fn accumulator(&self) -> Accumulator {
         let mut digest = self.digest;
         if self.entries.next_number() > 0 {
@@ -253,7 +249,6 @@ const ENTRY_TAG: u32 = 40;
 const ROOT_TAG: u32 = 41;
 
 /// The hash of an entry that follows one with the hash `before`.
-#[must_use]
 pub fn chained(before: &[u8; 32], entry: &AuditEntry) -> [u8; 32] {
     let mut hasher = blake3::Hasher::new();
     hasher.update(before);
@@ -271,7 +266,6 @@ fn cut(text: &str) -> String {
 }
 
 /// The entries after number `after`, at most `limit`.
-#[must_use]
 pub fn page(audit: &Audit, after: Option<u64>, limit: usize) -> Vec<&AuditEntry> {
     let (first, next) = audit.range();
     let from = after.map_or(first, |after| after.saturating_add(1).max(first));

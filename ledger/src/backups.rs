@@ -115,13 +115,11 @@ pub struct BackupStatus {
 
 impl BackupStatus {
     /// Whether seats may be sold. After a restore, sales are closed until payments are settled.
-    #[must_use]
     pub fn is_open(&self) -> bool {
         self.recovery.is_none_or(|recovery| recovery.is_open)
     }
 
     /// The last log entry of a group that the newest backup contains; 0 = none.
-    #[must_use]
     pub fn shipped(&self, group: u32) -> u64 {
         self.shipped.iter().find(|end| end.0 == group).map_or(0, |end| end.1)
     }

@@ -61,25 +61,21 @@ pub struct Blobs {
 
 impl Blobs {
     /// The bytes of a complete blob.
-    #[must_use]
     pub fn get(&self, hash: PlanHash) -> Option<Arc<[u8]>> {
         self.complete.get(&hash).map(|blob| Arc::clone(&blob.bytes))
     }
 
     /// The plan of a complete blob, with its index.
-    #[must_use]
     pub fn plan(&self, hash: PlanHash) -> Option<&Arc<PlanIndex>> {
         self.complete.get(&hash).map(|blob| &blob.index)
     }
 
     /// The number of complete blobs.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.complete.len()
     }
 
     /// Whether there are no complete blobs.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.complete.is_empty()
     }
@@ -148,7 +144,6 @@ impl Blobs {
     }
 
     /// The contribution to the state's digest.
-    #[must_use]
     pub fn accumulator(&self) -> Accumulator {
         self.digest
     }

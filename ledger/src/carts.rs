@@ -110,7 +110,6 @@ pub struct CartItem {
 }
 
 impl CartItem {
-    #[must_use]
     pub fn is_sold(&self) -> bool {
         matches!(self.state, ItemState::Sold | ItemState::Settled)
     }
@@ -148,36 +147,30 @@ pub struct Cart {
 
 impl Cart {
     /// The total of all holds, in minor units.
-    #[must_use]
     pub fn total(&self) -> u64 {
         self.items.iter().fold(0, |sum, item| sum.saturating_add(item.total))
     }
 
     /// The total of the confirmed orders, in minor units. This amount is captured.
-    #[must_use]
     pub fn sold_total(&self) -> u64 {
         self.items.iter().filter(|item| item.is_sold()).fold(0, |sum, item| sum.saturating_add(item.total))
     }
 
-    #[must_use]
     pub fn last(&self) -> Option<&Attempt> {
         self.attempts.last()
     }
 
     /// Whether the cart has pending work.
-    #[must_use]
     pub fn is_busy(&self) -> bool {
         !matches!(self.state, CartState::Open | CartState::Confirmed | CartState::Released)
     }
 
     /// The cart as shown to its user. Recomputes the expiry, because clocks may have been corrected since the last change.
-    #[must_use]
     pub fn seen(self, now: Now) -> Self {
         Self { expires_at: now.moment(self.expires), ..self }
     }
 
     /// Whether the cart may be deleted: it is paid, released or expired.
-    #[must_use]
     pub fn is_over(&self, now: Steady) -> bool {
         match self.state {
             CartState::Confirmed | CartState::Released => true,
@@ -187,7 +180,6 @@ impl Cart {
     }
 
     /// Whether the cart counts as paid: some orders are confirmed, and their money was captured or still can be.
-    #[must_use]
     pub fn is_paid(&self) -> bool {
         let is_past = matches!(self.state, CartState::Capturing | CartState::Settling | CartState::Confirmed);
         let is_lost = self.last().is_some_and(|last| last.state == AttemptState::CaptureFailed) && !self.stands();
@@ -195,14 +187,12 @@ impl Cart {
     }
 
     /// The deadline of the current attempt, if it can still be given up.
-    #[must_use]
     pub fn gives_up_at(&self) -> Option<Steady> {
         let waits = matches!(self.state, CartState::Pinning | CartState::Paying);
         self.last().filter(|_| waits).and_then(Attempt::gives_up_at)
     }
 
     /// Whether any order remains valid: free ones always do, the others once their money is captured.
-    #[must_use]
     pub fn stands(&self) -> bool {
         let is_paid = self.last().is_some_and(|last| last.state == AttemptState::Captured);
         self.items.iter().any(|item| item.is_sold() && (is_paid || item.total == 0))
@@ -211,13 +201,11 @@ impl Cart {
 
 /// The cart id under which the holds of an attempt are pinned. Event groups see each attempt as a separate cart, so that a late message
 /// about an earlier attempt does not affect a later one.
-#[must_use]
 pub const fn pinned_by(attempt: AttemptId) -> CartId {
     CartId(attempt.0)
 }
 
 /// The request that pins one hold of a cart. It is the same for every retry, so that all of them get the first answer.
-#[must_use]
 pub const fn pin_request(attempt: AttemptId, item: usize, hold: HoldId) -> Request {
     Request { id: RequestId(attempt.0.wrapping_add(1 + item as u128)), fingerprint: hold.0 as u64 }
 }

@@ -86,34 +86,28 @@ pub struct CatalogLedger {
 /// Read access.
 impl CatalogLedger {
     /// Creates a ledger that remembers at most `limit` requests. The limit must be the same on every replica.
-    #[must_use]
     pub fn with_request_limit(limit: u64) -> Self {
         Self { requests: Requests::with_limit(limit), ..Self::default() }
     }
 
     /// The wall time of the last applied entry.
-    #[must_use]
     pub fn at(&self) -> Timestamp {
         self.now.at
     }
 
     /// The times of the last applied entry.
-    #[must_use]
     pub fn now(&self) -> Now {
         self.now
     }
 
-    #[must_use]
     pub fn event(&self, id: EventId) -> Option<&Event> {
         self.events.get(&id).map(|event| &**event)
     }
 
-    #[must_use]
     pub fn venue(&self, id: VenueId) -> Option<&Venue> {
         self.venues.get(&id).map(|venue| &**venue)
     }
 
-    #[must_use]
     pub fn performer(&self, id: PerformerId) -> Option<&Performer> {
         self.performers.get(&id).map(|performer| &**performer)
     }
@@ -139,7 +133,6 @@ impl CatalogLedger {
     }
 
     /// The latest sales summary of an event.
-    #[must_use]
     pub fn summary(&self, event: EventId) -> Option<&SaleSummary> {
         self.summaries.get(&event)
     }
@@ -155,24 +148,20 @@ impl CatalogLedger {
     }
 
     /// A complete plan with its index.
-    #[must_use]
     pub fn plan(&self, hash: PlanHash) -> Option<&Arc<PlanIndex>> {
         self.blobs.plan(hash)
     }
 
     /// The encoding of a complete plan.
-    #[must_use]
     pub fn plan_bytes(&self, hash: PlanHash) -> Option<Arc<[u8]>> {
         self.blobs.get(hash)
     }
 
-    #[must_use]
     pub fn requests(&self) -> &Requests {
         &self.requests
     }
 
     /// The remembered answer to a request: its first answer, or the refusal of another fingerprint.
-    #[must_use]
     pub fn first_answer(&self, request: Request) -> Option<Answer<CatalogOutcome>> {
         self.requests.first_answer(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
     }

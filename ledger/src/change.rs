@@ -255,7 +255,6 @@ pub struct ChangeId {
 
 impl ChangeId {
     /// Parses the text form. Each id has exactly one.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.strip_prefix("chg_")?.split('_');
         let (group, index, number) = (parts.next()?, parts.next()?, parts.next()?);

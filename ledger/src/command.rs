@@ -118,13 +118,11 @@ pub struct HoldBounds {
 
 impl HoldBounds {
     /// Rounds a discounted total down to the next amount that can be paid, which may be zero.
-    #[must_use]
     pub fn rounded(&self, total: u64) -> u64 {
         let total = total - total % self.total_step.max(1);
         if total < self.least_total { 0 } else { total }
     }
 
-    #[must_use]
     pub fn allow(&self, total: u64) -> bool {
         let fits = total >= self.least_total && (self.most_total == 0 || total <= self.most_total);
         total == 0 || (fits && total.is_multiple_of(self.total_step.max(1)))

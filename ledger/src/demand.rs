@@ -27,7 +27,6 @@ pub struct Demand(#[n(0)] pub u64);
 
 impl Demand {
     /// Adds units that arrive at this time.
-    #[must_use]
     pub fn plus(self, units: u32, at: Timestamp) -> Self {
         if units == 0 {
             return self;

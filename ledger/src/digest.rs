@@ -36,7 +36,6 @@ impl Accumulator {
     }
 
     /// The digest of the current records.
-    #[must_use]
     pub fn digest(&self) -> Digest {
         Digest(self.0)
     }
@@ -56,14 +55,12 @@ pub struct RecordHasher {
 
 impl RecordHasher {
     /// Starts a record of the kind `tag`. Tags are unique within a machine.
-    #[must_use]
     pub fn new(tag: u32) -> Self {
         let tag = u64::from(tag);
         Self { left: fold(tag ^ LEFT, LAST), right: fold(tag ^ RIGHT, LAST), count: 0 }
     }
 
     /// Adds an integer.
-    #[must_use]
     pub fn u64(mut self, value: u64) -> Self {
         self.count += 1;
         self.left = fold(self.left ^ value, LEFT).wrapping_add(self.count);
@@ -72,25 +69,21 @@ impl RecordHasher {
     }
 
     /// Adds the times of an entry.
-    #[must_use]
     pub fn now(self, now: Now) -> Self {
         self.u64(now.at.0).u64(now.clock.0).u64(now.steady.0)
     }
 
     /// Adds an integer.
-    #[must_use]
     pub fn u32(self, value: u32) -> Self {
         self.u64(u64::from(value))
     }
 
     /// Adds a 128-bit integer, such as an id.
-    #[must_use]
     pub fn u128(self, value: u128) -> Self {
         self.u64((value >> 64) as u64).u64(value as u64)
     }
 
     /// Adds an optional number. `None` differs from every number.
-    #[must_use]
     pub fn option(self, value: Option<u64>) -> Self {
         match value {
             None => self.u64(0),
@@ -99,7 +92,6 @@ impl RecordHasher {
     }
 
     /// Adds a text or other bytes, and their length.
-    #[must_use]
     pub fn bytes(self, bytes: &[u8]) -> Self {
         let mut hasher = self.u64(bytes.len() as u64);
         let mut words = bytes.chunks_exact(8);
@@ -116,7 +108,6 @@ impl RecordHasher {
     }
 
     /// The hash of all added fields.
-    #[must_use]
     pub fn finish(self) -> u128 {
         let left = fold(self.left ^ self.count, LAST);
         let right = fold(self.right ^ left, LEFT);

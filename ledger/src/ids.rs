@@ -17,13 +17,11 @@ pub struct Slot(u16);
 
 impl Slot {
     /// The slot with this number, modulo [`SLOT_COUNT`].
-    #[must_use]
     pub const fn new(number: u16) -> Self {
         Self(number % SLOT_COUNT)
     }
 
     /// The slot's number, below [`SLOT_COUNT`].
-    #[must_use]
     pub const fn number(self) -> u16 {
         self.0
     }
@@ -95,7 +93,6 @@ macro_rules! id_type {
             pub const PREFIX: &'static str = $prefix;
 
             /// Builds an id. Only the low 68 bits of `entropy` are used.
-            #[must_use]
             pub const fn new(at_ms: u64, slot: Slot, entropy: u128) -> Self {
                 let time = (at_ms as u128 & 0xffff_ffff_ffff) << 80;
                 let slot = (slot.number() as u128) << 68;
@@ -103,13 +100,11 @@ macro_rules! id_type {
             }
 
             /// The slot that owns this id.
-            #[must_use]
             pub const fn slot(self) -> Slot {
                 Slot::new(((self.0 >> 68) & 0xfff) as u16)
             }
 
             /// When the id was generated, in milliseconds since the Unix epoch.
-            #[must_use]
             pub const fn made_at_ms(self) -> u64 {
                 (self.0 >> 80) as u64
             }
@@ -178,7 +173,6 @@ id_type!(/// A backup of the whole cluster.
 
 impl OrderId {
     /// Like [`OrderId::new`], but clears the low 16 bits for the numbers of the order's tickets.
-    #[must_use]
     pub const fn for_tickets(at_ms: u64, slot: Slot, entropy: u128) -> Self {
         Self(Self::new(at_ms, slot, entropy).0 & !0xffff)
     }
@@ -186,7 +180,6 @@ impl OrderId {
 
 impl TicketId {
     /// The id of an order's ticket with this ordinal, from 0. A pure function, so every replica issues the same ids.
-    #[must_use]
     pub const fn of_order(order: OrderId, ordinal: u16) -> Self {
         Self(order.0 | ordinal as u128)
     }
@@ -318,7 +311,6 @@ pub struct Request {
 }
 
 /// Formats an id. Exists so that callers need no `format!` import.
-#[must_use]
 pub fn text(id: impl fmt::Display) -> String {
     alloc::format!("{id}")
 }

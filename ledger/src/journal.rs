@@ -25,7 +25,6 @@ pub struct JournalRow {
 }
 
 /// Whether the journal contains this change.
-#[must_use]
 pub fn is_public(change: &Change) -> bool {
     match change {
         Change::Attempt { .. } | Change::Outbox { .. } | Change::Account { .. } | Change::Cart { .. } => false,
@@ -36,7 +35,6 @@ pub fn is_public(change: &Change) -> bool {
     }
 }
 
-#[must_use]
 pub fn encode_row(row: &JournalRow) -> Vec<u8> {
     codec::record(row)
 }

@@ -78,13 +78,11 @@ impl Level {
     pub const FIRST: Self = Self(1);
 
     /// The newest level that this build supports.
-    #[must_use]
     pub fn newest() -> Self {
         Self(history().count() as u32)
     }
 
     /// The first version that supports this level; `None` if this build does not know the level.
-    #[must_use]
     pub fn version(self) -> Option<&'static str> {
         let place = usize::try_from(self.0).ok()?.checked_sub(1)?;
         history().nth(place).map(|step| step.version)

@@ -183,7 +183,6 @@ pub struct Members {
 
 impl Members {
     /// A member, including removed ones.
-    #[must_use]
     pub fn get(&self, node: u64) -> Option<&Arc<Member>> {
         self.all.get(&node)
     }
@@ -204,19 +203,16 @@ impl Members {
     }
 
     /// Increases with each change.
-    #[must_use]
     pub fn revision(&self) -> u64 {
         self.all().fold(0, |sum, member| sum.saturating_add(member.version))
     }
 
     /// Whether no members were ever recorded.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.all.is_empty()
     }
 
     /// The number for the next node.
-    #[must_use]
     pub fn next(&self) -> u64 {
         self.all.keys().next_back().map_or(1, |last| last.saturating_add(1))
     }

@@ -54,7 +54,6 @@ impl FromStr for Hash {
 }
 
 /// The SHA-256 hash of these parts, one after the other.
-#[must_use]
 pub fn sha256(parts: &[&[u8]]) -> Hash {
     let (mut hasher, mut hash) = (Context::new(&SHA256), Hash::default());
     parts.iter().for_each(|part| hasher.update(part));
@@ -63,13 +62,11 @@ pub fn sha256(parts: &[&[u8]]) -> Hash {
 }
 
 /// The leaf of one id.
-#[must_use]
 pub fn leaf(person: PersonId) -> Hash {
     sha256(&[&[0], &person.0.to_be_bytes()])
 }
 
 /// The leaves of these ids.
-#[must_use]
 pub fn leaves(people: &[PersonId]) -> Vec<Hash> {
     let ids: Vec<[u8; 16]> = people.iter().map(|person| person.0.to_be_bytes()).collect();
     hash_each(0, &ids)
@@ -101,7 +98,6 @@ fn left_of(count: usize) -> usize {
 }
 
 /// The root over leaves, or over the roots of tiles of which only the last may be smaller than the others.
-#[must_use]
 pub fn root(hashes: &[Hash]) -> Hash {
     match hashes {
         [] => sha256(&[]),
@@ -115,7 +111,6 @@ pub fn root(hashes: &[Hash]) -> Hash {
 }
 
 /// The hashes that prove that the one at `place` belongs to the root over `hashes`, from the bottom up. Empty if there is no such place.
-#[must_use]
 pub fn path(hashes: &[Hash], mut place: usize) -> Vec<Hash> {
     let (mut rest, mut path) = (hashes, Vec::new());
     while rest.len() > 1 && place < rest.len() {
@@ -134,7 +129,6 @@ pub fn path(hashes: &[Hash], mut place: usize) -> Vec<Hash> {
 }
 
 /// The root of a list of `count` ids in which `leaf` has this number, according to a path; `None` if the path has the wrong length.
-#[must_use]
 pub fn root_by_path(leaf: Hash, number: u64, count: u64, path: &[Hash]) -> Option<Hash> {
     let (mut place, mut last, mut hash) = (number, count.checked_sub(1).filter(|&last| number <= last)?, leaf);
     for &sibling in path {
@@ -170,7 +164,6 @@ pub struct Tree {
 
 impl Tree {
     /// The number of ids.
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.count
     }
@@ -216,14 +209,12 @@ impl Tree {
     }
 
     /// The root of a tile, of which the last one may be incomplete; `None` if there is no such tile.
-    #[must_use]
     pub fn tile_root(&self, tile: u64) -> Option<Hash> {
         let tile = usize::try_from(tile).ok()?;
         self.tiles.get(tile).copied().or_else(|| self.last_root().filter(|_| tile == self.tiles.len()))
     }
 
     /// The root of the whole list.
-    #[must_use]
     pub fn root(&self) -> Hash {
         let tiles: Vec<Hash> = self.tiles.iter().copied().chain(self.last_root()).collect();
         root(&tiles)

@@ -10,14 +10,12 @@ pub struct Currency([u8; 3]);
 
 impl Currency {
     /// Parses a code. `None` = it is not three upper-case ASCII letters.
-    #[must_use]
     pub fn parse(code: &str) -> Option<Self> {
         let bytes: [u8; 3] = code.as_bytes().try_into().ok()?;
         bytes.iter().all(u8::is_ascii_uppercase).then_some(Self(bytes))
     }
 
     /// The number of decimals of its amounts: 2 for EUR, whose minor unit is a cent. `None` = not a current ISO 4217 currency.
-    #[must_use]
     pub fn decimals(&self) -> Option<u32> {
         let is_in = |codes: &[[u8; 3]]| codes.binary_search(&self.0).is_ok();
         match () {
@@ -29,12 +27,10 @@ impl Currency {
     }
 
     /// The letters of the code.
-    #[must_use]
     pub const fn letters(self) -> [u8; 3] {
         self.0
     }
 
-    #[must_use]
     pub fn code(&self) -> &str {
         core::str::from_utf8(&self.0).unwrap_or("XXX")
     }

@@ -179,7 +179,6 @@ pub enum Move {
 
 impl Attempt {
     /// A new attempt with only these fields set.
-    #[must_use]
     pub fn new(id: AttemptId, state: AttemptState, now: Now) -> Self {
         let none: Arc<str> = Arc::default();
         Self {
@@ -197,26 +196,22 @@ impl Attempt {
     }
 
     /// Whether the provider may still authorize or decline it.
-    #[must_use]
     pub fn is_live(&self) -> bool {
         use AttemptState::{Cancelling, Created, RequiresAction, Unknown};
         matches!(self.state, Created | Unknown | RequiresAction | Cancelling)
     }
 
     /// The deadline of the attempt, if it can still be given up.
-    #[must_use]
     pub fn gives_up_at(&self) -> Option<Steady> {
         (self.is_live() && self.state != AttemptState::Cancelling && self.deadline.0 != 0).then_some(self.deadline)
     }
 
     /// Whether the payment worker still has work to do for it.
-    #[must_use]
     pub fn is_open(&self) -> bool {
         self.is_live() || self.state == AttemptState::Authorized
     }
 
     /// The effect of a message that the attempt has reached `state`.
-    #[must_use]
     pub fn step(&self, state: AttemptState) -> Move {
         use AttemptState::*;
         let from = self.state;
@@ -246,13 +241,11 @@ impl Attempt {
 
 impl Order {
     /// The index of an attempt.
-    #[must_use]
     pub fn attempt(&self, id: AttemptId) -> Option<usize> {
         self.attempts.iter().position(|attempt| attempt.id == id)
     }
 
     /// Whether it was confirmed and has not been cancelled since.
-    #[must_use]
     pub fn is_confirmed(&self) -> bool {
         matches!(self.state, OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded)
     }
@@ -263,7 +256,6 @@ impl Order {
     }
 
     /// The answer to the command that confirmed the order, and to its repeats.
-    #[must_use]
     pub fn confirmation(&self, currency: Currency) -> Confirmation {
         Confirmation {
             order: self.id,
@@ -277,7 +269,6 @@ impl Order {
 }
 
 /// The order of a ticket, and the ticket's ordinal in it.
-#[must_use]
 pub fn order_of(ticket: TicketId) -> (OrderId, u16) {
     (OrderId(ticket.0 & !0xffff), (ticket.0 & 0xffff) as u16)
 }

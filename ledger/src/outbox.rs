@@ -94,13 +94,11 @@ impl Outbox {
     }
 
     /// Sequence number of the last record that the target acknowledged.
-    #[must_use]
     pub fn acknowledged(&self, target: u32) -> u64 {
         self.targets.get(&target).map_or(0, |queue| queue.acknowledged)
     }
 
     /// The number of unacknowledged records, over all targets.
-    #[must_use]
     pub fn waiting(&self) -> u64 {
         self.waiting
     }
@@ -116,7 +114,6 @@ impl Outbox {
     }
 
     /// The undelivered records of one user, oldest first. Reads only the queue of that user's slot.
-    #[must_use]
     pub fn undelivered(&self, user: UserId) -> Vec<Delivery> {
         self.records(target_of(user)).map(|(_, record)| record).filter(|record| record.user() == user).cloned().collect()
     }
@@ -133,7 +130,6 @@ impl Outbox {
 }
 
 /// The target slot for a user's records.
-#[must_use]
 pub fn target_of(user: UserId) -> u32 {
     u32::from(user.slot().number())
 }

@@ -75,14 +75,12 @@ pub struct Plan {
 
 impl Plan {
     /// The number of numbered seats.
-    #[must_use]
     pub fn seat_count(&self) -> u32 {
         let rows = self.sections.iter().flat_map(|section| &section.rows);
         rows.fold(0, |seats: u32, row| seats.saturating_add(row.seats.len() as u32))
     }
 
     /// The number of people that fit in, on seats and in areas.
-    #[must_use]
     pub fn capacity(&self) -> u32 {
         self.areas.iter().fold(self.seat_count(), |people, area| people.saturating_add(area.capacity))
     }

@@ -145,14 +145,12 @@ pub struct Step {
 
 impl Inputs {
     /// The smoothed number of held places, in thousandths.
-    #[must_use]
     pub fn smooth(&self) -> u64 {
         let before = u128::from(self.smooth_before);
         ((before * 3 + u128::from(self.held) * 1000) / 4).min(u128::from(u32::MAX) * 1000) as u64
     }
 
     /// The share of places that are sold or count as sold, in parts per million.
-    #[must_use]
     pub fn share(&self) -> u64 {
         if self.capacity == 0 {
             return 0;
@@ -164,14 +162,12 @@ impl Inputs {
 
 impl Demand {
     /// The share that should be sold at this time, in parts per million.
-    #[must_use]
     pub fn target(&self, at: Timestamp) -> u64 {
         curve::at(&self.curve, at)
     }
 
     /// Calculates one price step. The price rises only if places were sold since the previous step, so holding and releasing seats cannot
     /// raise it.
-    #[must_use]
     pub fn step(&self, price: u64, at: Timestamp, inputs: &Inputs) -> Step {
         let (share, target) = (inputs.share(), self.target(at));
         let band = i128::from(self.band_bps.min(BPS)) * i128::from(PPM) / i128::from(BPS);
@@ -190,7 +186,6 @@ impl Demand {
 }
 
 /// The index of the current tier for this number of taken places.
-#[must_use]
 pub fn tier_of(tiers: &[Tier], taken: u32) -> u16 {
     let mut upto = 0_u32;
     for (number, tier) in (0_u16..).zip(tiers) {
@@ -204,7 +199,6 @@ pub fn tier_of(tiers: &[Tier], taken: u32) -> u16 {
 
 impl Policy {
     /// The lowest and the highest price under this policy, in minor units, if the current price is `price`.
-    #[must_use]
     pub fn bounds(&self, price: u64) -> (u64, u64) {
         match self {
             Self::Fixed => (price, price),
@@ -217,7 +211,6 @@ impl Policy {
     }
 
     /// The first price under this policy, in minor units, for a level with this price and this number of taken places.
-    #[must_use]
     pub fn opening(&self, price: u64, taken: u32) -> u64 {
         match self {
             Self::Fixed => price,
@@ -227,7 +220,6 @@ impl Policy {
     }
 
     /// The index of the current tier for this number of taken places; 0 without tiers.
-    #[must_use]
     pub fn tier(&self, taken: u32) -> u16 {
         match self {
             Self::Tiers(tiers) => tier_of(tiers, taken),
@@ -236,7 +228,6 @@ impl Policy {
     }
 
     /// The policy's name: "fixed", "tiers" or "demand".
-    #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
             Self::Fixed => "fixed",
@@ -247,7 +238,6 @@ impl Policy {
 
     /// The first invalid field, as a JSON pointer relative to the policy, and a description. With a price, also checks whether the policy
     /// can start from it.
-    #[must_use]
     pub fn fault(&self, price: Option<u64>) -> Option<(String, String)> {
         match self {
             Self::Fixed => None,
@@ -259,7 +249,6 @@ impl Policy {
 
 /// The first invalid field in the policies of an event with these prices, as a JSON pointer relative to the list, and a description. An
 /// empty list is valid.
-#[must_use]
 pub fn policies_fault(policies: &[Policy], prices: &[u64]) -> Option<(String, String)> {
     if policies.is_empty() {
         return None;

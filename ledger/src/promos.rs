@@ -47,7 +47,6 @@ pub enum Discount {
 
 impl Discount {
     /// The discount for a hold with this price, in minor units.
-    #[must_use]
     pub fn of(self, price: u64) -> u64 {
         match self {
             Self::None => 0,
@@ -161,14 +160,12 @@ pub struct Applied {
 
 /// Normalises a code: trims white space and converts to upper case. `None` if the result is not valid: codes consist of ASCII letters,
 /// digits, `-` and `_`, and have a limited length.
-#[must_use]
 pub fn normal(text: &str) -> Option<String> {
     let code = text.trim().to_ascii_uppercase();
     is_normal(&code).then_some(code)
 }
 
 /// Whether a text is a valid, normalised code.
-#[must_use]
 pub fn is_normal(code: &str) -> bool {
     let (least, most) = CODE_BYTES;
     let fits = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'-' || byte == b'_';
@@ -187,7 +184,6 @@ pub struct Shares {
 
 impl Shares {
     /// Divides a discount on tickets that cost `total` together.
-    #[must_use]
     pub fn new(discount: u64, total: u64) -> Self {
         Self { discount: discount.min(total), total, priced: 0, given: 0 }
     }

@@ -94,7 +94,6 @@ pub struct QueueTerms {
 
 impl QueueTerms {
     /// JSON pointer to the first invalid field, and the allowed values.
-    #[must_use]
     pub fn fault(&self) -> Option<(&'static str, String)> {
         let (shortest, longest) = QUEUE_SESSION_RANGE;
         if self.identities.is_empty() || !self.identities.is_sorted_by(|left, right| left < right) {
@@ -145,14 +144,12 @@ pub struct Commitment {
 }
 
 /// The hash that is published before the secret.
-#[must_use]
 pub fn commitment(secret: &Hash) -> Hash {
     sha256(&[&secret.0])
 }
 
 /// The seed of a draw among the first `early` people of the join list, whose Merkle root is `root`. `beacon` is the value of the public
 /// beacon as text; empty if the draw has none.
-#[must_use]
 pub fn seed(secret: &Hash, root: &Hash, early: u64, beacon: &str) -> Hash {
     sha256(&[&secret.0, &root.0, &early.to_be_bytes(), beacon.as_bytes()])
 }
@@ -163,13 +160,11 @@ pub fn seed(secret: &Hash, root: &Hash, early: u64, beacon: &str) -> Hash {
 pub struct Positions(hmac::Key);
 
 impl Positions {
-    #[must_use]
     pub fn new(seed: &Hash) -> Self {
         Self(hmac::Key::new(hmac::HMAC_SHA256, &seed.0))
     }
 
     /// The position of a person, below [`FIRST_LATE`].
-    #[must_use]
     pub fn of(&self, person: PersonId) -> u64 {
         let hash = hmac::sign(&self.0, &person.0.to_be_bytes());
         hash.as_ref().iter().take(8).fold(0, |position, &byte| position << 8 | u64::from(byte)) >> 1
@@ -177,13 +172,11 @@ impl Positions {
 }
 
 /// The position of the person with this number in the join list, if the first `early` numbers are in the draw and this one is not.
-#[must_use]
 pub fn late_position(number: u64, early: u64) -> u64 {
     FIRST_LATE.saturating_add(number.saturating_sub(early))
 }
 
 /// About how many people have a lower position, if this many take part in the draw.
-#[must_use]
 pub fn people_before(position: u64, drawn: u64) -> u64 {
     let of_draw = u128::from(position.min(FIRST_LATE)) * u128::from(drawn) / u128::from(FIRST_LATE);
     (of_draw as u64).saturating_add(position.saturating_sub(FIRST_LATE))

@@ -71,7 +71,6 @@ impl Kind {
     pub const ALL: [Self; 3] = [Self::Refusal, Self::Creation, Self::Change];
 
     /// The name of the table.
-    #[must_use]
     pub const fn table(self) -> &'static str {
         match self {
             Self::Refusal => "refusals",
@@ -98,13 +97,11 @@ pub struct Write {
 
 impl Request {
     /// Marks a request that creates a new object each time it runs.
-    #[must_use]
     pub const fn creates(self, slot: Slot) -> Write {
         Write { request: self, slot, kind: Kind::Creation }
     }
 
     /// Marks a request that changes an existing object, so that a repeat has no second effect.
-    #[must_use]
     pub const fn changes(self, slot: Slot) -> Write {
         Write { request: self, slot, kind: Kind::Change }
     }
@@ -157,25 +154,21 @@ impl Default for Requests {
 impl Requests {
     /// An empty set of answers with this limit for creations, the same limit for changes, and a quarter of it for refusals. The limit must
     /// be the same on every replica, because it decides what is refused and deleted.
-    #[must_use]
     pub fn with_limit(limit: u64) -> Self {
         let tables = [Table::new(24), Table::new(128), Table::new(128)];
         Self { places: CowIndex::default(), tables, limit, digest: Accumulator::default(), forgotten_early: [0; 3] }
     }
 
     /// The number of answers in a table.
-    #[must_use]
     pub fn len(&self, kind: Kind) -> u64 {
         self.tables[kind as usize].len()
     }
 
     /// The number of answers that a table deleted early because it was full, counted on this node since it built or loaded the state.
-    #[must_use]
     pub fn forgotten_early(&self, kind: Kind) -> u64 {
         self.forgotten_early[kind as usize]
     }
 
-    #[must_use]
     pub fn limit(&self) -> u64 {
         self.limit
     }
@@ -191,7 +184,6 @@ impl Requests {
     }
 
     /// Looks up a request.
-    #[must_use]
     pub fn check(&self, request: Request) -> Seen<'_> {
         match self.find(request.id.hash64()) {
             None => Seen::New,
@@ -285,7 +277,6 @@ impl Requests {
     }
 
     /// The contribution to the state's digest.
-    #[must_use]
     pub fn accumulator(&self) -> Accumulator {
         self.digest
     }

@@ -26,7 +26,6 @@ pub enum SeatState {
 
 impl SeatState {
     /// The public state in two bits: 0 free, 1 held or being paid, 2 sold, 3 not for sale.
-    #[must_use]
     pub fn two_bits(self) -> u8 {
         match self {
             Self::Available => 0,

@@ -72,7 +72,6 @@ impl Default for EntryTerms {
 
 impl EntryTerms {
     /// The first problem with the terms; `None` = they are valid.
-    #[must_use]
     pub fn problem(&self) -> Option<&'static str> {
         match () {
             () if self.reentry == Reentry::Times(0) => Some("a ticket must admit at least once"),
@@ -84,7 +83,6 @@ impl EntryTerms {
     }
 
     /// The opening and the closing time of the doors for an event with this start.
-    #[must_use]
     pub fn doors(&self, starts_at: Timestamp) -> (Timestamp, Timestamp) {
         let before = self.doors_before.0.saturating_mul(1000);
         (Timestamp(starts_at.0.saturating_sub(before)), starts_at.plus(self.doors_after))
@@ -377,7 +375,6 @@ pub struct TicketRecord {
 
 impl TicketRecord {
     /// The state at `now`, as far as the record shows it. Only the event's group knows about scans.
-    #[must_use]
     pub fn state(&self, now: Timestamp) -> TicketState {
         match () {
             () if self.moved => TicketState::Transferred,

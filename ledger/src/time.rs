@@ -38,19 +38,16 @@ pub struct Millis(#[n(0)] pub u64);
 
 impl Timestamp {
     /// This time plus an interval. Saturates instead of wrapping.
-    #[must_use]
     pub const fn plus(self, interval: Millis) -> Self {
         Self(self.0.saturating_add(interval.0.saturating_mul(1000)))
     }
 
     /// Whole milliseconds since the Unix epoch.
-    #[must_use]
     pub const fn as_millis(self) -> u64 {
         self.0 / 1000
     }
 
     /// The interval from `earlier` to this time; zero if `earlier` is later.
-    #[must_use]
     pub const fn since(self, earlier: Self) -> Millis {
         Millis(self.0.saturating_sub(earlier.0) / 1000)
     }
@@ -58,13 +55,11 @@ impl Timestamp {
 
 impl Steady {
     /// This time plus an interval. Saturates instead of wrapping.
-    #[must_use]
     pub const fn plus(self, interval: Millis) -> Self {
         Self(self.0.saturating_add(interval.0.saturating_mul(1000)))
     }
 
     /// The interval from `earlier` to this time; zero if `earlier` is later.
-    #[must_use]
     pub const fn since(self, earlier: Self) -> Millis {
         Millis(self.0.saturating_sub(earlier.0) / 1000)
     }
@@ -72,13 +67,11 @@ impl Steady {
 
 impl Now {
     /// The times of the next entry of the group: `now`, but steady time does not go back.
-    #[must_use]
     pub fn next(self, now: Self) -> Self {
         Self { steady: now.steady.max(self.steady), ..now }
     }
 
     /// Clamps all times to these bounds, in microseconds.
-    #[must_use]
     pub fn clamp(self, first_us: u64, last_us: u64) -> Self {
         let within = |us: u64| us.clamp(first_us, last_us);
         Self { at: Timestamp(within(self.at.0)), clock: Timestamp(within(self.clock.0)), steady: Steady(within(self.steady.0)) }
@@ -88,7 +81,6 @@ impl Now {
     ///
     /// The two times drift apart by microseconds from entry to entry. Only whole seconds of the difference count, so that a client that
     /// asks again, or asks another node, gets the same time.
-    #[must_use]
     pub fn moment(self, steady: Steady) -> Timestamp {
         const SECOND_US: u64 = 1_000_000;
         let whole = |us: u64| us.saturating_add(SECOND_US / 2) / SECOND_US * SECOND_US;
@@ -106,12 +98,10 @@ impl From<Timestamp> for Now {
 }
 
 impl Millis {
-    #[must_use]
     pub const fn from_secs(seconds: u64) -> Self {
         Self(seconds.saturating_mul(1000))
     }
 
-    #[must_use]
     pub const fn from_mins(minutes: u64) -> Self {
         Self::from_secs(minutes.saturating_mul(60))
     }

@@ -206,7 +206,6 @@ pub struct Webhooks {
 }
 
 impl Webhooks {
-    #[must_use]
     pub fn get(&self, id: WebhookId) -> Option<&Arc<Webhook>> {
         self.hooks.get(&id)
     }
@@ -222,7 +221,6 @@ impl Webhooks {
     }
 
     /// The position of a webhook in the changes of a group.
-    #[must_use]
     pub fn cursor(&self, id: WebhookId, group: u32) -> Option<&Arc<WebhookCursor>> {
         self.cursors.get(&(id, group))
     }

@@ -48,7 +48,6 @@ impl Certificates {
     }
 
     /// The certificates as they are now, each with its use.
-    #[must_use]
     pub fn shown(&self) -> Vec<(&'static str, Certificate)> {
         let mut shown = Vec::new();
         if let Some(peers) = &self.peers {

@@ -17,7 +17,6 @@ const SECRET: [u8; 32] = [7; 32];
 const NOW_S: u64 = 1_790_000_000;
 
 /// The code of a ticket, as a gate scans it.
-#[must_use]
 pub fn ticket_code(bytes: &[u8]) -> bool {
     let (Ok(text), Ok(keys)) = (std::str::from_utf8(bytes), Keyring::new(&SECRET, &TicketKeys::default())) else { return false };
     let Some(pass) = keys.verify(text) else { return false };
@@ -26,7 +25,6 @@ pub fn ticket_code(bytes: &[u8]) -> bool {
 }
 
 /// A mailed link, a refresh token, an API key or a join token.
-#[must_use]
 pub fn credential(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
     let credentials = Credentials::new(&SECRET);
@@ -36,7 +34,6 @@ pub fn credential(bytes: &[u8]) -> bool {
 }
 
 /// A webhook message of the payment provider: its signature on the first line, then its body.
-#[must_use]
 pub fn provider_message(bytes: &[u8]) -> bool {
     let Some(end) = bytes.iter().position(|byte| *byte == b'\n') else { return false };
     let Ok(header) = std::str::from_utf8(&bytes[..end]) else { return false };
@@ -44,7 +41,6 @@ pub fn provider_message(bytes: &[u8]) -> bool {
 }
 
 /// The body of a message with a valid signature.
-#[must_use]
 pub fn signed_message(body: &[u8]) -> bool {
     let header = signature::sign(b"whsec_1", NOW_S, body);
     Inbox::new(vec!["whsec_1".into()], "arena".into()).receive(body, &header, NOW_S).is_ok()

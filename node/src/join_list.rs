@@ -71,9 +71,6 @@ impl JoinLists {
     }
 
     /// Writes a list from a backup. Blocks.
-    ///
-    /// # Errors
-    /// When it cannot be written.
     pub fn put_back(&self, event: EventId, bytes: &[u8]) -> io::Result<()> {
         fs::create_dir_all(&self.dir)?;
         let mut file = File::create(self.dir.join(event.to_string()))?;
@@ -352,9 +349,6 @@ impl JoinList {
     }
 
     /// Replaces the ids of a tile by those that another node sent. Returns false if they are not those of the ledger's tree.
-    ///
-    /// # Errors
-    /// When they cannot be written.
     pub fn put_tile(&self, tile: u64, tree: &Tree, bytes: &[u8]) -> io::Result<bool> {
         let wanted = (tile_len(tile, tree.count()) * ID_BYTES) as usize;
         let Some(ids) = bytes.get(..wanted).and_then(unpack) else { return Ok(false) };
@@ -369,9 +363,6 @@ impl JoinList {
 
     /// Makes the numbers of all people findable, once the tiles of the first `checked` people were compared with the ledger, except for
     /// those in `lost` tiles. Blocks for about a second for ten million people.
-    ///
-    /// # Errors
-    /// When the list cannot be read.
     pub fn complete(&self, checked: u64, lost: BTreeSet<u64>) -> io::Result<()> {
         let (count, mut before) = (self.state.lock().added_from, Index::default());
         if count > checked {
@@ -390,9 +381,6 @@ impl JoinList {
 
     /// The number of different people among the first `count`. Those in lost tiles count as different. Blocks for some seconds for ten
     /// million people.
-    ///
-    /// # Errors
-    /// When the list cannot be read.
     pub fn distinct(&self, count: u64) -> io::Result<u64> {
         let (mut people, mut unknown, lost) = (Vec::with_capacity(count as usize), 0, self.state.lock().lost.clone());
         for tile in 0..count.div_ceil(TILE) {

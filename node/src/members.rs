@@ -20,7 +20,6 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// The members and voters that a group should have. Every present member has a replica. Of the active ones, as many vote as improve fault
 /// tolerance; each group has a different set, so that votes and leaders spread. `None` while no member is active.
-#[must_use]
 pub fn wanted(members: &Members, group: GroupId) -> Option<Shape> {
     let active: Vec<NodeId> = members.active().map(|member| NodeId(member.node)).collect();
     let members = members.present().map(|member| NodeId(member.node)).collect();
@@ -28,7 +27,6 @@ pub fn wanted(members: &Members, group: GroupId) -> Option<Shape> {
 }
 
 /// The voters that a group should have when a node is gone.
-#[must_use]
 pub fn voters_without(members: &Members, group: GroupId, gone: u64) -> BTreeSet<NodeId> {
     let active: Vec<NodeId> = members.active().map(|member| NodeId(member.node)).filter(|node| node.0 != gone).collect();
     voters(&active, group)
@@ -46,7 +44,6 @@ fn voters(active: &[NodeId], group: GroupId) -> BTreeSet<NodeId> {
 
 /// The address book that follows from the registry. A removed node is refused only when it is no longer in any group, so that it can hand
 /// over its leaderships. The book also has the feature level, which decides which builds may take part. `None` while the registry is empty.
-#[must_use]
 pub fn book(catalog: &CatalogLedger, in_groups: &BTreeSet<NodeId>) -> Option<AddressBook> {
     let (members, level) = (catalog.members(), catalog.level().0);
     let mut book = AddressBook { revision: members.revision() + u64::from(level), level, ..AddressBook::default() };

@@ -25,7 +25,6 @@ pub fn http_runtime(threads: usize) -> io::Result<Runtime> {
 
 /// How long the calling thread has been busy without a pause. A request that it handles now may have waited that long. Zero outside of
 /// [`http_runtime`].
-#[must_use]
 pub fn busy_for(now: Instant) -> Duration {
     LAST_IDLE.get().map_or(Duration::ZERO, |idle| now.saturating_duration_since(idle))
 }
@@ -47,7 +46,6 @@ pub fn favour_throughput() {
 }
 
 /// Cores of this machine that the process may use.
-#[must_use]
 pub fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }

@@ -18,9 +18,6 @@ pub fn read(path: &Path) -> anyhow::Result<[u8; 32]> {
 }
 
 /// Creates a secret file unless it exists.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn create(path: &Path) -> anyhow::Result<()> {
     use std::os::unix::fs::OpenOptionsExt;
     let file = std::fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);

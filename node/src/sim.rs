@@ -99,12 +99,10 @@ impl Node {
     }
 
     /// The node's API.
-    #[must_use]
     pub fn backend(&self) -> Arc<dyn Backend> {
         Arc::clone(&self.service) as Arc<dyn Backend>
     }
 
-    #[must_use]
     pub fn raft(&self) -> &Arc<RaftNode> {
         &self.raft
     }
@@ -125,7 +123,6 @@ impl Node {
     }
 
     /// The first broken invariant of each ledger, as text.
-    #[must_use]
     pub fn broken(&self) -> Vec<String> {
         let service = &self.service;
         let seats = service.events.iter().filter_map(|(group, replica)| broken(*group, replica));

@@ -44,13 +44,11 @@ pub fn prepare(disk: &dyn Disk, dir: &Path, cluster: &ClusterId, book: &AddressB
 }
 
 /// Whether a data directory already belongs to a node, or is prepared for one.
-#[must_use]
 pub fn is_taken(disk: &dyn Disk, dir: &Path) -> bool {
     is_claimed(disk, dir) || is_prepared(disk, dir)
 }
 
 /// Whether a data directory contains an address book: its node is or was a member of a cluster, or is about to join one.
-#[must_use]
 pub fn is_prepared(disk: &dyn Disk, dir: &Path) -> bool {
     disk.exists(&dir.join(BOOK_FILE))
 }

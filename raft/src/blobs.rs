@@ -48,13 +48,11 @@ pub struct BlobPeers {
 }
 
 impl BlobPeers {
-    #[must_use]
     pub fn others(&self) -> Vec<NodeId> {
         self.peers.others().map(NodeId).collect()
     }
 
     /// Number of nodes in a quorum, this one included.
-    #[must_use]
     pub fn quorum(&self) -> usize {
         self.peers.quorum()
     }

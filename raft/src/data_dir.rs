@@ -66,17 +66,11 @@ pub enum DataDirError {
 
 impl DataDir {
     /// Opens the data directory of a stopped node.
-    ///
-    /// # Errors
-    /// See [`DataDirError`].
     pub fn open(dir: &Path) -> Result<Self, DataDirError> {
         Self::open_on(Arc::new(ReadOnlyDisk), dir)
     }
 
     /// Like [`Self::open`], on another disk.
-    ///
-    /// # Errors
-    /// See [`DataDirError`].
     pub fn open_on(disk: Arc<dyn Disk>, dir: &Path) -> Result<Self, DataDirError> {
         if !disk.exists(&log_dir(dir)) {
             return Err(DataDirError::NotOne(dir.to_owned()));
@@ -87,34 +81,27 @@ impl DataDir {
     }
 
     /// The cluster that the directory belongs to.
-    #[must_use]
     pub fn cluster(&self) -> &ClusterId {
         &self.cluster
     }
 
     /// The node that the directory belongs to.
-    #[must_use]
     pub fn node(&self) -> NodeId {
         self.node
     }
 
     /// The groups in the log, in ascending order.
-    #[must_use]
     pub fn groups(&self) -> Vec<GroupId> {
         self.log.groups().map(GroupId).collect()
     }
 
     /// The first entry of a group that is not purged, and the last that is known to be committed.
-    #[must_use]
     pub fn range(&self, group: GroupId) -> (u64, u64) {
         let state = self.log.state(group.0);
         (state.purged.map_or(0, |purged| purged.index + 1), state.committed.map_or(0, |committed| committed.index))
     }
 
     /// Reads at most `count` committed entries, starting at `from` or at the first that is not purged.
-    ///
-    /// # Errors
-    /// See [`DataDirError`].
     pub fn entries(&self, group: GroupId, from: u64, count: usize) -> Result<Vec<LogEntry>, DataDirError> {
         let (first, committed) = self.range(group);
         let from = from.max(first);
@@ -190,7 +177,6 @@ pub struct Step {
 
 impl Replay<'_> {
     /// The last entry in the snapshot, and its wall time in microseconds. Zeros without a snapshot.
-    #[must_use]
     pub fn begins(&self) -> (u64, u64) {
         self.snapshot.as_ref().map_or((0, 0), |snapshot| (snapshot.last.index, snapshot.head.stamp.unwrap_or_default().at_us))
     }
@@ -205,9 +191,6 @@ impl Replay<'_> {
     }
 
     /// The next entry; `None` at the end.
-    ///
-    /// # Errors
-    /// See [`DataDirError`].
     pub fn step(&mut self) -> Result<Option<Step>, DataDirError> {
         let entry = match self.read.next() {
             Some(entry) => entry,

@@ -33,9 +33,6 @@ pub trait Disk: Send + Sync + 'static {
     fn open(&self, path: &Path) -> io::Result<Box<dyn DiskFile>>;
 
     /// Renames a file and replaces the target if it exists. Durable after `sync_dir` of the directory.
-    ///
-    /// # Errors
-    /// Any I/O error.
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
 
     /// Removes a file. Durable after `sync_dir` of its directory.
@@ -51,24 +48,15 @@ pub trait Disk: Send + Sync + 'static {
     fn sync_dir(&self, dir: &Path) -> io::Result<()>;
 
     /// Names (not paths) of the files in `dir`, sorted.
-    ///
-    /// # Errors
-    /// Any I/O error.
     fn list(&self, dir: &Path) -> io::Result<Vec<String>>;
 
     /// Whether a file or directory of this name exists.
     fn exists(&self, path: &Path) -> bool;
 
     /// Creates a directory and its missing parents, durably.
-    ///
-    /// # Errors
-    /// Any I/O error.
     fn create_dir_all(&self, dir: &Path) -> io::Result<()>;
 
     /// Bytes that an unprivileged user can still write to the file system of `dir`.
-    ///
-    /// # Errors
-    /// Any I/O error.
     fn free_bytes(&self, dir: &Path) -> io::Result<u64>;
 
     /// Locks the lock file `path` until the returned guard is dropped.
@@ -82,9 +70,6 @@ pub trait Disk: Send + Sync + 'static {
 pub trait DiskFile: Send + Sync {
     /// Reads into `buffer` from `offset` and returns the number of bytes read. It is less than the size of the buffer only at the end of
     /// the file.
-    ///
-    /// # Errors
-    /// Any I/O error.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize>;
 
     /// Writes all of `bytes` at `offset`, growing the file if needed.
@@ -94,15 +79,9 @@ pub trait DiskFile: Send + Sync {
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()>;
 
     /// Length of the file in bytes.
-    ///
-    /// # Errors
-    /// Any I/O error.
     fn size(&self) -> io::Result<u64>;
 
     /// Truncates the file, or extends it with zeros.
-    ///
-    /// # Errors
-    /// Any I/O error.
     fn set_len(&self, len: u64) -> io::Result<()>;
 
     /// Makes contents and length durable.
@@ -119,7 +98,6 @@ pub trait DiskFile: Send + Sync {
 }
 
 /// Whether the error means that the disk or the quota is full. This is temporary: it ends when space is freed.
-#[must_use]
 pub fn is_full(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
 }

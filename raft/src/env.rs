@@ -29,7 +29,6 @@ pub struct Env {
 
 impl Env {
     /// The environment for production.
-    #[must_use]
     pub fn real() -> Self {
         Self {
             disk: Arc::new(RealDisk),
@@ -98,19 +97,16 @@ pub struct PeerReply(pub(crate) proto::Reply);
 
 impl PeerRequest {
     /// The node that sends the request.
-    #[must_use]
     pub fn from(&self) -> NodeId {
         NodeId(self.0.from)
     }
 
     /// The node that the request is for.
-    #[must_use]
     pub fn to(&self) -> NodeId {
         NodeId(self.0.to)
     }
 
     /// The group that the request concerns.
-    #[must_use]
     pub fn group(&self) -> GroupId {
         GroupId(self.0.group)
     }
@@ -131,9 +127,6 @@ pub enum PeerError {
 #[async_trait]
 pub trait Peers: Send + Sync + 'static {
     /// Sends the request to its target and waits for the answer. Timeouts are up to the caller.
-    ///
-    /// # Errors
-    /// See [`PeerError`].
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError>;
 
     /// Updates the addresses of the nodes. A transport without addresses ignores it.

@@ -28,7 +28,6 @@ pub enum ProposeError {
 
 impl ProposeError {
     /// Whether it is certain that the command was not and will not be executed.
-    #[must_use]
     pub fn is_definite(&self) -> bool {
         !matches!(self, Self::Unknown)
     }

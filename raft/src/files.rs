@@ -10,7 +10,6 @@ use crate::disk::Disk;
 /// The file that names the owner of a data directory.
 pub const IDENTITY_FILE: &str = "identity";
 
-#[must_use]
 pub fn log_dir(data_dir: &Path) -> PathBuf {
     data_dir.join("log")
 }

@@ -52,7 +52,6 @@ impl DiskFile for InMemory {
 const STAMP: proto::Stamp = proto::Stamp { at_us: 1_790_000_000_000_001, steady_us: 1_790_000_000_000_000, resets: 1, clock_us: 0 };
 
 /// A snapshot file: its frames and its head.
-#[must_use]
 pub fn snapshot_file(bytes: &[u8]) -> bool {
     let Ok(head) = file::verify(Arc::new(InMemory(bytes.to_vec()))) else { return false };
     let again = proto::SnapshotHead::decode(head.encode_to_vec().as_slice()).expect("what is written can be read");
@@ -61,7 +60,6 @@ pub fn snapshot_file(bytes: &[u8]) -> bool {
 }
 
 /// The payload of an entry.
-#[must_use]
 pub fn log_entry(bytes: &[u8]) -> bool {
     let id = || LogId::from(proto::LogId { term: 3, node: 2, index: 7 });
     let _ = codec::stamp_of(bytes);
@@ -76,7 +74,6 @@ pub fn log_entry(bytes: &[u8]) -> bool {
 }
 
 /// A frame of the peer protocol, with all conversions that precede its handling.
-#[must_use]
 pub fn peer_frame(bytes: &[u8]) -> bool {
     let Ok(frame) = proto::Frame::decode(Bytes::copy_from_slice(bytes)) else { return false };
     let again = proto::Frame::decode(Bytes::from(frame.encode_to_vec())).expect("what is written can be read");
@@ -116,7 +113,6 @@ fn understood(body: reply::Body) -> bool {
 }
 
 /// Valid inputs, each with the name of the function that decodes it.
-#[must_use]
 pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
     let commands = vec![Bytes::from_static(b"one"), Bytes::new(), Bytes::from_static(b"three")];
     let batch = codec::encode_batch(STAMP, commands);

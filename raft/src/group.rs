@@ -40,16 +40,12 @@ pub struct Group {
 
 impl Group {
     /// Index of the first entry that this node's log still has.
-    #[must_use]
     pub fn first_index(&self) -> u64 {
         self.core.group_log.state().purged.map_or(0, |purged| purged.index + 1)
     }
 
     /// Reads applied entries, starting at `from` or at the first that is not purged: at most `count`, and about [`READ_BYTES_MAX`] bytes.
     /// This blocks on the disk and must not run on threads that serve requests.
-    ///
-    /// # Errors
-    /// See [`EntriesError`].
     pub fn entries(&self, from: u64, count: usize) -> Result<Vec<LogEntry>, EntriesError> {
         let end = from.max(self.first_index()).saturating_add(count as u64).min(self.applied() + 1);
         let from = from.max(self.first_index());
@@ -59,19 +55,16 @@ impl Group {
         self.core.group_log.read(from..end, READ_BYTES_MAX)?.into_iter().map(decode).collect()
     }
 
-    #[must_use]
     pub fn id(&self) -> GroupId {
         self.core.id
     }
 
     /// The life of the cluster that the data belongs to; part of every position.
-    #[must_use]
     pub fn incarnation(&self) -> u64 {
         self.core.incarnation()
     }
 
     /// The snapshot and the log that this node has of the group.
-    #[must_use]
     pub fn history(&self) -> History {
         History::of(self.core.id, self.core.snapshots.clone(), self.core.group_log.clone())
     }
@@ -83,7 +76,6 @@ impl Group {
 
     /// Staleness of this node's state in milliseconds: it includes every entry that was committed this long ago. `u64::MAX` if that is
     /// unknown.
-    #[must_use]
     pub fn age_ms(&self) -> u64 {
         self.core.data_age().map_or(u64::MAX, |age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
     }
@@ -97,9 +89,6 @@ impl Group {
     }
 
     /// Like [`Group::propose`], for a request whose tag appears in the logs of all nodes involved.
-    ///
-    /// # Errors
-    /// See [`Group::propose`].
     pub async fn propose_for(&self, request: RequestTag, command: Bytes, deadline: Instant) -> Result<Committed, ProposeError> {
         self.submit(Proposal { command, deadline, request, resets_time: false }).await
     }
@@ -111,9 +100,6 @@ impl Group {
     }
 
     /// Sets the group's wall time back to cluster time, if fast clocks have moved it ahead. Otherwise it only adds an entry.
-    ///
-    /// # Errors
-    /// See [`Group::propose`].
     pub async fn reset_time(&self, request: RequestTag, deadline: Instant) -> Result<Committed, ProposeError> {
         let command = self.core.progress.pulse().ok_or(ProposeError::NoLeader)?;
         self.submit(Proposal { command, deadline, request, resets_time: true }).await
@@ -161,17 +147,11 @@ impl Group {
     }
 
     /// Waits until this node has applied everything that was acknowledged anywhere before the call. Returns the last applied index.
-    ///
-    /// # Errors
-    /// See [`ReadError`].
     pub async fn read_barrier(&self, deadline: Instant) -> Result<u64, ReadError> {
         self.read_barrier_for(RequestTag::NONE, deadline).await
     }
 
     /// Like [`Group::read_barrier`], for a request whose tag appears in the leader's log.
-    ///
-    /// # Errors
-    /// See [`ReadError`].
     pub async fn read_barrier_for(&self, request: RequestTag, deadline: Instant) -> Result<u64, ReadError> {
         loop {
             match timeout_at(deadline, read_point(&self.core, request)).await {
@@ -196,31 +176,26 @@ impl Group {
     }
 
     /// Index of the last entry that this node has applied; 0 before the first.
-    #[must_use]
     pub fn applied(&self) -> u64 {
         self.core.progress.applied()
     }
 
     /// The leader, as far as this node knows.
-    #[must_use]
     pub fn leader(&self) -> Option<NodeId> {
         self.core.leadership().leader
     }
 
     /// Whether this node leads, as far as it knows. Only a commit or a read barrier proves it.
-    #[must_use]
     pub fn is_leader(&self) -> bool {
         self.core.leadership().is_leader
     }
 
     /// Subscribes to changes of leadership, so that workers of the leader can start and stop.
-    #[must_use]
     pub fn leadership(&self) -> watch::Receiver<Leadership> {
         self.core.watch_leadership()
     }
 
     /// Cluster time in microseconds since the Unix epoch: the earliest stamp of the next batch, if this node leads.
-    #[must_use]
     pub fn now_us(&self) -> u64 {
         self.core.time.now_us()
     }
@@ -232,33 +207,28 @@ impl Group {
     }
 
     /// Steady time of the group in microseconds, as the next batch would have it if this node leads; 0 before the first.
-    #[must_use]
     pub fn steady_us(&self) -> u64 {
         self.core.progress.clock.steady_us()
     }
 
     /// The digest of the state right after this entry, if this node still has it.
-    #[must_use]
     pub fn digest_at(&self, index: u64) -> Option<u128> {
         self.core.progress.digest_at(index)
     }
 
     /// The recent (index, digest) pairs, oldest first.
-    #[must_use]
     pub fn digests(&self) -> Vec<(u64, u128)> {
         self.core.progress.digests()
     }
 
     /// What this node's log has reported as durable: (term, node) of the vote, and the last entry. Both must survive any crash.
     #[cfg(feature = "sim")]
-    #[must_use]
     pub fn durable(&self) -> (Option<(u64, u64)>, Option<u64>) {
         let vote = self.core.group_log.state().vote.map(|vote| (vote.term, vote.node));
         (vote, self.core.group_log.written())
     }
 
     /// The status of the group on this node.
-    #[must_use]
     pub fn status(&self) -> GroupStatus {
         of_group(&self.core)
     }

@@ -44,13 +44,11 @@ impl Meter {
 
 impl Durations {
     /// Number of durations.
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.steps.iter().map(|(_, count)| count).sum()
     }
 
     /// This percentile in microseconds, rounded up to the bound of its bucket; 0 without durations.
-    #[must_use]
     pub fn percentile_us(&self, percent: u64) -> u64 {
         let mut left = (self.count() * percent).div_ceil(100);
         for (upper, count) in &self.steps {
@@ -63,7 +61,6 @@ impl Durations {
     }
 
     /// The sum of both histograms.
-    #[must_use]
     pub fn and(&self, other: &Self) -> Self {
         let mut steps = std::collections::BTreeMap::new();
         for (upper, count) in self.steps.iter().chain(&other.steps) {

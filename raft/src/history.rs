@@ -71,13 +71,11 @@ impl History {
         Self { group, past: Past::Merged(Arc::new(log)) }
     }
 
-    #[must_use]
     pub fn group(&self) -> GroupId {
         self.group
     }
 
     /// The newest snapshot. `None`: the history starts with an empty state.
-    #[must_use]
     pub fn base(&self) -> Option<Base> {
         let snapshot = match &self.past {
             Past::Of { snapshots, .. } => snapshots.newest()?,
@@ -94,7 +92,6 @@ impl History {
     }
 
     /// Index of the last entry in the log, committed or not; 0 before the first.
-    #[must_use]
     pub fn last(&self) -> u64 {
         match &self.past {
             Past::Of { log, .. } => log.state().last.map_or(0, |last| last.index),
@@ -195,7 +192,6 @@ pub struct NewLife {
 
 /// Index of the state that a life starts with. The lives of a cluster use separate ranges of indexes: incarnations are Unix times in
 /// seconds, so a life would have to write more than a million entries a second to reach the next range.
-#[must_use]
 pub fn first_index(incarnation: u64) -> u64 {
     incarnation << 20
 }
@@ -210,9 +206,6 @@ pub struct Seed<'a> {
 }
 
 /// Writes the initial state of a group to a data directory that no node has used. It is durable when this returns.
-///
-/// # Errors
-/// Any I/O error.
 pub fn seed(data_dir: &Path, life: &NewLife, seed: Seed<'_>) -> io::Result<()> {
     seed_on(Arc::new(RealDisk), data_dir, life, seed)
 }

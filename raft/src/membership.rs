@@ -88,9 +88,6 @@ impl Group {
 
     /// Transfers leadership to the node `to`, wherever the current leader is. With `stays`, the group is then exempt from balancing for a
     /// while.
-    ///
-    /// # Errors
-    /// See [`MembershipError`].
     pub async fn hand_over(&self, to: NodeId, stays: bool) -> Result<(), MembershipError> {
         let core = &self.core;
         let leader = core.leadership();
@@ -114,7 +111,6 @@ impl Group {
     }
 
     /// The leader of this group when leaders are spread evenly.
-    #[must_use]
     pub fn preferred_leader(&self) -> Option<NodeId> {
         self.core.preferred_leader().map(NodeId)
     }

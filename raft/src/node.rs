@@ -102,51 +102,41 @@ impl RaftNode {
     }
 
     /// Starts a node on the caller's runtime, for simulations in one thread.
-    ///
-    /// # Errors
-    /// See [`Self::start`].
     pub async fn open(options: RaftOptions, env: Env, machines: Machines) -> Result<Self, StartError> {
         Ok(Self { inner: Inner::open(options, env, machines).await?, runtime: Mutex::new(None) })
     }
 
-    #[must_use]
     pub fn id(&self) -> NodeId {
         self.inner.node
     }
 
     /// A group, if this node has it.
-    #[must_use]
     pub fn group(&self, id: GroupId) -> Option<Group> {
         self.inner.groups.get(&id).map(|core| Group { core: core.clone() })
     }
 
     /// All groups, in ascending order.
-    #[must_use]
     pub fn groups(&self) -> Vec<Group> {
         self.inner.groups.values().map(|core| Group { core: core.clone() }).collect()
     }
 
     /// The address of the peer service, if this node listens.
-    #[must_use]
     pub fn peer_address(&self) -> Option<SocketAddr> {
         self.inner.address
     }
 
     /// The number of this start, and its random nonce.
-    #[must_use]
     pub fn boot(&self) -> (u64, u64) {
         let boot = self.inner.peers.boot();
         (boot.number, boot.nonce)
     }
 
     /// The handler of incoming calls, for transports that the environment provides.
-    #[must_use]
     pub fn peer_service(&self) -> Arc<dyn PeerService> {
         self.inner.handler.clone()
     }
 
     /// Client for the files of other nodes.
-    #[must_use]
     pub fn blob_peers(&self) -> BlobPeers {
         BlobPeers { peers: self.inner.peers.clone() }
     }
@@ -162,7 +152,6 @@ impl RaftNode {
     }
 
     /// The members of the cluster, as far as this node knows.
-    #[must_use]
     pub fn book(&self) -> Arc<AddressBook> {
         self.inner.peers.book().now()
     }
@@ -173,7 +162,6 @@ impl RaftNode {
     }
 
     /// The status of the node and its groups.
-    #[must_use]
     pub fn status(&self) -> NodeStatus {
         let inner = &self.inner;
         NodeStatus {
@@ -207,7 +195,6 @@ impl RaftNode {
     }
 
     /// Whether this node is about to stop.
-    #[must_use]
     pub fn is_stopping(&self) -> bool {
         self.inner.running.stopping.load(Ordering::Relaxed)
     }

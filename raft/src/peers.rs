@@ -156,9 +156,6 @@ impl PeerClient {
     }
 
     /// Calls a peer, and waits at most `time_limit` for the response.
-    ///
-    /// # Errors
-    /// See [`CallError`].
     pub async fn call(&self, to: u64, group: u32, lane: Lane, body: request::Body, time_limit: Duration) -> Result<reply::Body, CallError> {
         if let Some(reason) = self.expelled.get() {
             return Err(CallError::NotSent(reason.clone()));

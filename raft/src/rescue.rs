@@ -66,9 +66,6 @@ pub struct Rescue {
 
 impl Rescue {
     /// Reads the data directories. Nothing is written.
-    ///
-    /// # Errors
-    /// See [`RescueError`].
     pub fn open(dirs: &[PathBuf], groups: impl Iterator<Item = GroupId>) -> Result<Self, RescueError> {
         Self::open_on(&(Arc::new(ReadOnlyDisk) as Arc<dyn Disk>), dirs, groups)
     }

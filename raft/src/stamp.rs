@@ -26,7 +26,6 @@ pub fn is_ahead(at_us: u64, now_us: u64) -> bool {
 impl Stamp {
     /// The stamp with which a batch is applied, after one that was applied at `last`. A leader that lost and regained leadership may have
     /// created its stamp before it saw the entries of other leaders.
-    #[must_use]
     pub fn after(self, last: Self) -> Self {
         let next_us = last.at_us.saturating_add(1);
         let at_us = match self.resets.cmp(&last.resets) {
@@ -39,7 +38,6 @@ impl Stamp {
     }
 
     /// Cluster time when the leader wrote the entry. It decides whether a point in time has been reached, so that nothing opens early.
-    #[must_use]
     pub fn clock_us(&self) -> u64 {
         if self.clock_us == 0 { self.at_us } else { self.clock_us }
     }

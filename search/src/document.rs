@@ -16,7 +16,6 @@ pub enum Availability {
 
 impl Availability {
     /// The availability when `free` of `capacity` places are free.
-    #[must_use]
     pub fn of(free: u32, capacity: u32) -> Self {
         match u64::from(free) {
             0 => Self::SoldOut,
@@ -71,7 +70,6 @@ pub struct Fingerprints {
 }
 
 impl EventDoc {
-    #[must_use]
     pub fn prints(&self) -> Fingerprints {
         let mut content = Fnv::default();
         let texts = [&self.name, &self.description, &self.venue, &self.city, &self.country, &self.category];

@@ -46,7 +46,6 @@ pub use index::Index;
 pub use suggest::{Kind, SUGGESTIONS_MAX, Suggestion};
 
 /// A text as the index compares it: words in lower case without accents, one space between them. For exact filters.
-#[must_use]
 pub fn fold(text: &str) -> String {
     text::words(text).map_or_else(|| text.to_lowercase(), |words| words.join(" "))
 }

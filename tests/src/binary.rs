@@ -22,13 +22,11 @@ pub fn boxoffice() -> &'static Path {
 }
 
 /// The root of the source tree.
-#[must_use]
 pub fn source_tree() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the tests crate lies in the workspace")
 }
 
 /// A folder for the files of test runs, on the same disk as the build.
-#[must_use]
 pub fn scratch() -> PathBuf {
     let folder = std::env::var_os("BOXOFFICE_TEST_DIR").map_or_else(|| target_and_profile().0.join("tmp"), PathBuf::from);
     std::fs::create_dir_all(&folder).expect("the scratch folder can be created");

@@ -15,7 +15,6 @@ static ENDED: Condvar = Condvar::new();
 pub struct Permit(());
 
 /// Waits for a permit. A test that already has one gets the same again, so that it can run several clusters.
-#[must_use]
 pub fn permit() -> Arc<Permit> {
     thread_local!(static HELD: RefCell<Weak<Permit>> = const { RefCell::new(Weak::new()) });
     HELD.with_borrow_mut(|held| {

@@ -243,7 +243,6 @@ fn measure(rounds: &mut [Round], tally: &Tally) {
 
 impl Verdict {
     /// Whether no check failed.
-    #[must_use]
     pub fn is_clean(&self) -> bool {
         self.violations.is_empty()
     }
@@ -254,7 +253,6 @@ impl Verdict {
         gaps
     }
 
-    #[must_use]
     pub fn table(&self) -> String {
         let mut text = String::from("round  nodes      ready after   longest pause   sold\n");
         for (number, round) in self.rounds.iter().enumerate() {
@@ -293,7 +291,6 @@ impl Verdict {
         text
     }
 
-    #[must_use]
     pub fn json(&self) -> Value {
         let gaps = self.gaps();
         json!({

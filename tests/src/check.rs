@@ -32,9 +32,6 @@ pub async fn replicas_agree(cluster: &Cluster) -> Result<Vec<Agreement>, Vec<Str
 }
 
 /// Like [`replicas_agree`], for some of the nodes.
-///
-/// # Errors
-/// See [`replicas_agree`].
 pub async fn replicas_of(cluster: &Cluster, nodes: impl IntoIterator<Item = u64>) -> Result<Vec<Agreement>, Vec<String>> {
     let nodes: Vec<Client> = nodes.into_iter().map(|node| cluster.client(node, Role::Operator)).collect();
     let mut agreements = Vec::new();
@@ -99,9 +96,6 @@ pub async fn sales_are_tickets(cluster: &Cluster, event: &str, buyers: &[Buyer],
 }
 
 /// Like [`sales_are_tickets`], with requests to these nodes.
-///
-/// # Errors
-/// See [`sales_are_tickets`].
 pub async fn sales_are_tickets_on(
     cluster: &Cluster,
     nodes: &[u64],

@@ -148,9 +148,6 @@ impl Cluster {
     }
 
     /// Waits for a [`permit`] and writes the configurations, but starts no process.
-    ///
-    /// # Errors
-    /// When files cannot be written.
     pub fn prepare(options: Options) -> anyhow::Result<Self> {
         let permit = (!options.is_shared).then(permit);
         let folder = match &options.folder {
@@ -212,42 +209,35 @@ impl Cluster {
         Ok(Self { folder, nodes, options, rights, provider, _permit: permit })
     }
 
-    #[must_use]
     pub fn size(&self) -> u64 {
         self.options.nodes
     }
 
-    #[must_use]
     pub fn groups(&self) -> GroupCounts {
         self.options.groups
     }
 
     /// The sandbox provider of this cluster.
-    #[must_use]
     pub fn provider(&self) -> &Provider {
         &self.provider
     }
 
     /// The base URL of a node. Nodes count from 1.
-    #[must_use]
     pub fn url(&self, node: u64) -> String {
         url(self.options.https, &self.address(node))
     }
 
     /// `host:port` of a node for other nodes.
-    #[must_use]
     pub fn peer_address(&self, node: u64) -> String {
         format!("127.0.0.1:{}", self.node(node).peer)
     }
 
     /// The folder with the CA and the nodes' certificates.
-    #[must_use]
     pub fn certificates(&self) -> Folder {
         Folder::at(self.folder.join("certificates"), NAME)
     }
 
     /// A client of a node without a token. It trusts the cluster's CA.
-    #[must_use]
     pub fn anyone(&self, node: u64) -> Client {
         if !self.options.https {
             return Client::at(&self.url(node));
@@ -256,19 +246,16 @@ impl Cluster {
     }
 
     /// `host:port` of a node for clients.
-    #[must_use]
     pub fn address(&self, node: u64) -> String {
         format!("127.0.0.1:{}", self.node(node).http)
     }
 
     /// A node's configuration file.
-    #[must_use]
     pub fn config(&self, node: u64) -> PathBuf {
         self.node(node).folder.join("config.toml")
     }
 
     /// A node's log.
-    #[must_use]
     pub fn log(&self, node: u64) -> String {
         fs::read_to_string(self.node(node).folder.join("log")).unwrap_or_default()
     }
@@ -285,7 +272,6 @@ impl Cluster {
     ///
     /// # Panics
     /// When signing fails.
-    #[must_use]
     pub fn someone(&self, role: Role) -> Buyer {
         self.rights.buyer(role).expect("a token can be made")
     }
@@ -294,13 +280,11 @@ impl Cluster {
     ///
     /// # Panics
     /// When the id is not valid, or signing fails.
-    #[must_use]
     pub fn token_of(&self, user: &str, role: Role) -> String {
         self.rights.token(UserId::parse(user).expect("a user's id"), role).expect("a token can be made")
     }
 
     /// A client of a node, with the token of a new account id with this role.
-    #[must_use]
     pub fn client(&self, node: u64, role: Role) -> Client {
         self.anyone(node).with_token(&self.someone(role).token)
     }
@@ -309,7 +293,6 @@ impl Cluster {
     ///
     /// # Panics
     /// When the id is not valid.
-    #[must_use]
     pub fn group_of_event(&self, event: &str) -> u32 {
         let event = EventId::parse(event).expect("an event's id");
         self.options.groups.of_event_slot(event.slot().number()).0
@@ -319,7 +302,6 @@ impl Cluster {
     ///
     /// # Panics
     /// When the id is not valid.
-    #[must_use]
     pub fn group_of_user(&self, user: &str) -> u32 {
         let user = UserId::parse(user).expect("a user's id");
         self.options.groups.of_user_slot(user.slot().number()).0
@@ -360,23 +342,16 @@ impl Cluster {
     }
 
     /// The process id of a running node.
-    #[must_use]
     pub fn pid(&self, node: u64) -> Option<u32> {
         lock(&self.node(node).child).as_ref().map(Child::id)
     }
 
     /// Starts a stopped node.
-    ///
-    /// # Errors
-    /// When the process cannot be started.
     pub fn spawn(&self, node: u64) -> anyhow::Result<()> {
         self.spawn_to_crash(node, None)
     }
 
     /// Like [`Cluster::spawn`], with an armed crash point: `name`, or `name:n` for its n-th use.
-    ///
-    /// # Errors
-    /// When the process cannot be started.
     pub fn spawn_to_crash(&self, node: u64, point: Option<&str>) -> anyhow::Result<()> {
         let folder = &self.node(node).folder;
         let log = File::options().create(true).append(true).open(folder.join("log"))?;
@@ -421,7 +396,6 @@ impl Cluster {
     }
 
     /// Whether a node reports that it is ready.
-    #[must_use]
     pub fn is_ready(&self, node: u64) -> bool {
         if self.options.https { readiness::over_tls(self.anyone(node)) } else { readiness::at(self.node(node).http) }
     }

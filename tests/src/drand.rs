@@ -19,7 +19,6 @@ static URL: LazyLock<String> = LazyLock::new(|| {
 });
 
 /// The addresses that nodes ask. Nothing is found at the first one.
-#[must_use]
 pub fn endpoints() -> Vec<String> {
     vec![format!("{}/elsewhere", *URL), (*URL).clone()]
 }
@@ -29,7 +28,6 @@ fn signature(round: u64) -> String {
 }
 
 /// The value of a round.
-#[must_use]
 pub fn value(round: u64) -> String {
     drand::value(&signature(round)).expect("a signature").to_string()
 }

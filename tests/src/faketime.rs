@@ -11,7 +11,6 @@ const PLACES: [&str; 3] = [
 ];
 
 /// The path of the library, if it is installed.
-#[must_use]
 pub fn library() -> Option<PathBuf> {
     PLACES.iter().map(Path::new).find(|path| path.exists()).map(Path::to_owned)
 }

@@ -82,7 +82,6 @@ pub fn run(name: &str, bytes: &[u8]) {
 }
 
 /// The folder with the seeds of a target.
-#[must_use]
 pub fn folder(name: &str) -> PathBuf {
     binary::source_tree().join("fuzz/seeds").join(name)
 }

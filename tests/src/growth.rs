@@ -183,12 +183,10 @@ async fn judge(cluster: &Cluster, workload: &Workload, phases: Vec<Phase>, tally
 
 impl Verdict {
     /// Whether no check failed.
-    #[must_use]
     pub fn is_clean(&self) -> bool {
         self.violations.is_empty()
     }
 
-    #[must_use]
     pub fn table(&self) -> String {
         let mut text = format!("{:<28}  {:>8}  {:>13}  {:>6}  {:>8}\n", "step", "took", "longest pause", "sold", "p99");
         for phase in &self.phases {
@@ -204,7 +202,6 @@ impl Verdict {
         text
     }
 
-    #[must_use]
     pub fn json(&self) -> Value {
         let phase = |phase: &Phase| {
             json!({

@@ -33,7 +33,6 @@ impl Reply {
     /// # Panics
     /// When the status is another one.
     #[track_caller]
-    #[must_use]
     pub fn expect(self, status: u16) -> Value {
         assert_eq!(self.status, status, "{}", self.text);
         self.body
@@ -44,7 +43,6 @@ impl Reply {
     /// # Panics
     /// When they differ, or the response is not a problem.
     #[track_caller]
-    #[must_use]
     pub fn problem(self, status: u16, code: &str) -> Value {
         assert_eq!((self.status, self.body["code"].as_str()), (status, Some(code)), "{}", self.text);
         assert_eq!(self.header("content-type"), Some("application/problem+json"));
@@ -52,19 +50,16 @@ impl Reply {
     }
 
     /// A header's value.
-    #[must_use]
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.get(name)?.to_str().ok()
     }
 
     /// Whether the response is not definite, or asks to try again later.
-    #[must_use]
     pub fn is_retryable(&self) -> bool {
         self.status == 429 || self.is_undecided()
     }
 
     /// Whether the request was not executed, or its outcome is unknown. The same request with the same key may succeed at once.
-    #[must_use]
     pub fn is_undecided(&self) -> bool {
         matches!(self.body["code"].as_str(), Some("no_quorum" | "overloaded" | "not_ready" | "outcome_unknown" | "request_timeout"))
     }
@@ -83,7 +78,6 @@ impl Client {
     ///
     /// # Panics
     /// When the HTTP library cannot start.
-    #[must_use]
     pub fn at(base: &str) -> Self {
         Self::with_roots(base, None)
     }
@@ -92,7 +86,6 @@ impl Client {
     ///
     /// # Panics
     /// When the file has no certificate, or the HTTP library cannot start.
-    #[must_use]
     pub fn trusting(base: &str, ca: &Path) -> Self {
         let pem = std::fs::read(ca).expect("the CA's certificate");
         Self::with_roots(base, Some(reqwest::Certificate::from_pem(&pem).expect("a certificate")))
@@ -105,13 +98,11 @@ impl Client {
     }
 
     /// The same client for another node.
-    #[must_use]
     pub fn moved_to(&self, base: &str) -> Self {
         Self { base: base.trim_end_matches('/').to_owned(), ..self.clone() }
     }
 
     /// The same client with this token.
-    #[must_use]
     pub fn with_token(&self, token: &str) -> Self {
         Self { token: Some(token.to_owned()), ..self.clone() }
     }
@@ -127,9 +118,6 @@ impl Client {
     }
 
     /// Sends a request once.
-    ///
-    /// # Errors
-    /// When there is no response.
     pub async fn send_once(&self, request: reqwest::RequestBuilder) -> reqwest::Result<Reply> {
         let response = request.send().await?;
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
@@ -139,9 +127,6 @@ impl Client {
 
     /// Sends a request to a running node, and repeats it while the outcome is undecided. Also retries once when there is no response,
     /// because the connection may belong to a process that has restarted since.
-    ///
-    /// # Errors
-    /// When there is no response.
     pub async fn send(&self, request: reqwest::RequestBuilder) -> reqwest::Result<Reply> {
         let (since, mut is_lost) = (Instant::now(), false);
         loop {
@@ -159,17 +144,11 @@ impl Client {
     }
 
     /// Sends a GET request once.
-    ///
-    /// # Errors
-    /// When there is no response.
     pub async fn try_get(&self, path: &str) -> reqwest::Result<Reply> {
         self.send_once(self.request("GET", path)).await
     }
 
     /// Sends a POST request once, with this Idempotency-Key.
-    ///
-    /// # Errors
-    /// When there is no response.
     pub async fn try_post(&self, path: &str, key: &str, body: &Value) -> reqwest::Result<Reply> {
         self.send_once(self.request("POST", path).header("Idempotency-Key", key).json(body)).await
     }
@@ -224,7 +203,6 @@ impl Client {
 }
 
 /// A new Idempotency-Key.
-#[must_use]
 pub fn new_key() -> String {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     format!("test-{}-{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed))

@@ -24,9 +24,6 @@ struct Kept {
 
 impl MailServer {
     /// Starts a server that refuses the first `refusals` e-mails with "try again later".
-    ///
-    /// # Errors
-    /// When it cannot listen.
     pub async fn start(refusals: usize) -> anyhow::Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let url = format!("smtp://{}", listener.local_addr()?);
@@ -46,13 +43,11 @@ impl MailServer {
     }
 
     /// Its URL for the setting `mail.smtp`.
-    #[must_use]
     pub fn url(&self) -> &str {
         &self.url
     }
 
     /// The accepted e-mails, with their headers.
-    #[must_use]
     pub fn messages(&self) -> Vec<String> {
         self.kept.messages.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }

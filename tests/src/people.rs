@@ -17,7 +17,6 @@ pub struct Person {
 }
 
 /// A new e-mail address.
-#[must_use]
 pub fn new_email(name: &str) -> String {
     format!("{name}-{}@example.com", new_key())
 }
@@ -47,7 +46,6 @@ pub async fn log_in(client: &Client, email: &str, password: &str) -> Reply {
 ///
 /// # Panics
 /// When the response has no access token.
-#[must_use]
 pub fn as_person(client: &Client, session: &Value) -> Client {
     client.with_token(session["access_token"].as_str().unwrap_or_else(|| panic!("no token in {session}")))
 }
@@ -56,7 +54,6 @@ pub fn as_person(client: &Client, session: &Value) -> Client {
 ///
 /// # Panics
 /// When the response does not set it.
-#[must_use]
 pub fn device(log_in: &Reply) -> String {
     let mut cookies = log_in.headers.get_all("set-cookie").iter().filter_map(|value| value.to_str().ok()?.split(';').next());
     cookies.rfind(|cookie| cookie.starts_with("boxoffice_device=")).expect("a cookie for the device").to_owned()
@@ -85,7 +82,6 @@ pub async fn link(cluster: &Cluster, address: &str, kind: &str) -> String {
 }
 
 /// The token of the first link of this kind in a text.
-#[must_use]
 pub fn token(text: &str, kind: &str) -> Option<String> {
     let (_, rest) = text.split_once(&format!("/#/{kind}/"))?;
     Some(rest.split_whitespace().next()?.to_owned())

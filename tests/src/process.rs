@@ -35,9 +35,6 @@ pub fn signal(child: &Child, signal: Signal) {
 type Job = (Command, mpsc::Sender<io::Result<Child>>);
 
 /// Starts a process that is killed when this one ends for any reason.
-///
-/// # Errors
-/// When it cannot be started.
 pub fn spawn(command: Command) -> io::Result<Child> {
     // The kernel kills the child when the thread that started it ends. So a single thread that never ends starts all of them.
     static SPAWNER: OnceLock<Mutex<mpsc::Sender<Job>>> = OnceLock::new();

@@ -33,9 +33,6 @@ pub struct Provider {
 impl Provider {
     /// Writes its secrets into a folder, unless they exist, but starts no process. It will listen on `address` and send events to
     /// `webhooks`.
-    ///
-    /// # Errors
-    /// When files cannot be written.
     pub fn prepare(folder: &Path, address: &str, webhooks: Vec<String>) -> anyhow::Result<Self> {
         fs::create_dir_all(folder)?;
         let secret = |name: &str| -> anyhow::Result<String> {
@@ -53,9 +50,6 @@ impl Provider {
     }
 
     /// Starts a provider in this folder, on a free port.
-    ///
-    /// # Errors
-    /// When it does not start.
     pub fn start(folder: &Path, webhooks: Vec<String>) -> anyhow::Result<Self> {
         let provider = Self::prepare(folder, &format!("127.0.0.1:{}", free_ports(1)?[0]), webhooks)?;
         provider.spawn()?;
@@ -63,7 +57,6 @@ impl Provider {
     }
 
     /// The payment section of a node's configuration.
-    #[must_use]
     pub fn payment(&self) -> Payment {
         Payment {
             provider: ProviderKind::Sandbox,
@@ -76,27 +69,21 @@ impl Provider {
     }
 
     /// Its base URL.
-    #[must_use]
     pub fn url(&self) -> String {
         format!("http://{}", self.address)
     }
 
     /// The key for its API.
-    #[must_use]
     pub fn key(&self) -> &str {
         &self.key
     }
 
     /// The secret that signs its events.
-    #[must_use]
     pub fn webhook_secret(&self) -> &str {
         &self.webhook_secret
     }
 
     /// Starts the process and waits until it listens.
-    ///
-    /// # Errors
-    /// When it does not start.
     pub fn spawn(&self) -> anyhow::Result<()> {
         let log = File::options().create(true).append(true).open(self.folder.join("log"))?;
         let mut command = Command::new(binary::boxoffice());
@@ -127,13 +114,11 @@ impl Provider {
     }
 
     /// The path of its journal.
-    #[must_use]
     pub fn journal(&self) -> PathBuf {
         self.folder.join("data/journal")
     }
 
     /// A client with its key.
-    #[must_use]
     pub fn client(&self) -> Client {
         Client::at(&self.url()).with_token(&self.key)
     }

@@ -87,7 +87,6 @@ pub struct Report {
 
 impl Report {
     /// Amounts are in cents, times in milliseconds.
-    #[must_use]
     pub fn json(&self) -> Value {
         json!({
             "object": "purchases_verdict", "orders": self.money.json(), "pinned_ms": self.pins.json(), "rounds": self.state.rounds,

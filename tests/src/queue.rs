@@ -48,7 +48,6 @@ impl Queue {
     }
 
     /// The path of the queue.
-    #[must_use]
     pub fn path(&self) -> String {
         format!("/event/{}/queue", self.event)
     }
@@ -73,13 +72,11 @@ pub struct Fan {
 
 impl Fan {
     /// The same person at another node.
-    #[must_use]
     pub fn at(&self, url: &str) -> Self {
         Self { client: self.client.moved_to(url), ..self.clone() }
     }
 
     /// The same person with another account.
-    #[must_use]
     pub fn with(&self, client: Client) -> Self {
         Self { client, ..self.clone() }
     }
@@ -113,14 +110,12 @@ impl Fan {
 ///
 /// # Panics
 /// When the key is not valid.
-#[must_use]
 pub fn proof(partner_key: &str, name: &str) -> Value {
     let key: Hash = partner_key.parse().expect("a key");
     json!({"partner": {"name": name, "signature": hmac(&key, name.as_bytes()).to_string()}})
 }
 
 /// The code in an e-mail to a person who wants to join.
-#[must_use]
 pub fn code_in(message: &str) -> Option<&str> {
     let is_code = |line: &&str| line.len() == 11 && line.as_bytes()[5] == b' ';
     message.lines().map(str::trim).find(is_code)

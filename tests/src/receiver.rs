@@ -18,13 +18,11 @@ pub struct Message {
 
 impl Message {
     /// A header's value; empty if it is missing.
-    #[must_use]
     pub fn header(&self, name: &str) -> &str {
         header(&self.head, name)
     }
 
     /// The body as JSON.
-    #[must_use]
     pub fn json(&self) -> Value {
         serde_json::from_str(&self.body).unwrap_or(Value::Null)
     }
@@ -44,9 +42,6 @@ pub struct Receiver {
 
 impl Receiver {
     /// Starts a receiver that responds with this status.
-    ///
-    /// # Errors
-    /// When it cannot listen.
     pub async fn start(status: u16) -> anyhow::Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let url = format!("http://{}/in", listener.local_addr()?);
@@ -60,7 +55,6 @@ impl Receiver {
         Ok(Self { url, heard })
     }
 
-    #[must_use]
     pub fn url(&self) -> &str {
         &self.url
     }
@@ -71,13 +65,11 @@ impl Receiver {
     }
 
     /// All requests so far.
-    #[must_use]
     pub fn heard(&self) -> Vec<Message> {
         self.heard.messages.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// The accepted requests, in order. Of several with the same id in their body, only the first one.
-    #[must_use]
     pub fn taken(&self) -> Vec<Message> {
         let mut taken: Vec<Message> = Vec::new();
         for message in self.heard().into_iter().filter(|message| message.taken) {

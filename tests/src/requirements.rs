@@ -4,7 +4,6 @@
 use std::path::Path;
 
 /// Whether tests of this kind must not be skipped: `BOXOFFICE_REQUIRE=root,node,chromium`.
-#[must_use]
 pub fn is_required(kind: &str) -> bool {
     std::env::var("BOXOFFICE_REQUIRE").is_ok_and(|kinds| kinds.split(',').any(|required| required == kind))
 }
@@ -19,7 +18,6 @@ pub fn skip(kind: &str, why: &str) {
 }
 
 /// Whether a program is in one of the folders of `PATH`.
-#[must_use]
 pub fn has_program(name: &str) -> bool {
     std::env::var_os("PATH").is_some_and(|path| std::env::split_paths(&path).any(|folder| Path::new(&folder).join(name).is_file()))
 }

@@ -29,13 +29,11 @@ pub struct Terms {
 
 impl Terms {
     /// A free event with this number of seats.
-    #[must_use]
     pub fn free(seats: u32) -> Self {
         Self { name: "An Evening of Tests".into(), seats, price: 0, per_user_limit: 0, hold_ttl_s: 480, more: json!({}) }
     }
 
     /// The same event with a price.
-    #[must_use]
     pub fn priced(self, price: u64) -> Self {
         Self { price, ..self }
     }
@@ -52,7 +50,6 @@ pub async fn build_venue(coordinator: &Client, seats: u32) -> String {
 }
 
 /// The body of a request that creates an event.
-#[must_use]
 pub fn event_body(venue: &str, terms: &Terms) -> Value {
     let mut body = json!({
         "name": terms.name, "description": "Made by a test.", "category": "test", "venue": venue,
@@ -78,9 +75,6 @@ pub async fn hold(buyer: &Client, event: &str, seats: &[u32]) -> Reply {
 }
 
 /// Sends a single request to hold seats.
-///
-/// # Errors
-/// When there is no response.
 pub async fn try_hold(buyer: &Client, event: &str, seats: &[u32]) -> reqwest::Result<Reply> {
     buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"seats": seats})).await
 }
@@ -140,7 +134,6 @@ pub async fn insist(client: &Client, urls: &[String], path: &str, body: &Value) 
 ///
 /// # Panics
 /// When it has none.
-#[must_use]
 pub fn id(object: &Value) -> String {
     object["id"].as_str().unwrap_or_else(|| panic!("no id in {object}")).to_owned()
 }
@@ -167,7 +160,6 @@ pub async fn sale_round(client: &Client, event: &str) -> Value {
 ///
 /// # Panics
 /// When the map is not valid.
-#[must_use]
 pub fn states_of(map: &Value, seats: u32) -> Vec<u8> {
     verify::states(map, seats as usize).unwrap_or_else(|error| panic!("{error}: {map}"))
 }
@@ -203,14 +195,12 @@ async fn tickets_now(buyer: &Client) -> (Vec<Value>, bool) {
 ///
 /// # Panics
 /// When there is none.
-#[must_use]
 pub fn group(status: &Value, group: u32) -> &Value {
     let groups = status["groups"].as_array().unwrap_or_else(|| panic!("no groups in {status}"));
     groups.iter().find(|line| line["group"] == group).unwrap_or_else(|| panic!("no group {group} in {status}"))
 }
 
 /// Whether a node leads a group, according to its `/status`.
-#[must_use]
 pub fn leads(status: &Value, number: u32) -> bool {
     group(status, number)["role"] == "leader"
 }
@@ -219,7 +209,6 @@ pub fn leads(status: &Value, number: u32) -> bool {
 ///
 /// # Panics
 /// When the status has none.
-#[must_use]
 pub fn applied(status: &Value, number: u32) -> u64 {
     group(status, number)["applied"].as_u64().expect("an index")
 }

@@ -49,13 +49,11 @@ impl Certificate {
     }
 
     /// Whether the certificate has exactly this DNS name. Wildcards do not match, because they cannot identify a node.
-    #[must_use]
     pub fn has_name(&self, name: &str) -> bool {
         self.names.iter().any(|known| known == name)
     }
 
     /// Whether the certificate is valid for a host by the rules of browsers: by its address, its name, or a wildcard.
-    #[must_use]
     pub fn covers(&self, host: &str) -> bool {
         if let Ok(address) = host.trim_matches(['[', ']']).parse::<IpAddr>() {
             return self.addresses.contains(&address);
@@ -68,7 +66,6 @@ impl Certificate {
     }
 
     /// Why the certificate is not valid at this time, in seconds since the Unix epoch; `None` if it is valid.
-    #[must_use]
     pub fn lapse(&self, now_s: u64) -> Option<String> {
         if now_s > self.not_after_s {
             return Some(format!("it expired {} ago", span(now_s - self.not_after_s)));
@@ -77,7 +74,6 @@ impl Certificate {
     }
 
     /// The remaining validity at this time, in seconds; negative if the certificate has expired.
-    #[must_use]
     pub fn seconds_left(&self, now_s: u64) -> i64 {
         i64::try_from(self.not_after_s).unwrap_or(i64::MAX).saturating_sub(i64::try_from(now_s).unwrap_or(i64::MAX))
     }
@@ -92,7 +88,6 @@ fn address(bytes: &[u8]) -> Option<IpAddr> {
 }
 
 /// Formats a duration for people.
-#[must_use]
 pub fn span(seconds: u64) -> String {
     match seconds {
         0..7_200 => format!("{} minutes", seconds / 60),

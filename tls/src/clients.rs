@@ -39,7 +39,6 @@ impl Clients {
     }
 
     /// The certificate that is in use.
-    #[must_use]
     pub fn certificate(&self) -> Certificate {
         self.live.get().own.clone()
     }

@@ -40,7 +40,6 @@ pub struct Validity {
 
 impl Validity {
     /// Valid for this many days from now.
-    #[must_use]
     pub fn days(days: u32) -> Self {
         let now = now_s();
         Self { from_s: now - BEGINS_BEFORE_S, until_s: now + u64::from(days) * 86_400 }
@@ -63,13 +62,11 @@ impl Folder {
     }
 
     /// The files of the CA.
-    #[must_use]
     pub fn ca(&self) -> KeyFiles {
         KeyFiles { certificate: self.dir.join("ca.pem"), key: self.dir.join("ca.key") }
     }
 
     /// The files of a node.
-    #[must_use]
     pub fn node(&self, node: u64) -> PeerFiles {
         let own = KeyFiles { certificate: self.dir.join(format!("n{node}.pem")), key: self.dir.join(format!("n{node}.key")) };
         PeerFiles { ca: self.ca().certificate, own }

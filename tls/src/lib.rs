@@ -71,7 +71,6 @@ pub fn install() {
 }
 
 /// Seconds since the Unix epoch.
-#[must_use]
 pub fn now_s() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
 }

@@ -64,13 +64,11 @@ impl Peers {
     }
 
     /// The certificate that is in use.
-    #[must_use]
     pub fn certificate(&self) -> Certificate {
         self.live.get().own.clone()
     }
 
     /// The CAs that are trusted now. Certificates are accepted even if the certificate of their CA has expired.
-    #[must_use]
     pub fn authorities(&self) -> Vec<Certificate> {
         self.live.get().authorities.clone()
     }
@@ -108,7 +106,6 @@ impl Peers {
     }
 
     /// Whether the other side of an open connection would still be accepted.
-    #[must_use]
     pub fn still_trusts(&self, shown: &Shown) -> bool {
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now_s()));
         let Some((own, rest)) = shown.chain.split_first() else { return false };
@@ -116,7 +113,6 @@ impl Peers {
     }
 
     /// Reports certificates that are reloaded from now on.
-    #[must_use]
     pub fn renewals(&self) -> Renewals {
         Renewals(self.live.changes())
     }

@@ -76,7 +76,6 @@ pub enum SkipCode {
 }
 
 impl SkipCode {
-    #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
             Self::NoName => "no_name",

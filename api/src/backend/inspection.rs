@@ -24,7 +24,6 @@ pub struct Finding {
 
 impl Finding {
     /// A finding without any checked objects.
-    #[must_use]
     pub fn new(invariant: &'static str, text: &'static str) -> Self {
         Self { invariant, text, checked: 0, violated: 0, violations: Vec::new() }
     }

@@ -36,25 +36,21 @@ pub struct Sample<T> {
 
 impl Measure {
     /// A counter without labels.
-    #[must_use]
     pub fn counter(name: &'static str, help: &'static str, value: u64) -> Self {
         Self::counters(name, help, vec![Sample { labels: Vec::new(), value }])
     }
 
     /// A counter with labels.
-    #[must_use]
     pub fn counters(name: &'static str, help: &'static str, samples: Vec<Sample<u64>>) -> Self {
         Self { name, help, values: Values::Counter(samples) }
     }
 
     /// A gauge without labels.
-    #[must_use]
     pub fn gauge(name: &'static str, help: &'static str, value: f64) -> Self {
         Self::gauges(name, help, vec![Sample { labels: Vec::new(), value }])
     }
 
     /// A gauge with labels.
-    #[must_use]
     pub fn gauges(name: &'static str, help: &'static str, samples: Vec<Sample<f64>>) -> Self {
         Self { name, help, values: Values::Gauge(samples) }
     }

@@ -74,7 +74,6 @@ pub struct QueuePlace {
 }
 
 /// A join in progress. It is a future of the person's place.
-#[must_use]
 pub enum Joining<'a> {
     /// The person waits for their batch, as nearly everyone does. A boxed future would cost each join an allocation and a cache miss.
     InBatch(oneshot::Receiver<Answer<QueuePlace>>),

@@ -24,7 +24,6 @@ pub enum SaleStage {
 
 impl SaleStage {
     /// The stage of a sale in this state, with this opening time and end. Also returns when time changes the stage next.
-    #[must_use]
     pub fn at(state: SaleState, opens_at: Option<Timestamp>, end: Timestamp, now: Timestamp) -> (Self, Option<Timestamp>) {
         match state {
             SaleState::Cancelled => (Self::Cancelled, None),
@@ -63,7 +62,6 @@ pub struct SaleRound {
 
 impl SaleRound {
     /// Parses the text form.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let (incarnation, number) = text.split_once('.')?;
         let parse = |part: &str| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit());

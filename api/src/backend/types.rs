@@ -44,7 +44,6 @@ impl fmt::Display for Revision {
 
 impl Revision {
     /// Parses the text form.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split(':').map(|part| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit()));
         let group = u32::try_from(parts.next()??).ok()?;
@@ -187,13 +186,11 @@ pub enum Failure {
 
 impl Failure {
     /// Marks the failure as the outcome of an earlier request, if `replayed` is set.
-    #[must_use]
     pub fn replayed(self, replayed: bool) -> Self {
         if replayed { Self::Replayed(Box::new(self)) } else { self }
     }
 
     /// The failure without that mark.
-    #[must_use]
     pub fn first(self) -> Self {
         match self {
             Self::Replayed(failure) => failure.first(),

@@ -29,17 +29,11 @@ impl Client {
     }
 
     /// Events, most popular first. `query` is a query such as `city=Berlin&limit=10`, or empty.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn events(&self, query: &str) -> Result<List<Event>, ClientError> {
         typed(self.get(&format!("/event?{query}")).await?)
     }
 
     /// Events that match these words.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn search(&self, words: &str) -> Result<List<Event>, ClientError> {
         typed(self.get(&format!("/event/search/{}", percent(words))).await?)
     }
@@ -53,9 +47,6 @@ impl Client {
     }
 
     /// The seats of an event.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn seats(&self, event: &str) -> Result<SeatMap, ClientError> {
         typed(self.get(&format!("/event/{event}/seat")).await?)
     }
@@ -146,9 +137,6 @@ impl Client {
     }
 
     /// The caller's tickets. `query` is a query such as `limit=100&cursor=...`, or empty.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn tickets(&self, query: &str) -> Result<List<Ticket>, ClientError> {
         typed(self.get(&format!("/user/ticket?{query}")).await?)
     }
@@ -180,9 +168,6 @@ impl Client {
 
     /// The state of a node. For operators. The client should have only the endpoint of that node. A node that hangs accepts connections but
     /// does not answer. It counts as unavailable after 5 s.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn status(&self) -> Result<Node, ClientError> {
         let answer = tokio::time::timeout(STATUS_MAX, self.get("/status")).await;
         typed(answer.unwrap_or_else(|_| Err(ClientError::Unavailable("no response within 5 s".into())))?)

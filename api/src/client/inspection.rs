@@ -8,25 +8,16 @@ use super::{Client, ClientError, read};
 
 impl Client {
     /// Checks the node's replica of a group.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn check_group(&self, group: u32) -> Result<GroupCheck, ClientError> {
         typed(self.get(&format!("/check/{group}")).await?)
     }
 
     /// A page of a group's log, as the API returns it.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn log_page(&self, group: u32, from: u64, limit: usize) -> Result<Value, ClientError> {
         self.get(&format!("/log/{group}?from={from}&limit={limit}")).await
     }
 
     /// The metrics of a node, in the format of Prometheus. Tries once, at the first endpoint.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn metrics(&self) -> Result<String, ClientError> {
         self.with_optional_token(Self::scrape).await
     }

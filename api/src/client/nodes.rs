@@ -8,7 +8,6 @@ use super::{Client, ClientError, List};
 
 /// A node of the cluster.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Member {
     pub node: u64,
     pub peer: String,
@@ -25,7 +24,6 @@ pub struct Member {
 
 /// The information about the cluster that a new node needs.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Membership {
     pub cluster: String,
     pub node: u64,
@@ -39,7 +37,6 @@ pub struct Membership {
 
 /// The address of a node for other nodes.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Address {
     pub node: u64,
     pub peer: String,
@@ -47,26 +44,17 @@ pub struct Address {
 
 impl Client {
     /// The nodes of the cluster, as the answering node knows them.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn members(&self) -> Result<Vec<Member>, ClientError> {
         let list: List<Member> = understood(self.get("/cluster/member").await?)?;
         Ok(list.data)
     }
 
     /// Joins the cluster with the token of an invitation. `level` is the newest feature level that the build knows.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn join(&self, node: u64, level: u32, token: &str, key: &str) -> Result<Membership, ClientError> {
         understood(self.post("/cluster/join", &json!({"node": node, "level": level, "token": token}), key).await?)
     }
 
     /// Removes a node permanently.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn remove_member(&self, node: u64, key: &str) -> Result<(), ClientError> {
         self.call(Method::DELETE, &format!("/cluster/member/{node}"), None, Some(key)).await.map(drop)
     }

@@ -139,18 +139,12 @@ impl Client {
     }
 
     /// All recorded price changes of an event by level, oldest first within a level.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn price_changes(&self, event: &str) -> Result<Vec<(u16, PriceChange)>, ClientError> {
         let lines = self.price_history(event, None).await?;
         lines.into_iter().map(|line| read_change(typed(line)?)).collect()
     }
 
     /// Like [`Client::price_changes`], but as the API returns them, for one level or for all.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn price_history(&self, event: &str, level: Option<u16>) -> Result<Vec<Value>, ClientError> {
         let mut path = format!("/event/{event}/price/history?limit={PAGE}");
         if let Some(level) = level {
@@ -193,7 +187,6 @@ pub fn read_policy(text: &[u8]) -> Result<Policy, ClientError> {
 }
 
 /// Parses an RFC 3339 time.
-#[must_use]
 pub fn read_moment(text: &str) -> Option<Timestamp> {
     moment(text)
 }

@@ -12,9 +12,6 @@ pub struct Events {
 
 impl Client {
     /// Opens a stream of events at the first endpoint that can be reached.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn follow(&self, path: &str) -> Result<Events, ClientError> {
         self.with_optional_token(async |client| client.open_stream(path).await).await
     }
@@ -43,9 +40,6 @@ impl Client {
 
 impl Events {
     /// The data of the next event. `None` if the node closed the stream.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn next(&mut self) -> Result<Option<Value>, ClientError> {
         loop {
             while let Some(end) = self.received.windows(2).position(|pair| pair == b"\n\n") {

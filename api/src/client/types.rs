@@ -23,7 +23,6 @@ pub struct List<T> {
 
 /// An account.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct User {
     pub id: String,
     pub email: String,
@@ -43,7 +42,6 @@ pub struct Session {
 
 /// An event. References are ids.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Event {
     pub id: String,
     pub name: String,
@@ -60,7 +58,6 @@ pub struct Event {
 
 /// The state of an event's sale.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Sale {
     pub state: String,
     pub available: u32,
@@ -86,7 +83,6 @@ pub struct SeatMap {
 
 impl SeatMap {
     /// The state of each seat: 0 free, 1 held, 2 sold, 3 not for sale. `None` if the text is not base 64.
-    #[must_use]
     pub fn unpack(&self) -> Option<Vec<u8>> {
         let packed = base64::Engine::decode(&base64::engine::general_purpose::STANDARD, &self.states).ok()?;
         (0..self.seats as usize).map(|seat| packed.get(seat / 4).map(|byte| byte >> (seat % 4 * 2) & 3)).collect()
@@ -95,7 +91,6 @@ impl SeatMap {
 
 /// Seat counts of a section or area.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct SectionCount {
     pub section: String,
     pub available: u32,
@@ -115,7 +110,6 @@ pub struct Seat {
 
 /// A hold.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Hold {
     pub id: String,
     pub user: String,
@@ -141,7 +135,6 @@ pub struct WaitlistEntry {
 
 /// An order.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Order {
     pub id: String,
     pub event: String,
@@ -163,7 +156,6 @@ pub enum Paid {
 
 /// A ticket.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Ticket {
     pub id: String,
     pub state: String,
@@ -211,7 +203,6 @@ pub struct Node {
 
 /// The state of a group on a node.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct Group {
     pub group: u32,
     pub kind: String,
@@ -224,7 +215,6 @@ pub struct Group {
 
 /// The result of checking a node's replica of a group.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct GroupCheck {
     pub node: u64,
     pub group: u32,

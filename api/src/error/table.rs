@@ -2,7 +2,6 @@
 
 /// The codes of all problems. Their names are part of the API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs)] // The table below documents each one.
 pub enum Code {
     MalformedRequest,
     IdempotencyKeyRequired,
@@ -212,13 +211,11 @@ static TABLE: &[Entry] = &[
 
 impl Code {
     /// The code's entry in the table.
-    #[must_use]
     pub fn entry(self) -> &'static Entry {
         &TABLE[self as usize]
     }
 
     /// The code with this name.
-    #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         TABLE.iter().find(|entry| entry.name == name).map(|entry| entry.code)
     }

@@ -33,7 +33,6 @@ pub struct AvailabilityOut {
 }
 
 impl AvailabilityOut {
-    #[must_use]
     pub fn new(found: &EventAvailability) -> Self {
         Self {
             object: "availability",

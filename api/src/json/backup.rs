@@ -32,7 +32,6 @@ pub struct BackupOut {
 }
 
 impl BackupOut {
-    #[must_use]
     pub fn new(view: &BackupView) -> Self {
         match view {
             BackupView::Asked(backup) => Self::of(*backup, "asked"),
@@ -42,7 +41,6 @@ impl BackupOut {
     }
 
     /// A backup that was just requested.
-    #[must_use]
     pub fn asked(backup: BackupId) -> Self {
         Self::of(backup, "asked")
     }
@@ -119,7 +117,6 @@ struct RecoveryOut {
 }
 
 impl BackupStatusOut {
-    #[must_use]
     pub fn new(status: &BackupStatus) -> Self {
         Self {
             object: "backup_status",

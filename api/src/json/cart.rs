@@ -66,7 +66,6 @@ struct CartItemOut<'a> {
 }
 
 impl<'a> CartOut<'a> {
-    #[must_use]
     pub fn new(cart: &'a Cart) -> Self {
         Self {
             object: "cart",
@@ -82,7 +81,6 @@ impl<'a> CartOut<'a> {
     }
 
     /// Adds the revision that wrote the cart.
-    #[must_use]
     pub fn at(mut self, revision: Revision) -> Self {
         self.revision = Some(Text(revision));
         self
@@ -103,7 +101,6 @@ fn progress(last: &Attempt) -> PaymentOut {
 }
 
 /// A cart as a member of a problem.
-#[must_use]
 pub fn cart_value(cart: &Cart) -> Value {
     serde_json::to_value(CartOut::new(cart)).unwrap_or(Value::Null)
 }

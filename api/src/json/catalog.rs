@@ -107,7 +107,6 @@ struct SaleOut {
 
 impl<'a> EventOut<'a> {
     /// An event. `expand` selects the references that are included as whole objects.
-    #[must_use]
     pub fn new(view: &'a EventView, expand: Expand) -> Self {
         let event = &view.event;
         let currency = event.terms.currency;
@@ -164,7 +163,6 @@ impl<'a> EventOut<'a> {
     }
 
     /// Adds the revision that wrote the event.
-    #[must_use]
     pub fn at(mut self, revision: Revision) -> Self {
         self.revision = Some(Text(revision));
         self
@@ -196,7 +194,6 @@ pub struct VenueOut<'a> {
 }
 
 impl<'a> VenueOut<'a> {
-    #[must_use]
     pub fn new(venue: &'a Venue) -> Self {
         Self {
             object: "venue",
@@ -213,7 +210,6 @@ impl<'a> VenueOut<'a> {
     }
 
     /// Adds the revision that wrote the venue.
-    #[must_use]
     pub fn at(mut self, revision: Revision) -> Self {
         self.revision = Some(Text(revision));
         self
@@ -234,7 +230,6 @@ pub struct PerformerOut<'a> {
 }
 
 impl<'a> PerformerOut<'a> {
-    #[must_use]
     pub fn new(performer: &'a Performer) -> Self {
         Self {
             object: "performer",
@@ -247,7 +242,6 @@ impl<'a> PerformerOut<'a> {
     }
 
     /// Adds the revision that wrote the performer.
-    #[must_use]
     pub fn at(mut self, revision: Revision) -> Self {
         self.revision = Some(Text(revision));
         self
@@ -267,7 +261,6 @@ pub struct SaleMovedOut {
 
 impl SaleMovedOut {
     /// The state of an event's sale since this revision.
-    #[must_use]
     pub fn new(event: EventId, state: SaleState, revision: Revision) -> Self {
         Self { object: "sale", event: Text(event), state: sale_state(state), revision: Text(revision) }
     }
@@ -288,7 +281,6 @@ pub struct BlockOut {
 
 impl BlockOut {
     /// The result of an action on a number of seats, with the holds that it ended.
-    #[must_use]
     pub fn new(event: EventId, action: String, seats: usize, revoked: &[HoldId], revision: Revision) -> Self {
         let revoked_holds = revoked.iter().copied().map(Text).collect();
         Self { object: "block", event: Text(event), action, seats, revoked_holds, revision: Text(revision) }
@@ -313,7 +305,6 @@ pub struct WarningOut<'a> {
 }
 
 impl<'a> VenuePlanOut<'a> {
-    #[must_use]
     pub fn new(venue: VenueOut<'a>, warnings: &'a Problems) -> Self {
         Self { venue, warnings: WarningOut::list(warnings), warnings_total: warnings.total() }
     }
@@ -321,7 +312,6 @@ impl<'a> VenuePlanOut<'a> {
 
 impl<'a> WarningOut<'a> {
     /// The first warnings.
-    #[must_use]
     pub fn list(problems: &'a Problems) -> Vec<Self> {
         problems.listed.iter().map(|one| Self { pointer: &one.pointer, code: one.code.as_str(), detail: &one.detail }).collect()
     }
@@ -329,7 +319,6 @@ impl<'a> WarningOut<'a> {
 
 /// A complete layout as JSON, from which clients draw a map. Seats are arrays `[name, level, x, y, kind]`, without `kind` for standard
 /// seats. They get dense indexes in order of appearance.
-#[must_use]
 pub fn layout_bytes(hash: PlanHash, plan: &Plan) -> Vec<u8> {
     let sections: Vec<Value> = plan
         .sections
@@ -369,7 +358,6 @@ pub fn layout_bytes(hash: PlanHash, plan: &Plan) -> Vec<u8> {
 }
 
 /// The schema for the output of [`layout_bytes`].
-#[must_use]
 pub fn layout_schema() -> Schema {
     let number = json_schema!({"type": "integer"});
     let name = json_schema!({"type": "string"});

@@ -76,7 +76,6 @@ pub struct EntryOut {
 
 impl EntryOut {
     /// The rules for an event with this start.
-    #[must_use]
     pub fn new(terms: &EntryTerms, starts_at: Timestamp) -> Self {
         let (open, close) = terms.doors(starts_at);
         let (reentry, times) = match terms.reentry {

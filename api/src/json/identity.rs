@@ -16,7 +16,6 @@ use crate::password;
 /// Body of `POST /user`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct RegisterBody {
     #[schemars(email, length(max = 254))]
     pub email: String,
@@ -29,7 +28,6 @@ pub struct RegisterBody {
 /// Body of `POST /session`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct LoginBody {
     pub email: String,
     pub password: String,
@@ -41,7 +39,6 @@ pub struct LoginBody {
 /// Body of `POST /session/refresh`. Without a token, the cookie is used.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct RefreshBody {
     pub refresh_token: Option<String>,
 }
@@ -49,7 +46,6 @@ pub struct RefreshBody {
 /// Body of `POST /user/{id}/role`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct RoleBody {
     #[schemars(extend("enum" = ["customer", "gate", "coordinator", "operator", "admin"]))]
     pub role: String,
@@ -58,7 +54,6 @@ pub struct RoleBody {
 /// Body of `POST /user/password`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PasswordBody {
     pub old_password: String,
     #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
@@ -68,7 +63,6 @@ pub struct PasswordBody {
 /// Body of `POST /user/password/reset`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct ResetBody {
     #[schemars(email, length(max = 254))]
     pub email: String,
@@ -77,7 +71,6 @@ pub struct ResetBody {
 /// Body of `POST /user/password/reset/confirm`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct ResetConfirmBody {
     pub token: String,
     #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
@@ -87,7 +80,6 @@ pub struct ResetConfirmBody {
 /// Body of `POST /user/email`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct EmailBody {
     #[schemars(email, length(max = 254))]
     pub email: String,
@@ -98,7 +90,6 @@ pub struct EmailBody {
 /// Body of `POST /user/email/confirm`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct EmailConfirmBody {
     pub token: String,
 }
@@ -106,7 +97,6 @@ pub struct EmailConfirmBody {
 /// Body of `POST /key`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct KeyBody {
     #[schemars(length(max = KEY_NAME_BYTES_MAX), pattern(LINE))]
     pub name: String,
@@ -119,7 +109,6 @@ pub struct KeyBody {
 /// Body of `POST /admin/claim`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct ClaimBody {
     pub token: String,
     #[schemars(email, length(max = 254))]
@@ -145,7 +134,6 @@ pub struct AccountOut<'a> {
 }
 
 impl<'a> AccountOut<'a> {
-    #[must_use]
     pub fn new(account: &'a Account, revision: Option<Revision>) -> Self {
         Self {
             object: "user",
@@ -176,7 +164,6 @@ pub struct SessionOut<'a> {
 
 impl<'a> SessionOut<'a> {
     /// An access token that is valid for `expires_in` seconds.
-    #[must_use]
     pub fn new(token: &'a str, expires_in: u64, account: &'a Account, session: Option<SessionId>) -> Self {
         let user = AccountOut::new(account, None);
         let id = session.map(Text);
@@ -184,7 +171,6 @@ impl<'a> SessionOut<'a> {
     }
 
     /// Adds the refresh token, for clients that store it themselves.
-    #[must_use]
     pub fn with_refresh(mut self, opened: &'a Opened) -> Self {
         self.refresh_token = Some(&opened.refresh_token);
         self
@@ -207,7 +193,6 @@ pub struct SessionEntryOut<'a> {
 
 impl<'a> SessionEntryOut<'a> {
     /// A session. `current` is the session that sent the request.
-    #[must_use]
     pub fn new(session: &'a SessionView, current: Option<SessionId>) -> Self {
         Self {
             object: "session",
@@ -241,13 +226,11 @@ pub struct KeyOut<'a> {
 
 impl<'a> KeyOut<'a> {
     /// An API key in the list of its owner.
-    #[must_use]
     pub fn listed(key: &'a KeyView) -> Self {
         Self { created_at: Some(Rfc3339(key.created_at)), ..Self::new(key.id, &key.new) }
     }
 
     /// A new API key with its secret.
-    #[must_use]
     pub fn made(made: &'a MadeKey) -> Self {
         Self { key: Some(&made.text), ..Self::new(made.id, &made.new) }
     }
@@ -287,7 +270,6 @@ struct AuditEntryOut<'a> {
 }
 
 impl<'a> AuditOut<'a> {
-    #[must_use]
     pub fn new(page: &'a AuditPage) -> Self {
         let next = if page.more { page.entries.last().map(|entry| entry.number.to_string()) } else { None };
         let list = super::list(page.entries.iter().map(AuditEntryOut::new).collect(), next);
@@ -295,7 +277,6 @@ impl<'a> AuditOut<'a> {
     }
 
     /// The cursor of the next page.
-    #[must_use]
     pub fn next_cursor(&self) -> Option<&str> {
         self.list.next_cursor()
     }
@@ -326,7 +307,6 @@ pub struct ClaimOut {
 }
 
 impl ClaimOut {
-    #[must_use]
     pub fn new(claimed: bool) -> Self {
         Self { object: "claim", claimed }
     }
@@ -341,7 +321,6 @@ pub struct SigningKeyOut {
 }
 
 impl SigningKeyOut {
-    #[must_use]
     pub fn new(epoch: u32) -> Self {
         Self { object: "signing_key", epoch }
     }
@@ -371,7 +350,6 @@ pub struct EmailChangeOut<'a> {
 }
 
 impl<'a> EmailChangeOut<'a> {
-    #[must_use]
     pub fn new(email: &'a str) -> Self {
         Self { object: "email_change", email }
     }

@@ -110,7 +110,6 @@ pub struct ImportProblemOut<'a> {
 
 impl<'a> ImportOut<'a> {
     /// The results for these keys.
-    #[must_use]
     pub fn new(keys: &'a [String], outcomes: &'a [ImportOutcome], venues: ImportTally, performers: ImportTally) -> Self {
         let count = |test: fn(&ImportOutcome) -> bool| outcomes.iter().filter(|outcome| test(outcome)).count();
         let tally = |tally: ImportTally| ImportTallyOut { created: tally.created, reused: tally.reused };

@@ -42,7 +42,6 @@ pub struct FindingOut<'a> {
 }
 
 impl<'a> FindingOut<'a> {
-    #[must_use]
     pub fn new(finding: &'a Finding) -> Self {
         let Finding { invariant, text, checked, violated, violations } = finding;
         Self { invariant, text, checked: *checked, violated: *violated, violations }
@@ -50,7 +49,6 @@ impl<'a> FindingOut<'a> {
 }
 
 impl<'a> GroupCheckOut<'a> {
-    #[must_use]
     pub fn new(check: &'a GroupCheck) -> Self {
         Self {
             object: "group_check",
@@ -117,7 +115,6 @@ struct AboutOut<'a> {
 }
 
 impl<'a> EntryOut<'a> {
-    #[must_use]
     pub fn new(entry: &'a EntryView) -> Self {
         let EntryView { index, term, leader, content } = entry;
         let blank = Self {
@@ -147,7 +144,6 @@ fn command(command: &CommandView) -> CommandOut<'_> {
 }
 
 impl<'a> LogOut<'a> {
-    #[must_use]
     pub fn new(page: &'a LogPage) -> Self {
         let has_more = page.entries.last().is_some_and(|last| last.index < page.applied);
         Self { object: "list", first: page.first, applied: page.applied, data: page.entries.iter().map(EntryOut::new).collect(), has_more }
@@ -156,14 +152,12 @@ impl<'a> LogOut<'a> {
 
 /// The JSON that the API returns for a check, for programs that make the check themselves.
 #[cfg(feature = "client")]
-#[must_use]
 pub fn check_value(check: &GroupCheck) -> Value {
     serde_json::to_value(GroupCheckOut::new(check)).unwrap_or_default()
 }
 
 /// The JSON that the API returns for an entry, for programs that read the log themselves.
 #[cfg(feature = "client")]
-#[must_use]
 pub fn entry_value(entry: &EntryView) -> Value {
     serde_json::to_value(EntryOut::new(entry)).unwrap_or_default()
 }

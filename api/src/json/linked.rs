@@ -8,7 +8,6 @@ use super::LocalTime;
 use crate::backend::{EventView, SaleStage};
 
 /// The JSON-LD document of an event.
-#[must_use]
 pub fn linked_data(view: &EventView) -> Vec<u8> {
     let (event, venue) = (&view.event, &view.venue);
     // The page for people. The `@id` is the URL of the data.

@@ -16,7 +16,6 @@ pub struct LocalTime {
 
 impl LocalTime {
     /// A time in an IANA time zone.
-    #[must_use]
     pub fn new(at: Timestamp, zone: &str) -> Self {
         Self { at, zone: TimeZone::get(zone).ok() }
     }

@@ -16,7 +16,6 @@ pub struct ImageOut {
 
 impl ImageOut {
     /// An image. `base` is the start of its URL.
-    #[must_use]
     pub fn new(image: MediaHash, base: &str) -> Self {
         Self { id: Text(image), url: format!("{base}/media/{image}") }
     }
@@ -40,7 +39,6 @@ pub struct MediaOut {
 }
 
 impl MediaOut {
-    #[must_use]
     pub fn new(media: &crate::backend::StoredMedia, base: &str) -> Self {
         Self {
             object: "media",

@@ -18,7 +18,6 @@ pub const ADDRESS_BYTES_MAX: usize = boxoffice_ledger::members::ADDRESS_BYTES_MA
 /// Body of `POST /cluster/member`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct InviteBody {
     #[schemars(length(min = 3, max = ADDRESS_BYTES_MAX))]
     pub peer: String,
@@ -31,7 +30,6 @@ pub struct InviteBody {
 /// Body of `POST /cluster/join`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct JoinBody {
     #[schemars(range(min = 1))]
     pub node: u64,
@@ -44,14 +42,12 @@ pub struct JoinBody {
 /// Body of `POST /cluster/group/{group}/leader`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct LeaderBody {
     #[schemars(range(min = 1))]
     pub node: u64,
 }
 
 /// Name of a node's state.
-#[must_use]
 pub fn member_state(state: MemberState) -> &'static str {
     match state {
         MemberState::Invited => "invited",
@@ -89,7 +85,6 @@ pub struct MemberOut<'a> {
 }
 
 impl<'a> MemberOut<'a> {
-    #[must_use]
     pub fn new(member: &'a MemberView) -> Self {
         Self {
             object: "member",
@@ -120,7 +115,6 @@ pub struct InvitationOut<'a> {
 }
 
 impl<'a> InvitationOut<'a> {
-    #[must_use]
     pub fn new(invited: &'a Invited) -> Self {
         let Timestamp(at) = invited.expires_at;
         Self { object: "invitation", node: invited.node, token: &invited.token, expires_at: Rfc3339(Timestamp(at)) }
@@ -152,7 +146,6 @@ struct AddressOut<'a> {
 }
 
 impl<'a> MembershipOut<'a> {
-    #[must_use]
     pub fn new(joined: &'a Joined) -> Self {
         Self {
             object: "membership",
@@ -178,7 +171,6 @@ pub struct LeaderOut {
 }
 
 impl LeaderOut {
-    #[must_use]
     pub fn new(group: u32, node: u64) -> Self {
         Self { object: "leader", group, node }
     }
@@ -195,7 +187,6 @@ pub struct TimeResetOut {
 }
 
 impl TimeResetOut {
-    #[must_use]
     pub fn new(group: u32, ahead_ms: u64) -> Self {
         Self { object: "time_reset", group, ahead_ms }
     }

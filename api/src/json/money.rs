@@ -28,7 +28,6 @@ struct NextAction {
 }
 
 impl PaymentOut {
-    #[must_use]
     pub fn new(progress: &Progress) -> Self {
         Self {
             payment: attempt_state(progress.state),
@@ -56,7 +55,6 @@ pub struct AttemptOut {
 }
 
 impl AttemptOut {
-    #[must_use]
     pub fn new(attempt: &AttemptView) -> Self {
         Self {
             object: "payment_attempt",
@@ -89,7 +87,6 @@ pub struct RefundOut {
 }
 
 impl RefundOut {
-    #[must_use]
     pub fn new(refund: &RefundView) -> Self {
         Self {
             object: "refund",
@@ -118,7 +115,6 @@ pub struct DisputeOut {
 }
 
 impl DisputeOut {
-    #[must_use]
     pub fn new(dispute: &DisputeView) -> Self {
         let state = dispute_state(dispute.state);
         let amount = money(dispute.amount.amount, dispute.amount.currency);
@@ -165,7 +161,6 @@ pub struct PolicyOut {
 }
 
 impl PolicyOut {
-    #[must_use]
     pub fn new(event: &Event) -> Self {
         let SaleTerms { refunds, currency, .. } = &event.terms;
         let keep_fixed = money(refunds.keep_fixed, *currency);
@@ -184,7 +179,6 @@ pub struct ProviderOut {
 }
 
 impl ProviderOut {
-    #[must_use]
     pub fn new(provider: ProviderKind) -> Self {
         let name = match provider {
             ProviderKind::None => "none",
@@ -221,7 +215,6 @@ struct RefundCountsOut {
 }
 
 impl SaleStatusOut {
-    #[must_use]
     pub fn new(event: EventId, status: &SaleStatus) -> Self {
         let sale = &status.sale;
         let refunds = status.refunds.map(|counts| RefundCountsOut {

@@ -48,7 +48,6 @@ pub struct DigestOut {
 }
 
 impl DigestOut {
-    #[must_use]
     pub fn new(group: u32, index: u64, digest: u128) -> Self {
         Self { object: "digest", group, index, digest: format!("{digest:032x}") }
     }
@@ -113,7 +112,6 @@ impl GroupOut {
 
 impl<'a> NodeOut<'a> {
     /// The state of a node, with its number of open live sockets and streams.
-    #[must_use]
     pub fn new(node: &'a NodeView, live_sockets: usize) -> Self {
         Self {
             object: "node",
@@ -143,7 +141,6 @@ pub struct KeySetOut {
 }
 
 impl KeySetOut {
-    #[must_use]
     pub fn new(keys: Vec<Value>) -> Self {
         Self { keys }
     }

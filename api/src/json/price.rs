@@ -28,7 +28,6 @@ pub const COURSE_MAX: usize = 1_000;
 /// The price policy of a level. `tiers` has its own field, and `demand` uses all others.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PricePolicyBody {
     #[serde(rename = "type")]
     #[schemars(extend("enum" = ["fixed", "tiers", "demand"]))]
@@ -58,7 +57,6 @@ pub struct PricePolicyBody {
 /// A number of places at one price; without `places`, all that are left.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct TierBody {
     #[schemars(range(min = 1))]
     pub places: Option<u32>,
@@ -69,7 +67,6 @@ pub struct TierBody {
 /// The share of places that should be sold by a certain time.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct CurvePointBody {
     #[schemars(with = "Rfc3339")]
     pub at: String,
@@ -80,7 +77,6 @@ pub struct CurvePointBody {
 /// Body of `PATCH /event/{id}/price`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PricePatchBody {
     pub level: AreaRef,
     pub policy: PricePolicyBody,
@@ -91,7 +87,6 @@ pub struct PricePatchBody {
 /// Body of `POST /event/{id}/price/preview`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PricePreviewBody {
     pub level: AreaRef,
     /// By default, the current policy of the level.
@@ -103,7 +98,6 @@ pub struct PricePreviewBody {
 /// Number of sold and of held places at a certain time.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct CourseBody {
     #[schemars(with = "Rfc3339")]
     pub at: String,
@@ -202,7 +196,6 @@ struct CurvePointOut {
 
 impl PricePolicyOut {
     /// A policy. Amounts are in minor units.
-    #[must_use]
     pub fn new(policy: &Policy) -> Self {
         let out = Self { kind: policy.name(), ..Self::default() };
         match policy {
@@ -280,7 +273,6 @@ struct TrailOut {
 }
 
 impl<'a> PricesOut<'a> {
-    #[must_use]
     pub fn new(view: &'a PricesView) -> Self {
         let trail = |trail: &Trail| TrailOut { version: trail.version, price: trail.price, policy: PricePolicyOut::new(&trail.policy) };
         let amount = |amount| money(amount, view.currency);
@@ -304,7 +296,6 @@ impl<'a> PricesOut<'a> {
     }
 
     /// Adds the revision that wrote the prices.
-    #[must_use]
     pub fn at(mut self, revision: Revision) -> Self {
         self.revision = Some(Text(revision));
         self
@@ -312,7 +303,6 @@ impl<'a> PricesOut<'a> {
 }
 
 /// Name of the cause of a price change.
-#[must_use]
 pub fn price_cause(cause: &PriceCause) -> &'static str {
     match cause {
         PriceCause::Demand(_) => "demand",
@@ -371,7 +361,6 @@ struct InputsOut {
 }
 
 impl PriceChangeOut {
-    #[must_use]
     pub fn new(level: LevelIndex, change: &PriceChange, currency: Currency) -> Self {
         let mut out = Self {
             level: level.0,
@@ -440,7 +429,6 @@ struct SimulatedOut {
 }
 
 impl PricePreviewOut {
-    #[must_use]
     pub fn new(level: LevelIndex, policy: &Policy, simulation: &Simulation, currency: Currency) -> Self {
         let prices = simulation.prices.iter().map(|one| SimulatedOut { at: Rfc3339(one.at), sold: one.sold, price: one.price });
         Self {

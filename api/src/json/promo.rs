@@ -14,7 +14,6 @@ use crate::layout::Offer;
 /// Body of `POST /event/{id}/promo`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PromoBody {
     #[schemars(regex(pattern = "^[A-Za-z0-9_-]{3,40}$"))]
     pub code: String,
@@ -37,7 +36,6 @@ pub struct PromoBody {
 /// Body of `PATCH /event/{id}/promo/{code}`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PromoPatchBody {
     pub active: bool,
 }
@@ -45,7 +43,6 @@ pub struct PromoPatchBody {
 /// Body of `POST /event/{id}/allocation`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct AllocationBody {
     #[schemars(length(min = 1, max = ALLOCATION_BYTES_MAX))]
     pub name: String,
@@ -58,7 +55,6 @@ pub struct AllocationBody {
 /// Body of `POST /user/guest`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct GuestBody {
     #[schemars(email, length(max = 254))]
     pub email: String,
@@ -72,7 +68,6 @@ pub struct GuestBody {
 /// Body of `POST /user/guest/open`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct GuestLinkBody {
     pub token: String,
     /// Whether to return the refresh token in the response instead of a cookie.
@@ -83,7 +78,6 @@ pub struct GuestLinkBody {
 /// Body of `POST /user/guest/claim`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct GuestClaimBody {
     pub token: String,
     pub password: String,
@@ -92,7 +86,6 @@ pub struct GuestClaimBody {
 /// Body of `POST /user/guest/hand-over`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct HandOverBody {
     pub token: String,
 }
@@ -138,7 +131,6 @@ struct Discounts {
 }
 
 impl<'a> PromoOut<'a> {
-    #[must_use]
     pub fn new(promo: &'a PromoView) -> Self {
         let (terms, currency) = (&promo.terms, promo.currency);
         let amount = |amount: u64| money(amount, currency);
@@ -188,7 +180,6 @@ struct KeptOut<'a> {
 
 impl<'a> AllocationOut<'a> {
     /// An allocation with the names of its seats and areas.
-    #[must_use]
     pub fn new(allocation: &'a AllocationView, offer: &'a Offer) -> Self {
         let layout = &*offer.layout;
         let area = |index: u16| layout.plan().areas.get(usize::from(index)).map(|area| area.name.as_str());
@@ -211,14 +202,12 @@ pub struct HandOverOut {
 }
 
 impl HandOverOut {
-    #[must_use]
     pub fn new(tickets: u32) -> Self {
         Self { object: "guest_hand_over", tickets }
     }
 }
 
 /// Name of the reason for refusing a promo code.
-#[must_use]
 pub fn promo_reason(reason: PromoReason) -> &'static str {
     match reason {
         PromoReason::Unknown => "unknown",

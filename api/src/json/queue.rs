@@ -21,7 +21,6 @@ pub const PARTNER_NAME_BYTES_MAX: usize = 200;
 /// Body of `POST /event/{id}/queue/create`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct QueueBody {
     /// When early joining ends. Later joiners follow the draw.
     #[schemars(with = "Rfc3339")]
@@ -52,7 +51,6 @@ pub struct QueueBody {
 /// Body of the requests that pause, resume or drain a queue.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct QueueReasonBody {
     #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
     pub reason: String,
@@ -61,7 +59,6 @@ pub struct QueueReasonBody {
 /// Body of `POST /event/{id}/queue/bypass`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct BypassBody {
     #[schemars(email, length(max = 254))]
     pub email: String,
@@ -72,7 +69,6 @@ pub struct BypassBody {
 /// Body of `POST /event/{id}/queue/beacon`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct BeaconBody {
     #[schemars(length(max = QUEUE_BEACON_BYTES_MAX), pattern(LINE))]
     pub value: String,
@@ -81,7 +77,6 @@ pub struct BeaconBody {
 /// Body of `POST /event/{id}/queue/pass`. Set one proof. Without any, the caller's account is the proof.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct QueuePassBody {
     #[schemars(email, length(max = 254))]
     pub email: Option<String>,
@@ -95,7 +90,6 @@ pub struct QueuePassBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "QueueWorkBody")]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct WorkBody {
     /// Hours since the Unix epoch.
     pub hour: u64,
@@ -106,7 +100,6 @@ pub struct WorkBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "QueuePartnerBody")]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PartnerBody {
     #[schemars(length(max = PARTNER_NAME_BYTES_MAX), pattern(LINE))]
     pub name: String,
@@ -176,7 +169,6 @@ struct RangeOut {
 }
 
 impl QueueOut {
-    #[must_use]
     pub fn new(queue: &QueueView) -> Self {
         let (min, max) = queue.prices;
         Self {
@@ -265,7 +257,6 @@ struct ResultOut<'a> {
 }
 
 impl<'a> QueueDrawOut<'a> {
-    #[must_use]
     pub fn new(event: EventId, view: &'a DrawView) -> Self {
         let QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon } = &view.terms;
         let result = view.draw.as_ref().map(|draw| ResultOut {
@@ -304,7 +295,6 @@ pub struct QueuePassOut {
 }
 
 impl QueuePassOut {
-    #[must_use]
     pub fn new(pass: String, person: PersonId) -> Self {
         Self { object: "queue_pass", pass, person: Text(person) }
     }
@@ -341,7 +331,6 @@ pub struct QueuePlaceOut {
 }
 
 impl QueuePlaceOut {
-    #[must_use]
     pub fn new(person: PersonId, place: &QueuePlace) -> Self {
         let QueuePlace { number, early, incarnation, position } = *place;
         let position = position.map(|position| Text(Position(position)));
@@ -361,7 +350,6 @@ pub struct QueueSessionOut {
 }
 
 impl QueueSessionOut {
-    #[must_use]
     pub fn new(pass: String, until: Timestamp) -> Self {
         Self { object: "queue_session", pass, until: Rfc3339(until) }
     }
@@ -381,7 +369,6 @@ pub struct QueueProofOut {
 }
 
 impl QueueProofOut {
-    #[must_use]
     pub fn new(number: u64, proof: QueueProof) -> Self {
         let path = proof.path.into_iter().map(Text).collect();
         Self { object: "queue_proof", person: Text(proof.person), number, count: proof.count, path }
@@ -404,7 +391,6 @@ pub struct QueueEntryOut {
 }
 
 impl QueueEntryOut {
-    #[must_use]
     pub fn new(entry: &QueueEntry) -> Self {
         let QueueEntry { person, number, joined, threshold, is_bypass, .. } = *entry;
         Self { object: "queue_entry", person: Text(person), number, joined, threshold: Text(Position(threshold)), bypass: is_bypass }
@@ -428,7 +414,6 @@ pub struct QueueStatusOut {
 }
 
 impl QueueStatusOut {
-    #[must_use]
     pub fn new(event: EventId, status: &QueueStatus, partner_key: Hash) -> Self {
         let QueueStatus { entered, holding, bypasses } = *status;
         Self { object: "queue_status", event: Text(event), entered, holding, bypasses, partner_key: Text(partner_key) }
@@ -436,7 +421,6 @@ impl QueueStatusOut {
 }
 
 /// Name of a queue's state.
-#[must_use]
 pub fn queue_state(state: QueueState) -> &'static str {
     match state {
         QueueState::Joining => "joining",
@@ -449,7 +433,6 @@ pub fn queue_state(state: QueueState) -> &'static str {
 }
 
 /// Name of a proof of identity.
-#[must_use]
 pub fn queue_identity(identity: Identity) -> &'static str {
     match identity {
         Identity::Account => "account",
@@ -460,7 +443,6 @@ pub fn queue_identity(identity: Identity) -> &'static str {
 }
 
 /// Name of the reason for refusing a person.
-#[must_use]
 pub fn queue_reason(reason: QueueReason) -> &'static str {
     match reason {
         QueueReason::AdmissionRequired => "admission_required",

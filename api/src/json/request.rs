@@ -247,7 +247,6 @@ pub enum PricesBody {
 /// Body of `POST /event`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct EventBody {
     #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
     pub name: String,
@@ -294,7 +293,6 @@ pub struct EventBody {
 /// An event's refund policy.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PolicyBody {
     #[schemars(with = "Named<RefundWho>")]
     pub who: String,
@@ -311,7 +309,6 @@ pub struct PolicyBody {
 /// Body of `POST /order/{id}/refund`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct RefundBody {
     #[schemars(with = "Option<Vec<Text<TicketId>>>", length(max = REFUND_TICKETS_MAX))]
     pub tickets: Option<Vec<String>>,
@@ -325,7 +322,6 @@ pub struct RefundBody {
 /// Body of `POST /user/ticket/{id}/refund`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct TicketRefundBody {
     #[schemars(length(max = REASON_BYTES_MAX))]
     pub reason: Option<String>,
@@ -334,7 +330,6 @@ pub struct TicketRefundBody {
 /// Body of `POST /order/{id}/cancel`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct CancelBody {
     #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
     pub reason: String,
@@ -344,7 +339,6 @@ pub struct CancelBody {
 /// Body of `PATCH /event/{id}`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct EventPatchBody {
     #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
     pub name: Option<String>,
@@ -396,7 +390,6 @@ pub struct CorrectionBody {
 /// Body of `POST /venue` and `PATCH /venue/{id}`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct VenueBody {
     #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
     pub name: Option<String>,
@@ -410,7 +403,6 @@ pub struct VenueBody {
 /// Body of `POST /performer` and `PATCH /performer/{id}`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct PerformerBody {
     #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
     pub name: Option<String>,

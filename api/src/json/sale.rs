@@ -53,7 +53,6 @@ impl Serialize for Label<'_> {
 
 impl<'a> SeatOut<'a> {
     /// A seat with its names.
-    #[must_use]
     pub fn named(index: SeatIndex, place: Option<Place<'a>>) -> Self {
         let mut seat =
             Self { index: index.0, seat: None, section: None, row: None, name: None, level: None, kind: None, state: None, price: None };
@@ -67,7 +66,6 @@ impl<'a> SeatOut<'a> {
     }
 
     /// The seat of a ticket.
-    #[must_use]
     pub fn of_ticket(ticket: &'a TicketRecord) -> Option<Self> {
         let mut seat = Self::named(ticket.seat?, None);
         seat.seat = Some(Label(&ticket.section, &ticket.row, &ticket.seat_name));
@@ -78,7 +76,6 @@ impl<'a> SeatOut<'a> {
     }
 
     /// A seat for the map, with its state and price.
-    #[must_use]
     pub fn on_map(index: SeatIndex, place: Place<'a>, state: &'static str, price: Option<MoneyOut>) -> Self {
         let mut seat = Self::named(index, Some(place));
         seat.level = Some(place.seat.level.0);
@@ -106,7 +103,6 @@ pub struct AreaOut<'a> {
 
 impl<'a> AreaOut<'a> {
     /// The area of a ticket.
-    #[must_use]
     pub fn of_ticket(ticket: &'a TicketRecord) -> Option<Self> {
         ticket.area.map(|area| Self { index: area.0, area: Some(&ticket.section), quantity: None })
     }
@@ -142,7 +138,6 @@ pub struct HoldOut<'a> {
 
 impl<'a> HoldOut<'a> {
     /// A hold with the names of its seats.
-    #[must_use]
     pub fn new(hold: &HoldInfo, offer: Option<&'a Offer>, event: Option<EventId>) -> Self {
         let layout = offer.map(|offer| &*offer.layout);
         let areas = hold.areas.iter().map(|&(area, quantity)| AreaOut {
@@ -169,14 +164,12 @@ impl<'a> HoldOut<'a> {
     }
 
     /// Adds the state of its payment.
-    #[must_use]
     pub fn paying(mut self, payment: Option<&Progress>) -> Self {
         self.payment = payment.map(PaymentOut::new);
         self
     }
 
     /// Adds the revision that wrote the hold.
-    #[must_use]
     pub fn at(mut self, revision: Revision) -> Self {
         self.revision = Some(Text(revision));
         self
@@ -239,7 +232,6 @@ impl Serialize for Tickets {
 }
 
 impl OrderOut {
-    #[must_use]
     pub fn new(order: &OrderView) -> Self {
         Self {
             object: "order",
@@ -262,7 +254,6 @@ impl OrderOut {
     }
 
     /// The order of a paid hold. `None` while the payment is pending.
-    #[must_use]
     pub fn paid(payment: &Payment, event: EventId, revision: Revision) -> Option<Self> {
         let Payment::Confirmed(paid) = payment else { return None };
         Some(Self {
@@ -306,7 +297,6 @@ pub struct OrderRecordOut {
 
 impl OrderRecordOut {
     /// An order as the buyer's group stores it.
-    #[must_use]
     pub fn new(order: &OrderRecord) -> Self {
         let state = match (order.state, order.refunded) {
             (OrderState::AwaitingPayment, 0) => "confirmed", // An older build wrote this record.
@@ -382,7 +372,6 @@ struct EventSummary<'a> {
 
 impl<'a> TicketOut<'a> {
     /// A ticket. Its event is included as a whole object if that is requested and the event is known.
-    #[must_use]
     pub fn new(view: &'a TicketView, expand_event: bool) -> Self {
         let ticket: &TicketRecord = &view.ticket;
         let summary = view.event.as_ref().map(|found| EventSummary {

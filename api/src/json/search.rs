@@ -58,7 +58,6 @@ pub struct SuggestionOut<'a> {
 
 impl<'a> SearchOut<'a> {
     /// The result of a search. `expand` selects the references that are included as whole objects.
-    #[must_use]
     pub fn new(found: &'a Found, expand: Expand) -> Self {
         let event =
             |hit: &'a FoundEvent| FoundOut { event: EventOut::new(&hit.view, expand), availability: availability(hit.availability) };
@@ -76,14 +75,12 @@ impl<'a> SearchOut<'a> {
 }
 
 impl<'a> SuggestionOut<'a> {
-    #[must_use]
     pub fn new(suggestion: &'a Suggestion) -> Self {
         Self { object: "suggestion", kind: suggestion_kind(suggestion.kind), text: &suggestion.text, events: suggestion.events }
     }
 }
 
 /// Name of an availability.
-#[must_use]
 pub fn availability(class: Availability) -> &'static str {
     match class {
         Availability::Available => "available",
@@ -93,7 +90,6 @@ pub fn availability(class: Availability) -> &'static str {
 }
 
 /// Name of a facet.
-#[must_use]
 pub fn facet_name(facet: Facet) -> &'static str {
     match facet {
         Facet::Category => "category",
@@ -104,7 +100,6 @@ pub fn facet_name(facet: Facet) -> &'static str {
 }
 
 /// Name of a suggestion's type.
-#[must_use]
 pub fn suggestion_kind(kind: SuggestionKind) -> &'static str {
     match kind {
         SuggestionKind::Event => "event",

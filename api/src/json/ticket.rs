@@ -76,7 +76,6 @@ pub struct OfflineScanBody {
 }
 
 /// The direction with this name; the default is `in`.
-#[must_use]
 pub fn direction_of(name: Option<&str>) -> Option<Direction> {
     match name {
         None | Some("in") => Some(Direction::In),
@@ -93,7 +92,6 @@ pub(super) fn direction(direction: Direction) -> &'static str {
 }
 
 /// Name of a ticket's state.
-#[must_use]
 pub fn ticket_state(state: TicketState) -> &'static str {
     match state {
         TicketState::Issued => "issued",
@@ -106,14 +104,12 @@ pub fn ticket_state(state: TicketState) -> &'static str {
 }
 
 /// The state with this name, if the list of an event's tickets can be filtered by it.
-#[must_use]
 pub fn ticket_state_of(name: &str) -> Option<TicketState> {
     use TicketState::{CheckedIn, CheckedOut, Issued, Offered, Void};
     [Issued, Offered, CheckedIn, CheckedOut, Void].into_iter().find(|&state| ticket_state(state) == name)
 }
 
 /// Name of the reason for refusing a scan.
-#[must_use]
 pub fn scan_reason(reason: ScanReason) -> &'static str {
     match reason {
         ScanReason::BadCode => "bad_code",
@@ -143,7 +139,6 @@ pub struct TransferOut<'a> {
 }
 
 impl<'a> TransferOut<'a> {
-    #[must_use]
     pub fn new(transfer: &'a Transfer, revision: Revision) -> Self {
         let (ticket, expires_at) = (Text(transfer.ticket), Rfc3339(transfer.until));
         Self { object: "transfer", ticket, state: "pending", to: &transfer.to, expires_at, revision: Text(revision) }
@@ -171,7 +166,6 @@ pub struct ScanOut<'a> {
 }
 
 impl<'a> ScanOut<'a> {
-    #[must_use]
     pub fn new(scan: &'a ScanView) -> Self {
         Self {
             object: "scan",
@@ -209,7 +203,6 @@ struct UploadedScanOut {
 
 impl UploadedOut {
     /// One result for each scan, in the order of the upload.
-    #[must_use]
     pub fn new(scans: &[Uploaded]) -> Self {
         Self {
             object: "scan_upload",
@@ -241,7 +234,6 @@ pub(super) struct JwkOut {
 }
 
 impl KeysOut {
-    #[must_use]
     pub fn new(keys: &[TicketKey]) -> Self {
         Self { keys: key_list(keys) }
     }
@@ -285,7 +277,6 @@ pub struct GateOut<'a> {
 }
 
 impl<'a> GateOut<'a> {
-    #[must_use]
     pub fn new(gate: &'a GateView, keys: &[TicketKey]) -> Self {
         Self {
             object: "gate",
@@ -339,7 +330,6 @@ struct ConflictOut<'a> {
 }
 
 impl<'a> ReportOut<'a> {
-    #[must_use]
     pub fn new(event: EventId, report: &'a ScanReport) -> Self {
         let gates = report.gates.iter();
         let gates = gates.map(|gate| GateCountOut {
@@ -398,7 +388,6 @@ struct LastScanOut<'a> {
 }
 
 impl<'a> EventTicketOut<'a> {
-    #[must_use]
     pub fn new(view: &'a EventTicket) -> Self {
         let ticket = &view.ticket;
         Self {

@@ -38,7 +38,6 @@ pub struct WaitlistEntryOut<'a> {
 
 impl<'a> WaitlistEntryOut<'a> {
     /// An entry with the names of the seats that are held.
-    #[must_use]
     pub fn new(event: EventId, entry: &WaitlistView, names: Option<&'a Offer>) -> Self {
         let WaitlistView { quantity, max_price, position, offer } = entry;
         let offer = offer.as_ref().map(|hold| HoldOut::new(hold, names, Some(event)));

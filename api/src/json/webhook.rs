@@ -13,7 +13,6 @@ use crate::changes::Kind;
 /// Body of `POST /webhook`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct WebhookBody {
     #[schemars(url, length(min = 1, max = URL_BYTES_MAX))]
     pub url: String,
@@ -26,7 +25,6 @@ pub struct WebhookBody {
 /// Body of `PATCH /webhook/{id}`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct WebhookPatchBody {
     #[schemars(url, length(min = 1, max = URL_BYTES_MAX))]
     pub url: Option<String>,
@@ -38,7 +36,6 @@ pub struct WebhookPatchBody {
 /// Body of `POST /webhook/{id}/replay`. Exactly one of the two fields is set.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs)] // The names are those of the API.
 pub struct ReplayBody {
     #[schemars(with = "Option<Text<ChangeId>>")]
     pub after: Option<String>,
@@ -73,7 +70,6 @@ pub struct WebhookOut<'a> {
 }
 
 impl<'a> WebhookOut<'a> {
-    #[must_use]
     pub fn new(view: &'a WebhookView) -> Self {
         let hook = &view.webhook;
         Self {
@@ -114,7 +110,6 @@ pub struct DeliveryOut<'a> {
 }
 
 impl<'a> DeliveryOut<'a> {
-    #[must_use]
     pub fn new(view: &'a DeliveryView) -> Self {
         let sent = &view.delivery;
         Self {
@@ -151,7 +146,6 @@ pub struct ReplayedOut<'a> {
 }
 
 impl<'a> ReplayedOut<'a> {
-    #[must_use]
     pub fn new(replayed: &'a Replayed) -> Self {
         let none = Self { object: "replay", delivered: None, message: None, status: None, error: None, after: None };
         match replayed {

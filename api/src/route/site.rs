@@ -14,7 +14,6 @@ use crate::error::{HttpProblem, help_page};
 use crate::json;
 
 /// The content security policy. Pages can load their own files and sockets, and images from the media host.
-#[must_use]
 pub fn policy(media_base: &str) -> HeaderValue {
     let origin = media_base.splitn(4, '/').take(3).collect::<Vec<_>>().join("/");
     let space = if origin.is_empty() { "" } else { " " };

@@ -21,37 +21,26 @@ pub struct Client {
 
 impl Client {
     /// The token it sends.
-    #[must_use]
     pub fn token(&self) -> &str {
         &self.token
     }
 
     /// A client of the node at `host:port` with this token. `run` separates its idempotency keys from those of other runs.
-    #[must_use]
     pub fn new(address: String, token: String, run: u64) -> Self {
         Self { connection: Connection::new(address.clone()), address, token, run, calls: 0 }
     }
 
     /// Sends a GET request.
-    ///
-    /// # Errors
-    /// When the response is not a success.
     pub async fn get(&mut self, path: &str) -> anyhow::Result<Value> {
         self.call("GET", path, None).await
     }
 
     /// Sends a POST request.
-    ///
-    /// # Errors
-    /// When the response is not a success.
     pub async fn post(&mut self, path: &str, body: &Value) -> anyhow::Result<Value> {
         self.call("POST", path, Some(body)).await
     }
 
     /// Reads a path whose response is not JSON.
-    ///
-    /// # Errors
-    /// When the response is not a success.
     pub async fn bytes(&mut self, path: &str) -> anyhow::Result<Vec<u8>> {
         self.exchange("GET", path, None).await
     }

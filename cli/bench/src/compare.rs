@@ -94,7 +94,6 @@ pub struct Varied {
 
 impl Varied {
     /// Replaces [`NUMBER`] by a number.
-    #[must_use]
     pub fn number() -> Self {
         Self { mark: NUMBER.to_owned(), text: Rc::new(|number| format!("{number:016x}")) }
     }
@@ -153,9 +152,6 @@ impl Bench {
     }
 
     /// Measures both handlers and prints the result.
-    ///
-    /// # Errors
-    /// When the node cannot be reached, or a response is unexpected.
     pub fn compare(&mut self, subject: &Subject) -> anyhow::Result<()> {
         let compared = self.measure(subject)?;
         match self.output {

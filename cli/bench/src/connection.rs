@@ -43,7 +43,6 @@ pub struct Connection {
 
 impl Connection {
     /// A connection to `host:port` that is not open yet.
-    #[must_use]
     pub fn new(address: String) -> Self {
         Self { address, stream: None, inbox: Vec::new() }
     }
@@ -93,7 +92,6 @@ impl Connection {
     }
 
     /// The header lines of the last response.
-    #[must_use]
     pub fn headers(&self) -> Vec<String> {
         String::from_utf8_lossy(&self.inbox).lines().skip(1).take_while(|line| !line.is_empty()).map(str::to_owned).collect()
     }
@@ -154,13 +152,11 @@ impl Head {
 }
 
 /// The position of the first `needle` in `haystack`.
-#[must_use]
 pub fn find(haystack: &[u8], needle: &[u8]) -> Option<usize> {
     memchr::memmem::find(haystack, needle)
 }
 
 /// The text after `"name":"` up to the next quote. Searches bytes instead of parsing JSON.
-#[must_use]
 pub fn text_field<'a>(body: &'a [u8], name: &str) -> Option<&'a str> {
     let mark = format!("\"{name}\":\"");
     let start = find(body, mark.as_bytes())? + mark.len();
@@ -169,7 +165,6 @@ pub fn text_field<'a>(body: &'a [u8], name: &str) -> Option<&'a str> {
 }
 
 /// The number after `"name":`. Searches bytes instead of parsing JSON.
-#[must_use]
 pub fn number_field(body: &[u8], name: &str) -> Option<u64> {
     let mark = format!("\"{name}\":");
     let start = find(body, mark.as_bytes())? + mark.len();
@@ -177,7 +172,6 @@ pub fn number_field(body: &[u8], name: &str) -> Option<u64> {
 }
 
 /// The number at the start of a text, and its length.
-#[must_use]
 pub fn digits(text: &[u8]) -> Option<(u64, usize)> {
     let length = text.iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len());
     let number = std::str::from_utf8(&text[..length]).ok()?.parse().ok()?;

@@ -88,13 +88,11 @@ impl Default for Progress {
 
 impl Progress {
     /// The time since the run started.
-    #[must_use]
     pub fn elapsed(&self) -> Duration {
         self.began.elapsed()
     }
 
     /// The number of seats sold so far.
-    #[must_use]
     pub fn sold(&self) -> u64 {
         self.sold.load(Ordering::Relaxed)
     }
@@ -109,7 +107,6 @@ impl Progress {
         self.next_seat.load(Ordering::Relaxed) >= u64::from(seats)
     }
 
-    #[must_use]
     pub fn is_stopped(&self) -> bool {
         self.stop.load(Ordering::Relaxed)
     }

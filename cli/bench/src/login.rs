@@ -51,9 +51,6 @@ struct Storm {
 }
 
 /// Runs the benchmark and prints the result.
-///
-/// # Errors
-/// When the node cannot be reached, or a response is unexpected.
 pub fn run(args: &LoginArgs) -> anyhow::Result<()> {
     let endpoints: Vec<String> = args.endpoint.iter().cloned().collect();
     let cluster = Cluster::open(&args.config, &endpoints)?;

@@ -32,9 +32,6 @@ fn client(endpoint: &str, token: Option<&str>) -> anyhow::Result<Client> {
 }
 
 /// The wrong prices of an event, on any node.
-///
-/// # Errors
-/// When a node does not respond.
 pub async fn check(endpoints: &[String], event: &str) -> anyhow::Result<Vec<String>> {
     let mut all = Vec::new();
     let mut counts = Vec::new();

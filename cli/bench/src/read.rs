@@ -20,9 +20,6 @@ pub struct ReadArgs {
 }
 
 /// Runs the benchmark and prints the result.
-///
-/// # Errors
-/// When the node cannot be reached, or a response is unexpected.
 pub fn run(args: &ReadArgs) -> anyhow::Result<()> {
     let mut bench = Bench::open(&args.compare)?;
     let mut staff = Client::new(bench.node.clone(), bench.cluster.buyer(Role::Coordinator)?.token, new_id::entropy() as u64);

@@ -24,9 +24,6 @@ pub struct Cost {
 
 impl Cost {
     /// Reads the nodes' counters. The clients need an operator's token.
-    ///
-    /// # Errors
-    /// When a node does not respond.
     pub async fn read(nodes: &mut [Client]) -> anyhow::Result<Self> {
         let mut cost = Self::default();
         for node in nodes {
@@ -40,7 +37,6 @@ impl Cost {
     }
 
     /// The difference to an earlier reading.
-    #[must_use]
     pub fn since(self, earlier: Self) -> Self {
         Self {
             cpu_us: self.cpu_us.saturating_sub(earlier.cpu_us),
@@ -116,7 +112,6 @@ impl Run {
         self.rate.map_or_else(|| "closed".to_owned(), |rate| format!("open {rate}/s"))
     }
 
-    #[must_use]
     pub fn json(&self) -> Value {
         let sold = self.tally.sales.len() as u64;
         json!({
@@ -150,7 +145,6 @@ impl Run {
         })
     }
 
-    #[must_use]
     pub fn table(&self) -> String {
         let sold = self.tally.sales.len() as u64;
         let mut text = String::new();

@@ -6,7 +6,6 @@ use std::cell::Cell;
 pub struct Rng(Cell<u64>);
 
 impl Rng {
-    #[must_use]
     pub fn new(seed: u64) -> Self {
         // Similar seeds must lead to different numbers, and the state must not be 0.
         Self(Cell::new(seed.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1))

@@ -10,7 +10,6 @@ const ROW_SEATS: u32 = 50;
 const SECTION_ROWS: u32 = 40;
 
 /// The plan in the form for the upload.
-#[must_use]
 pub fn plan(seats: u32) -> Value {
     let rows = seats.div_ceil(ROW_SEATS);
     let zones: Vec<Value> = (0..rows.div_ceil(SECTION_ROWS)).map(|section| zone(section, seats)).collect();

@@ -26,7 +26,6 @@ pub struct Sender {
 impl Sender {
     /// Connections to these nodes (`host:port`). `number` decides which is the first. Each pause before a retry is twice as long as the
     /// one before, up to `back_off_max`.
-    #[must_use]
     pub fn new(endpoints: &[String], number: usize, back_off_max: Duration) -> Self {
         let connections: Vec<_> = endpoints.iter().cloned().map(Connection::new).collect();
         Self { current: number % connections.len().max(1), connections, back_off_max, gives_up: false, retries: 0 }

@@ -51,58 +51,39 @@ impl Cluster {
     }
 
     /// Issues the passes of queues.
-    #[must_use]
     pub fn passes(&self) -> Passes {
         Passes::new(&self.secret)
     }
 
     /// A token with this role for a new account id. The account does not have to exist to book.
-    ///
-    /// # Errors
-    /// When signing fails.
     pub fn buyer(&self, role: Role) -> anyhow::Result<Buyer> {
         let user = UserId::new(new_id::now_ms(), new_id::random_slot(), new_id::entropy());
         self.token(user, role).map(|token| Buyer { user: user.to_string(), token })
     }
 
     /// A client of each node, all for one new account with this role.
-    ///
-    /// # Errors
-    /// When signing fails.
     pub fn clients(&self, role: Role) -> anyhow::Result<Vec<Client>> {
         let token = self.buyer(role)?.token;
         Ok(self.endpoints.iter().map(|node| Client::new(node.clone(), token.clone(), new_id::entropy() as u64)).collect())
     }
 
     /// A token for an account id.
-    ///
-    /// # Errors
-    /// When signing fails.
     pub fn token(&self, user: UserId, role: Role) -> anyhow::Result<String> {
         Ok(self.tokens.issue(Caller { user, role }, TOKEN_LIFE, new_id::now_ms() * 1000)?)
     }
 }
 
 /// Creates a venue with this number of seats and an event there that is on sale. Returns the event's id.
-///
-/// # Errors
-/// When a call fails.
 pub async fn put_on_sale(client: &mut Client, seats: u32, price: u64) -> anyhow::Result<String> {
     put_on_sale_with(client, seats, price, serde_json::Value::Null).await
 }
 
 /// Like [`put_on_sale`], with further fields of the event.
-///
-/// # Errors
-/// When a call fails.
 pub async fn put_on_sale_with(client: &mut Client, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
     make(client, seats, price, "2031-01-01T19:00:00Z", more).await
 }
 
 /// Like [`put_on_sale`], for an event that starts at this time (RFC 3339).
-///
-/// # Errors
-/// When a call fails.
 pub async fn put_on_sale_at(client: &mut Client, seats: u32, price: u64, starts_at: &str) -> anyhow::Result<String> {
     make(client, seats, price, starts_at, serde_json::Value::Null).await
 }

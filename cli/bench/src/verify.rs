@@ -13,9 +13,6 @@ use super::load::Tally;
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// All differences, as text.
-///
-/// # Errors
-/// When a node does not respond.
 pub async fn check(nodes: &mut [Client], event: &str, seats: usize, tally: &Tally) -> anyhow::Result<Vec<String>> {
     let mut violations = Vec::new();
     let mut sold = BTreeSet::new();
@@ -75,7 +72,6 @@ fn differences(states: &[u8], sold: &BTreeSet<u32>, unknown: &BTreeSet<u32>) -> 
 }
 
 /// Decodes Base64; `None` when the text is not valid.
-#[must_use]
 pub fn base64(text: &str) -> Option<Vec<u8>> {
     let digits = text.trim_end_matches('=');
     let mut bytes = Vec::with_capacity(digits.len() * 3 / 4);

@@ -72,7 +72,6 @@ impl Watched {
     }
 
     /// The number of seats whose state differs from `states`, which has one byte per seat.
-    #[must_use]
     pub fn differences(&self, states: &[u8]) -> usize {
         let own = |seat: usize| self.states.get(seat / 4).map(|byte| byte >> (seat % 4 * 2) & 3);
         states.iter().enumerate().filter(|(seat, state)| own(*seat) != Some(**state)).count()

@@ -6,9 +6,6 @@ use boxoffice_node::payment::stripe;
 use super::api_error::ApiError;
 
 /// Checks the total of a payment, in Stripe's unit.
-///
-/// # Errors
-/// The same as Stripe's.
 pub fn check_total(currency: &str, amount: u64) -> Result<(), ApiError> {
     let supported = known(currency).and_then(|known| Some((known, stripe::payable(known)?)));
     let Some((known, limits)) = supported else {
@@ -26,9 +23,6 @@ pub fn check_total(currency: &str, amount: u64) -> Result<(), ApiError> {
 }
 
 /// Checks the decimals of a payment, capture or refund, in Stripe's unit.
-///
-/// # Errors
-/// The same as Stripe's.
 pub fn check_decimals(currency: &str, amount: u64) -> Result<(), ApiError> {
     if known(currency).is_some_and(|known| stripe::has_valid_decimals(known, amount)) {
         return Ok(());

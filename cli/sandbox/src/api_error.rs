@@ -56,18 +56,15 @@ impl ApiError {
     }
 
     /// Adds the name of the wrong parameter.
-    #[must_use]
     pub fn about(self, parameter: &str) -> Self {
         self.with("param", parameter.into())
     }
 
     /// Replaces the status.
-    #[must_use]
     pub fn with_status(self, status: u16) -> Self {
         Self { status, ..self }
     }
 
-    #[must_use]
     pub fn with(mut self, name: &str, value: Value) -> Self {
         self.body[name] = value;
         self

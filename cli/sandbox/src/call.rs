@@ -66,9 +66,6 @@ impl Call {
     }
 
     /// Executes the request.
-    ///
-    /// # Errors
-    /// The same as Stripe's.
     pub fn run(&self, draft: &mut Draft<'_>) -> Result<Value, ApiError> {
         let form = self.form();
         let segments: Vec<&str> = self.path.trim_matches('/').split('/').collect();

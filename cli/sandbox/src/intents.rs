@@ -17,9 +17,6 @@ const SLOW_MS: u64 = 30_000;
 const PROCESSING_MS: u64 = 2_000;
 
 /// `POST /v1/payment_intents`. `key` is the key for drawing faults.
-///
-/// # Errors
-/// The same as Stripe's. A declined card still creates an intent.
 pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, ApiError> {
     form.only(&["amount", "currency", "payment_method", "confirm", "capture_method", "return_url", "description"])?;
     form.need("amount")?;
@@ -73,9 +70,6 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
 }
 
 /// `POST /v1/payment_intents/{id}/confirm`.
-///
-/// # Errors
-/// The same as Stripe's.
 pub fn confirm(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, ApiError> {
     form.only(&["payment_method", "return_url"])?;
     let mut intent = known(draft, id)?;
@@ -115,9 +109,6 @@ pub fn act(draft: &mut Draft<'_>, id: &str, accepts: bool) -> Result<Intent, Api
 }
 
 /// `POST /v1/payment_intents/{id}/capture`.
-///
-/// # Errors
-/// The same as Stripe's.
 pub fn capture(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, ApiError> {
     form.only(&["amount_to_capture"])?;
     let mut intent = known(draft, id)?;
@@ -140,9 +131,6 @@ pub fn capture(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Ap
 }
 
 /// `POST /v1/payment_intents/{id}/cancel`.
-///
-/// # Errors
-/// The same as Stripe's.
 pub fn cancel(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, ApiError> {
     form.only(&["cancellation_reason"])?;
     let mut intent = known(draft, id)?;

@@ -55,9 +55,6 @@ pub fn read(folder: &Path) -> anyhow::Result<Vec<String>> {
 
 impl Journal {
     /// Replaces the folder's journal by one with these texts, and opens it for appending.
-    ///
-    /// # Errors
-    /// When it cannot be written.
     pub fn create(folder: &Path, texts: impl Iterator<Item = String>) -> anyhow::Result<Self> {
         let (path, fresh) = (folder.join(FILE), folder.join("journal.new"));
         let write = || -> std::io::Result<File> {

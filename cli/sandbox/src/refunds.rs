@@ -13,9 +13,6 @@ use super::record::{Refund, RefundStatus, Status};
 const PENDING_MS: u64 = 2_000;
 
 /// `POST /v1/refunds`.
-///
-/// # Errors
-/// The same as Stripe's.
 pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
     form.only(&["payment_intent", "amount", "reason"])?;
     let id = form.need("payment_intent")?;

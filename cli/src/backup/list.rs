@@ -21,9 +21,6 @@ pub struct ListArgs {
 }
 
 /// Lists the backups.
-///
-/// # Errors
-/// When their location cannot be read.
 pub async fn run(args: ListArgs) -> anyhow::Result<ExitCode> {
     let found = reading::list(&args.place.open()?).await?;
     match args.output {

@@ -87,9 +87,6 @@ fn tell(line: String) {
 }
 
 /// Runs a command.
-///
-/// # Errors
-/// When the command fails.
 pub fn run(command: BackupCommand) -> anyhow::Result<ExitCode> {
     // One thread reads and replays, the other writes to the target.
     let runtime = super::runtime(2).context("cannot start a runtime")?;

@@ -35,9 +35,6 @@ pub struct AddArgs {
 }
 
 /// Invites a node.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     if args.dry_run {

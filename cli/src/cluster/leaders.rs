@@ -43,9 +43,6 @@ pub struct RebalanceArgs {
 }
 
 /// Makes a node the leader of a group.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub async fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     if args.dry_run {
@@ -63,9 +60,6 @@ pub async fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// Balances the leaders across the nodes.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub async fn rebalance(args: &RebalanceArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     if args.dry_run {

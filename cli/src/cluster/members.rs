@@ -6,9 +6,6 @@ use super::NodesArgs;
 use crate::output::{Output, table};
 
 /// Lists the nodes.
-///
-/// # Errors
-/// When the cluster refuses or cannot be reached.
 pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     if args.output != Output::Table {

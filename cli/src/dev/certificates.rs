@@ -10,9 +10,6 @@ use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, Validity};
 use super::cluster::NODES;
 
 /// The TLS settings of each node. Certificates of an earlier start are reused.
-///
-/// # Errors
-/// When files cannot be written.
 pub fn prepare(data: &Path, insecure: bool) -> anyhow::Result<Vec<Tls>> {
     if insecure {
         return Ok((1..=NODES).map(|_| Tls::default()).collect());

@@ -171,9 +171,6 @@ impl Nodes {
     }
 
     /// Starts a node that is not running.
-    ///
-    /// # Errors
-    /// When the process cannot be started.
     pub fn start_node(&mut self, data: &Path, node: NodeId) -> anyhow::Result<()> {
         let child = Command::new(this_program()?)
             .arg("serve")

@@ -15,9 +15,6 @@ pub struct Provider {
 
 impl Provider {
     /// Creates its folder and its secrets. It will listen on this port.
-    ///
-    /// # Errors
-    /// When files cannot be written.
     pub fn prepare(data: &Path, port: u16) -> anyhow::Result<Self> {
         let folder = data.join("provider");
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
@@ -48,9 +45,6 @@ impl Provider {
     }
 
     /// Starts the process. It stops when its standard input closes.
-    ///
-    /// # Errors
-    /// When the process cannot be started.
     pub fn start(&self, binary: &Path, log: std::fs::File, nodes: &[String]) -> anyhow::Result<Child> {
         let mut command = Command::new(binary);
         command.arg("sandbox-provider").arg("--until-stdin-closes").arg("--listen").arg(&self.address);

@@ -15,9 +15,6 @@ pub struct Sample {
 
 impl Sample {
     /// Reads the status and metrics of a node.
-    ///
-    /// # Errors
-    /// See [`ClientError`].
     pub async fn of(client: &Client) -> Result<Self, ClientError> {
         let node = client.status().await?;
         let metrics = read(&client.metrics().await?);

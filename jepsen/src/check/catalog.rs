@@ -21,7 +21,6 @@ struct Story<'a> {
 }
 
 /// Checks the operations on events.
-#[must_use]
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     let stories = stories(ops);
@@ -98,7 +97,6 @@ fn lost(story: &Story, catalog: &Value) -> Option<String> {
 }
 
 /// Whether the final state of an event is correct.
-#[must_use]
 pub fn is_as_it_should(ops: &[Op], seen: &Value) -> bool {
     let story = seen["event"].as_str().and_then(|event| stories(ops).remove(event));
     disagreement(seen).is_none() && story.is_none_or(|story| lost(&story, &seen["catalog"]).is_none())

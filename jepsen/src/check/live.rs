@@ -9,7 +9,6 @@ use super::{Anomaly, Verdict};
 use crate::history::{Kind, Record};
 
 /// Checks what watchers received.
-#[must_use]
 pub fn check(records: &[Record]) -> Verdict {
     let (mut seen, mut asked) = (Seen::default(), BTreeMap::new());
     for record in records.iter().filter(|record| ["frame", "caught", "as_of"].contains(&record.f.as_str())) {

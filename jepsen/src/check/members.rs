@@ -6,7 +6,6 @@ use super::{Anomaly, Verdict};
 use crate::history::{Kind, Op};
 
 /// Checks the final registry.
-#[must_use]
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     let told: Vec<&Op> = ops.iter().filter(|op| op.f == "members" && op.end == Kind::Ok).collect();
@@ -22,7 +21,6 @@ pub fn check(ops: &[Op]) -> Verdict {
 }
 
 /// All errors in what the nodes report, as text.
-#[must_use]
 pub fn wrong(seen: &Value) -> Vec<String> {
     let expected: Vec<u64> = seen["expected"].as_array().into_iter().flatten().filter_map(Value::as_u64).collect();
     let mut found = Vec::new();

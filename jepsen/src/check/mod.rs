@@ -33,7 +33,6 @@ pub struct Anomaly {
 }
 
 impl Anomaly {
-    #[must_use]
     pub fn new(name: &str, detail: String, ops: Vec<u64>) -> Self {
         Self { name: name.into(), detail, ops }
     }
@@ -52,13 +51,11 @@ pub struct Verdict {
 
 impl Verdict {
     /// Whether everything was checked and no anomaly was found.
-    #[must_use]
     pub fn is_good(&self) -> bool {
         self.anomalies.is_empty() && self.unknown.is_empty()
     }
 
     /// `true`, `false` or `unknown`, as in Jepsen.
-    #[must_use]
     pub fn word(&self) -> &'static str {
         match (self.anomalies.is_empty(), self.unknown.is_empty()) {
             (false, _) => "false",
@@ -82,7 +79,6 @@ impl Verdict {
 }
 
 /// Checks a history of seats in four ways: in the order of the log, by search, against real time, and for unexpected responses.
-#[must_use]
 pub fn seats(records: &[Record], hold_ttl_ns: u64) -> Verdict {
     let ops = crate::history::operations(records);
     let rows = seats::rows(&ops, hold_ttl_ns);
@@ -95,7 +91,6 @@ pub fn seats(records: &[Record], hold_ttl_ns: u64) -> Verdict {
 }
 
 /// The operations of an anomaly as text.
-#[must_use]
 pub fn explain(ops: &[Op], anomaly: &Anomaly) -> String {
     let mut text = format!("{}: {}\n", anomaly.name, anomaly.detail);
     for op in ops.iter().filter(|op| anomaly.ops.contains(&op.index)) {

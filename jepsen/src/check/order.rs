@@ -8,7 +8,6 @@ use crate::seat::{Act, Seat, SeatModel};
 use crate::wgl::Model;
 
 /// Replays each seat's operations in the order of their positions.
-#[must_use]
 pub fn check(rows: &Rows) -> Verdict {
     let mut verdict = Verdict::default();
     for (seat, touches) in rows {

@@ -103,7 +103,6 @@ pub struct Entry {
 pub type Wrong = (&'static str, String, Vec<u64>);
 
 /// Checks the operations on all queues.
-#[must_use]
 pub fn check(ops: &[Op]) -> Verdict {
     let (mut verdict, mut queues, mut recorded) = (Verdict::default(), BTreeMap::<u64, Seen>::new(), BTreeSet::new());
     for op in ops.iter().filter(|op| ["join", "enter", "queue", "record"].contains(&op.f.as_str())) {
@@ -138,7 +137,6 @@ pub fn check(ops: &[Op]) -> Verdict {
 
 impl Seen {
     /// All violations.
-    #[must_use]
     pub fn wrong(&self) -> Vec<Wrong> {
         // Somebody may have joined between two reads, so the longest list has everyone.
         let lists = self.record.lists.iter().map(|(_, list)| list.as_slice());

@@ -22,14 +22,12 @@ pub struct Looks {
 }
 
 impl Looks {
-    #[must_use]
     pub fn json(&self) -> Value {
         json!({"all": self.all, "failed": self.failed, "slow": self.slow, "longest_s": self.longest_ns as f64 / 1e9})
     }
 }
 
 /// Searches and reads of events that started in this period. Linearizable reads are excluded, because they wait for a leader.
-#[must_use]
 pub fn within(records: &[Record], from: u64, to: u64) -> Looks {
     let mut looks = Looks::default();
     let is_one = |f: &str| LOOKS.contains(&f) && ["search", "show"].contains(&f);

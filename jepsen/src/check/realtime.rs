@@ -4,7 +4,6 @@ use super::{Anomaly, Verdict};
 use crate::history::{Kind, LOOKS, Op, Position};
 
 /// Checks all operations with a position, group by group.
-#[must_use]
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     let is_dated = |op: &Op| op.f == "read" || !LOOKS.contains(&op.f.as_str());

@@ -6,7 +6,6 @@ use super::{Anomaly, Verdict};
 use crate::history::Op;
 
 /// Collects the responses that clients recorded as unexpected.
-#[must_use]
 pub fn check(ops: &[Op]) -> Verdict {
     let mut found: BTreeMap<&str, Vec<u64>> = BTreeMap::new();
     for op in ops {

@@ -6,7 +6,6 @@ use crate::seat::{Act, SeatModel};
 use crate::wgl::{self, Call};
 
 /// Searches for a legal order of each seat's operations.
-#[must_use]
 pub fn check(rows: &Rows) -> Verdict {
     let mut verdict = Verdict::default();
     for (seat, touches) in rows {

@@ -31,7 +31,6 @@ pub const SEATS_MAX: u64 = 1000;
 pub type Rows = BTreeMap<u64, Vec<Touch>>;
 
 /// Sorts operations by seat. Holds expire after `hold_ttl_ns`, counted from the request, or slightly earlier.
-#[must_use]
 pub fn rows(ops: &[Op], hold_ttl_ns: u64) -> Rows {
     let mut names = Names::default();
     let mut rows = Rows::new();

@@ -11,7 +11,6 @@ use crate::ticket::{Act, No, TicketModel, Why};
 use crate::wgl::{Call, check as search};
 
 /// Checks the operations on tickets.
-#[must_use]
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     let mut rows: BTreeMap<&str, Vec<(&Op, Act)>> = BTreeMap::new();
@@ -97,7 +96,6 @@ fn owned(ops: &[Op], issued: BTreeSet<&str>) -> Verdict {
 }
 
 /// All errors in the final state: `tickets` is a list of (person, ticket, seat), `sold` a list of seats.
-#[must_use]
 pub fn wrong(seen: &Value, issued: &BTreeSet<&str>) -> Vec<(&'static str, String)> {
     let mut found = Vec::new();
     let list = |name: &str| seen[name].as_array().map(Vec::as_slice).unwrap_or_default();

@@ -18,13 +18,11 @@ const TRIES: usize = 60;
 
 impl Cluster {
     /// The current members. Clients send requests to them.
-    #[must_use]
     pub fn nodes(&self) -> Vec<u64> {
         lock(&self.members).clone()
     }
 
     /// The number of nodes that can still join.
-    #[must_use]
     pub fn spares_left(&self) -> u64 {
         self.nodes.len() as u64 - self.newest()
     }
@@ -37,9 +35,6 @@ impl Cluster {
     }
 
     /// Invites, joins and starts a new node. Returns its number.
-    ///
-    /// # Errors
-    /// When a step fails.
     pub async fn join(&self) -> anyhow::Result<u64> {
         let node = self.newest() + 1;
         ensure!(node <= self.nodes.len() as u64, "no more nodes can join: node {node} is not configured");
@@ -58,17 +53,11 @@ impl Cluster {
     }
 
     /// Drains a node and waits until that is complete.
-    ///
-    /// # Errors
-    /// When the command fails.
     pub async fn drain(&self, node: u64) -> anyhow::Result<()> {
         self.insist(&["cluster", "drain", &node.to_string(), "--yes", "-o", "json"]).await.map(drop)
     }
 
     /// Removes a node permanently and kills its process.
-    ///
-    /// # Errors
-    /// When the command fails.
     pub async fn remove(&self, node: u64) -> anyhow::Result<()> {
         self.insist(&["cluster", "remove", &node.to_string(), "--yes", "-o", "json"]).await?;
         lock(&self.members).retain(|member| *member != node);
@@ -77,24 +66,17 @@ impl Cluster {
     }
 
     /// Resets the time of groups that are ahead because clocks were.
-    ///
-    /// # Errors
-    /// When the command fails.
     pub async fn reset_time(&self) -> anyhow::Result<()> {
         self.insist(&["cluster", "reset-time", "-o", "json"]).await.map(drop)
     }
 
     /// The number of the next rescue, starting at 1.
-    #[must_use]
     pub fn next_rescue(&self) -> u64 {
         (1..).take_while(|number| self.options.folder.join(format!("rescue-{number}")).exists()).count() as u64 + 1
     }
 
     /// Creates a backup of the combined data of stopped nodes, and restores it as a new life of the cluster. The old data is kept beside
     /// the new.
-    ///
-    /// # Errors
-    /// When a command fails.
     pub fn rescue(&self, nodes: &[u64], name: &str) -> anyhow::Result<()> {
         let place = self.options.folder.join(name);
         let configs = nodes.iter().map(|node| self.config(*node).display().to_string()).collect::<Vec<_>>().join(",");
@@ -122,9 +104,6 @@ impl Cluster {
     }
 
     /// Runs `boxoffice` with these arguments, as an admin of this cluster. The endpoints are the running nodes.
-    ///
-    /// # Errors
-    /// When it cannot be started.
     pub async fn command(&self, words: &[&str]) -> anyhow::Result<Output> {
         let mut command = Command::new(&self.options.binary);
         command.args(words).env("BOXOFFICE_ENDPOINT", self.running()).env("BOXOFFICE_TOKEN", &self.admin);
@@ -138,21 +117,16 @@ impl Cluster {
     }
 
     /// The file with the name of a node's armed crash point.
-    #[must_use]
     pub fn crash_file(&self, node: u64) -> PathBuf {
         self.node(node).folder.join("crash")
     }
 
     /// Whether the nodes check for armed crash points.
-    #[must_use]
     pub fn can_crash(&self) -> bool {
         self.options.crashes
     }
 
     /// The Raft timers in effect, including defaults, as the command line reports them.
-    ///
-    /// # Errors
-    /// When the command fails.
     pub async fn timers(&self) -> anyhow::Result<String> {
         let config = self.config(1).display().to_string();
         let shown: Value = serde_json::from_str(&self.insist(&["config", "show", "--config", &config, "-o", "json"]).await?)?;
@@ -165,7 +139,6 @@ impl Cluster {
 }
 
 /// Whether this binary is a test build, which has crash points.
-#[must_use]
 pub fn is_test_build(binary: &std::path::Path) -> bool {
     Command::new("grep").args(["-q", "-a", "-F", CRASH_WORDS]).arg(binary).status().is_ok_and(|status| status.success())
 }

@@ -17,7 +17,6 @@ use crate::cluster::run;
 const STARTS: u32 = 5;
 
 /// Whether strace is available, which makes syncs fail.
-#[must_use]
 pub fn has_strace() -> bool {
     Command::new("strace").arg("-V").stdout(Stdio::null()).stderr(Stdio::null()).status().is_ok_and(|status| status.success())
 }

@@ -136,13 +136,11 @@ pub struct Struck {
 
 impl Fault {
     /// Its name, as on the command line.
-    #[must_use]
     pub fn name(self) -> String {
         self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
     }
 
     /// Why it cannot be injected here; `None` when it can.
-    #[must_use]
     pub fn unavailable(self, cluster: &Cluster, disks: usize) -> Option<String> {
         let no = |why: &str| Some(why.to_owned());
         match self {
@@ -160,19 +158,16 @@ impl Fault {
     }
 
     /// Whether a node is lost permanently.
-    #[must_use]
     pub fn loses_a_node(self) -> bool {
         matches!(self, Self::Wipe | Self::OldData | Self::RolledBack | Self::FlipLog | Self::FlipSnapshot | Self::TearLog | Self::StaleLog)
     }
 
     /// Whether it adds and removes members.
-    #[must_use]
     pub fn changes_members(self) -> bool {
         matches!(self, Self::GrowAndShrink | Self::ReplaceKilled | Self::ReplaceWiped)
     }
 
     /// Whether the cluster is restored from a backup afterwards. Positions from before are not valid any more.
-    #[must_use]
     pub fn needs_a_restore(self) -> bool {
         self == Self::FlipAllLogs
     }
@@ -202,7 +197,6 @@ impl Nemesis<'_> {
     }
 
     /// Whether a fault is possible now: a majority must survive, and a node that joins needs a free number.
-    #[must_use]
     pub fn can(&self, fault: Fault) -> bool {
         let spares = fault.loses_a_node() && (self.lost.len() as u64 + 1) * 2 < self.cluster.size();
         let room = fault.changes_members() && self.cluster.spares_left() > 0 && self.lost.is_empty();

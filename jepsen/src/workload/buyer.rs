@@ -90,7 +90,6 @@ pub enum Outcome {
 
 impl Buyer {
     /// A client that sends every write `copies` times.
-    #[must_use]
     pub fn new(shared: &Arc<Shared>, draw: Draw, copies: u64) -> Self {
         Self { shared: shared.clone(), draw, process: shared.next_process(), copies }
     }

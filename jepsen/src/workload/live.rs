@@ -39,9 +39,6 @@ pub struct Maps {
 
 impl Maps {
     /// Puts the events on sale.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
         let hall = Arc::new(Hall::open(shared, SEATS, plan.clients.min(8), plan.time).await?);
         Ok(Self { hall, cursors: Mutex::default() })

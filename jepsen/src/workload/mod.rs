@@ -70,13 +70,11 @@ pub trait Work: Send + Sync {
 
 impl Workload {
     /// Its name, as on the command line.
-    #[must_use]
     pub fn name(self) -> String {
         self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
     }
 
     /// The default of expected operations per second.
-    #[must_use]
     pub fn rate(self) -> f64 {
         match self {
             Self::Seat | Self::Membership => 60.0,
@@ -87,15 +85,11 @@ impl Workload {
     }
 
     /// How often every write is sent.
-    #[must_use]
     pub fn copies(self) -> u64 {
         if matches!(self, Self::Idempotency | Self::Queue) { 3 } else { 1 }
     }
 
     /// Prepares the workload.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn open(self, plan: &Plan, shared: &Shared) -> anyhow::Result<Arc<dyn Work>> {
         let people = plan.clients.min(8);
         Ok(match self {
@@ -110,7 +104,6 @@ impl Workload {
     }
 
     /// Checks a history of this workload.
-    #[must_use]
     pub fn judge(self, records: &[Record]) -> Verdict {
         let ops = operations(records);
         let mut verdict = match self {

@@ -122,9 +122,6 @@ impl Client {
 
 impl Queues {
     /// Puts all events on sale that a run of this length needs, with their queues, and creates the accounts.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
         let time_s = plan.time.as_secs().max(1);
         let period_s = (time_s / QUEUES).clamp(PERIOD_S.0, PERIOD_S.1);

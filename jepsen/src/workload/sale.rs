@@ -53,9 +53,6 @@ pub struct Shop {
 
 impl Shop {
     /// Puts an event on sale that has enough seats for the run.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
         let coordinator = shared.cluster.token("coordinator", None)?;
         let seats = ((plan.time.as_secs_f64() * plan.rate) as u64).clamp(50, 900);
@@ -114,9 +111,6 @@ impl Shop {
     }
 
     /// Waits until no payment is in progress, and compares money, tickets and seats.
-    ///
-    /// # Errors
-    /// When they cannot be read.
     pub async fn balance(&self, shared: &Shared) -> anyhow::Result<Verdict> {
         let since = Instant::now();
         loop {
@@ -226,9 +220,6 @@ async fn ask(buyer: &mut Buyer, write: Write) -> Option<Value> {
 }
 
 /// The result for the history. In addition to [`value`], a payment can be declined or in progress.
-///
-/// # Errors
-/// The reason of the failure and its details.
 pub fn paid_value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     match (write.f, reply.status) {
         ("confirm", 202) => Ok(json!({"state": "paying"})),

@@ -45,9 +45,6 @@ struct Own {
 
 impl Catalog {
     /// Creates a venue and an event.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn open(shared: &Shared) -> anyhow::Result<Self> {
         let (cluster, http) = (&shared.cluster, &shared.http);
         let coordinator = cluster.token("coordinator", None)?;

@@ -91,17 +91,11 @@ impl Habits {
 
 impl Hall {
     /// Puts all events on sale that a run of this length needs, and creates accounts for its buyers.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn open(shared: &Shared, seats: u64, people: u64, lasts: Duration) -> anyhow::Result<Self> {
         Self::with_events(shared, seats, people, lasts.as_secs() / EVENT_LASTS.as_secs() + 1).await
     }
 
     /// Puts this many events on sale, and creates accounts for their buyers.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn with_events(shared: &Shared, seats: u64, people: u64, count: u64) -> anyhow::Result<Self> {
         let coordinator = shared.cluster.token("coordinator", None)?;
         let mut events = Vec::new();
@@ -134,7 +128,6 @@ impl Hall {
     }
 
     /// The index of the event that is used at this time since the start.
-    #[must_use]
     pub fn on_sale(&self, since: Duration) -> usize {
         (since.as_secs() / EVENT_LASTS.as_secs()) as usize % self.events.len()
     }
@@ -221,9 +214,6 @@ async fn ask(buyer: &mut Buyer, write: Write) -> Option<Value> {
 }
 
 /// Converts a response into the result for the history.
-///
-/// # Errors
-/// The reason of the failure and its details.
 pub fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     let code = reply.code();
     match (write.f, reply.status) {
@@ -243,13 +233,11 @@ pub fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
 }
 
 /// The states of all seats on a map: 0 free, 1 held, 2 sold. `None` when it is not a map.
-#[must_use]
 pub fn states(map: &Value) -> Option<Vec<u64>> {
     unpack(map["states"].as_str()?, map["seats"].as_u64()?)
 }
 
 /// Unpacks the states of `seats` seats: two bits each, in Base64.
-#[must_use]
 pub fn unpack(packed: &str, seats: u64) -> Option<Vec<u64>> {
     let packed = base64::engine::general_purpose::STANDARD.decode(packed).ok()?;
     let seat = |seat: usize| packed.get(seat / 4).map(|byte| u64::from(byte >> (seat % 4 * 2) & 3));

@@ -46,9 +46,6 @@ pub async fn insist(cluster: &Cluster, http: &Http, token: Option<&str>, path: &
 }
 
 /// Creates an account.
-///
-/// # Errors
-/// When the setup fails.
 pub async fn person(cluster: &Cluster, http: &Http, name: &str) -> anyhow::Result<Person> {
     let email = format!("{name}@example.com");
     let account = json!({"email": email, "name": name, "password": "correct horse battery"});
@@ -59,9 +56,6 @@ pub async fn person(cluster: &Cluster, http: &Http, name: &str) -> anyhow::Resul
 }
 
 /// Confirms an account's e-mail address. Without that, it cannot accept tickets.
-///
-/// # Errors
-/// When a step fails.
 pub async fn confirm(cluster: &Cluster, http: &Http, person: &Person, name: &str) -> anyhow::Result<()> {
     let (email, by) = (format!("{name}@example.com"), Some(person.token.as_str()));
     let asked = json!({"email": email, "password": "correct horse battery"});
@@ -91,9 +85,6 @@ fn mailed_link(cluster: &Cluster, email: &str) -> Option<String> {
 }
 
 /// Creates an event on sale, with one row of `seats` seats. Returns its id.
-///
-/// # Errors
-/// When a request fails.
 pub async fn event(cluster: &Cluster, http: &Http, coordinator: &str, name: &str, seats: u64, price: u64) -> anyhow::Result<String> {
     let venue = venue(cluster, http, coordinator, name, seats).await?;
     let body = event_body(name, &venue, price);
@@ -101,9 +92,6 @@ pub async fn event(cluster: &Cluster, http: &Http, coordinator: &str, name: &str
 }
 
 /// Creates a venue with one row of `seats` seats. Returns its id.
-///
-/// # Errors
-/// When a request fails.
 pub async fn venue(cluster: &Cluster, http: &Http, coordinator: &str, name: &str, seats: u64) -> anyhow::Result<String> {
     let by = Some(coordinator);
     let venue = json!({"name": format!("{name} Hall"), "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
@@ -113,7 +101,6 @@ pub async fn venue(cluster: &Cluster, http: &Http, coordinator: &str, name: &str
 }
 
 /// The body of a request that creates an event in 2031, at this price.
-#[must_use]
 pub fn event_body(name: &str, venue: &str, price: u64) -> Value {
     json!({
         "name": name, "category": "test", "venue": venue, "starts_at": "2031-05-01T19:30:00Z", "currency": "EUR", "prices": [price],
@@ -143,7 +130,6 @@ pub fn id(reply: &Reply) -> anyhow::Result<String> {
 }
 
 /// The time in this many seconds, in UTC.
-#[must_use]
 pub fn time_in(seconds: u64) -> String {
     let then = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs() + seconds;
     let (days, second) = (then / 86_400, then % 86_400);

@@ -51,9 +51,6 @@ const SECONDS_TO_START: u64 = 3 * 3600;
 
 impl Tickets {
     /// Puts an event on sale whose doors are open now.
-    ///
-    /// # Errors
-    /// When the setup fails.
     pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
         let (cluster, http) = (&shared.cluster, &shared.http);
         let coordinator = cluster.token("coordinator", None)?;

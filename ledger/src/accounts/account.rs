@@ -65,7 +65,6 @@ pub struct Account {
 
 impl Account {
     /// Since when the account has had its e-mail address. It is a later time if another change was requested or abandoned since then.
-    #[must_use]
     pub fn address_since(&self) -> Timestamp {
         match &self.email_change {
             _ if !self.moved => self.opened_at,

@@ -44,7 +44,6 @@ pub(super) fn wrong(detail: &str) -> Rejection {
 }
 
 impl Carts {
-    #[must_use]
     pub fn get(&self, id: CartId) -> Option<&Cart> {
         self.carts.get(&id).map(|cart| &**cart)
     }
@@ -140,7 +139,6 @@ impl Carts {
 }
 
 impl AccountLedger {
-    #[must_use]
     pub fn carts(&self) -> &Carts {
         &self.carts
     }

@@ -40,7 +40,6 @@ pub struct KeyEpoch {
 
 impl ClusterIdentity {
     /// The keys that are valid at this time, ascending. The last one signs.
-    #[must_use]
     pub fn live_epochs(&self, at: Timestamp) -> Vec<KeyEpoch> {
         let live = self.epochs.iter().filter(|epoch| epoch.until.is_none_or(|until| at < until)).copied();
         if self.epochs.is_empty() { alloc::vec![KeyEpoch::default()] } else { live.collect() }

@@ -37,7 +37,6 @@ const FORGET_STEPS: usize = 4;
 
 impl Account {
     /// Whether this token belongs to a valid link to this guest's tickets.
-    #[must_use]
     pub fn is_guest_link(&self, token: SecretHash, at: Timestamp) -> bool {
         let good = |reset: &Reset| reset.token == token && at < reset.asked_at.plus(GUEST_LINK_LIFE);
         self.role == Role::Guest && self.resets.iter().any(good)

@@ -15,25 +15,21 @@ use crate::tickets::TicketRecord;
 
 impl AccountLedger {
     /// A page of a user's tickets, including void ones, newest first. Starts after ticket `after` and has at most `limit` tickets.
-    #[must_use]
     pub fn tickets_of(&self, user: UserId, after: Option<TicketId>, limit: usize) -> Vec<&TicketRecord> {
         let all = self.holdings.get(&user).into_iter().flat_map(|holdings| holdings.tickets_before(after));
         all.take(limit).collect()
     }
 
-    #[must_use]
     pub fn ticket(&self, user: UserId, id: TicketId) -> Option<&TicketRecord> {
         self.holdings.get(&user)?.ticket(id)
     }
 
     /// A page of a user's orders, like [`AccountLedger::tickets_of`].
-    #[must_use]
     pub fn orders_of(&self, user: UserId, after: Option<OrderId>, limit: usize) -> Vec<&OrderRecord> {
         let all = self.holdings.get(&user).into_iter().flat_map(|holdings| holdings.orders_before(after));
         all.take(limit).collect()
     }
 
-    #[must_use]
     pub fn order(&self, user: UserId, id: OrderId) -> Option<&OrderRecord> {
         self.holdings.get(&user)?.order(id)
     }

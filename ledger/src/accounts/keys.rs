@@ -19,7 +19,6 @@ pub const KEYS_MAX: usize = 20;
 
 impl Key {
     /// Whether the key has expired.
-    #[must_use]
     pub fn is_over(&self, at: Timestamp) -> bool {
         self.expires_at.is_some_and(|end| at >= end)
     }
@@ -27,7 +26,6 @@ impl Key {
 
 impl Account {
     /// The API key with this secret, if it is valid at this time.
-    #[must_use]
     pub fn key(&self, secret: SecretHash, at: Timestamp) -> Option<&Key> {
         self.keys.iter().find(|key| key.secret == secret && !key.is_over(at))
     }

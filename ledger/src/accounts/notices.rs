@@ -214,7 +214,6 @@ impl Notices {
 
 impl AccountLedger {
     /// Pending e-mails.
-    #[must_use]
     pub fn notices(&self) -> &Notices {
         &self.notices
     }

@@ -23,7 +23,6 @@ pub const ROTATION_REPEAT: Millis = Millis::from_secs(60);
 
 impl Session {
     /// Whether the session has expired.
-    #[must_use]
     pub fn is_over(&self, at: Timestamp) -> bool {
         at >= self.used_at.plus(SESSION_LIFE)
     }
@@ -31,7 +30,6 @@ impl Session {
 
 impl Account {
     /// The session with this id, if it has not expired.
-    #[must_use]
     pub fn session(&self, id: SessionId, at: Timestamp) -> Option<&Session> {
         self.sessions.iter().find(|session| session.id == id && !session.is_over(at))
     }

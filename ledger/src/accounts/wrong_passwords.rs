@@ -43,7 +43,6 @@ pub struct GuessLog {
 
 impl GuessLog {
     /// When an unknown device may try this address again; `None` = now.
-    #[must_use]
     pub fn waits_until(&self, email: &str, now: Steady) -> Option<Steady> {
         let guesses = self.counts.get(&email.hash64())?;
         let doublings = guesses.count.checked_sub(FREE_GUESSES)?.min(DOUBLINGS_MAX);

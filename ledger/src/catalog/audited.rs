@@ -15,7 +15,6 @@ use crate::outcome::{Answer, CatalogOutcome};
 
 impl CatalogLedger {
     /// The audit trail.
-    #[must_use]
     pub fn audit(&self) -> &Audit {
         &self.audit
     }

@@ -9,7 +9,6 @@ use crate::members::Members;
 use crate::outcome::{Answer, CatalogOutcome};
 
 impl CatalogLedger {
-    #[must_use]
     pub fn backup_status(&self) -> &BackupStatus {
         &self.backup_status
     }

@@ -28,7 +28,6 @@ fn wrong(detail: String) -> Rejection {
 
 impl CatalogLedger {
     /// The nodes of the cluster.
-    #[must_use]
     pub fn members(&self) -> &Members {
         &self.members
     }

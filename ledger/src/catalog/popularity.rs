@@ -14,7 +14,6 @@ use crate::outcome::CatalogOutcome;
 
 impl CatalogLedger {
     /// The demand for an event; zero if it was never viewed or sold.
-    #[must_use]
     pub fn demand(&self, event: EventId) -> Demand {
         self.demand.get(&event).copied().unwrap_or_default()
     }

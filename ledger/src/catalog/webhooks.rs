@@ -19,7 +19,6 @@ type Outcome = Result<CatalogOutcome, Rejection>;
 
 impl CatalogLedger {
     /// Webhooks of customers.
-    #[must_use]
     pub fn webhooks(&self) -> &Webhooks {
         &self.webhooks
     }

@@ -68,7 +68,6 @@ pub enum Delivery {
 
 impl Delivery {
     /// The user whose group receives the record.
-    #[must_use]
     pub fn user(&self) -> UserId {
         match self {
             Self::Ticket(ticket) => ticket.user,
@@ -80,7 +79,6 @@ impl Delivery {
 
 impl Delivery {
     /// The size of its encoding, in bytes.
-    #[must_use]
     pub fn encoded_len(&self) -> usize {
         minicbor::len(self)
     }

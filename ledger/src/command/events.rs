@@ -84,7 +84,6 @@ pub struct Event {
 }
 
 impl Event {
-    #[must_use]
     pub fn sales_end(&self) -> Timestamp {
         self.sales_end.unwrap_or(self.starts_at)
     }
@@ -92,7 +91,6 @@ impl Event {
     /// When buyers can no longer refund tickets. If the event is brought forward, a deadline in the terms of the sale moves with it. If the
     /// event is postponed, that deadline stays. Without one, it is the start: gates may be offline, so the ledger does not know who is
     /// already inside.
-    #[must_use]
     pub fn refunds_until(&self) -> Option<Timestamp> {
         let refunds = &self.terms.refunds;
         let earlier = self.first_start.map_or(0, |first| first.0.saturating_sub(self.starts_at.0));
@@ -101,13 +99,11 @@ impl Event {
     }
 
     /// When the event ends; `None` = unknown.
-    #[must_use]
     pub fn ends_at(&self) -> Option<Timestamp> {
         self.duration.map(|duration| self.starts_at.plus(duration))
     }
 
     /// When lists and searches treat the event as over: it has started, and its sale has ended.
-    #[must_use]
     pub fn over_at(&self) -> Timestamp {
         self.sales_end().max(self.starts_at)
     }

@@ -43,7 +43,6 @@ pub struct RefundPolicy {
 
 impl RefundPolicy {
     /// The refund in minor units for `tickets` tickets that cost `value` in total. Rounded down.
-    #[must_use]
     pub fn refund(&self, value: u64, tickets: u64) -> u64 {
         let share = u128::from(value) * u128::from(self.keep_bps);
         // Kept amounts round up, so that a refund never exceeds the promise.
@@ -52,7 +51,6 @@ impl RefundPolicy {
     }
 
     /// The first invalid field, and the allowed values.
-    #[must_use]
     pub fn fault(&self) -> Option<(&'static str, &'static str)> {
         if self.keep_bps > 10_000 {
             return Some(("/terms/refunds/keep_bps", "at most 10,000 basis points"));
@@ -246,7 +244,6 @@ pub enum MoneyCommand {
 }
 
 impl MoneyCommand {
-    #[must_use]
     pub fn event(&self) -> EventId {
         match self {
             Self::Note { event, .. }
@@ -265,7 +262,6 @@ impl MoneyCommand {
     }
 
     /// The request id of the commands that a client sends.
-    #[must_use]
     pub fn request(&self) -> Option<Request> {
         match self {
             Self::Refund { request, .. } | Self::Pin { request, .. } => Some(*request),

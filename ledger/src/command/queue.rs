@@ -149,7 +149,6 @@ pub enum QueueCommand {
 }
 
 impl QueueCommand {
-    #[must_use]
     pub fn event(&self) -> EventId {
         match self {
             Self::Create { event, .. }
@@ -167,7 +166,6 @@ impl QueueCommand {
     }
 
     /// The request id of the commands that staff or buyers send.
-    #[must_use]
     pub fn request(&self) -> Option<Request> {
         match self {
             Self::Create { request, .. }

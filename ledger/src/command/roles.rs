@@ -56,23 +56,19 @@ impl Scope {
 
 impl Scopes {
     /// The set for these bits, with the first scope in the lowest bit; `None` if a bit has no scope.
-    #[must_use]
     pub fn from_bits(bits: u32) -> Option<Self> {
         let known = Scope::ALL.iter().fold(0, |all, scope| all | scope.bit());
         (bits & !known == 0).then_some(Self(bits))
     }
 
-    #[must_use]
     pub const fn bits(self) -> u32 {
         self.0
     }
 
-    #[must_use]
     pub const fn contains(self, scope: Scope) -> bool {
         self.0 & scope.bit() != 0
     }
 
-    #[must_use]
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }

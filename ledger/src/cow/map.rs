@@ -27,24 +27,20 @@ impl<K, V> Default for CowMap<K, V> {
 }
 
 impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
     /// The number of entries.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.index.len()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
     /// The value for this key.
-    #[must_use]
     pub fn get<Q>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
@@ -55,7 +51,6 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
     }
 
     /// Whether the map contains this key.
-    #[must_use]
     pub fn contains<Q>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
@@ -118,7 +113,6 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
     }
 
     /// All entries in key order. This is the only way to iterate. It sorts, so it is meant for snapshots and checks.
-    #[must_use]
     pub fn sorted(&self) -> Vec<(&K, &V)>
     where
         K: Ord,
@@ -130,7 +124,6 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
     }
 
     /// The number of chunks, which is the number of reference counts that a clone costs.
-    #[must_use]
     pub fn chunk_count(&self) -> usize {
         self.chunks.len() + self.index.chunk_count()
     }

@@ -26,36 +26,30 @@ impl<T> Default for CowQueue<T> {
 }
 
 impl<T: Clone> CowQueue<T> {
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
     /// An empty queue whose first element gets this number.
-    #[must_use]
     pub fn starting_at(number: u64) -> Self {
         Self { origin: number, ..Self::default() }
     }
 
     /// The number of elements.
-    #[must_use]
     pub fn len(&self) -> usize {
         (self.next - self.first) as usize
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.next == self.first
     }
 
     /// The number of the oldest element, or of the next new one if the queue is empty.
-    #[must_use]
     pub fn first_number(&self) -> u64 {
         self.origin + self.first
     }
 
     /// The number of the next new element.
-    #[must_use]
     pub fn next_number(&self) -> u64 {
         self.origin + self.next
     }
@@ -72,13 +66,11 @@ impl<T: Clone> CowQueue<T> {
         self.origin + self.next - 1
     }
 
-    #[must_use]
     pub fn front(&self) -> Option<&T> {
         self.get(self.first_number())
     }
 
     /// The element with this number, if it is still in the queue.
-    #[must_use]
     pub fn get(&self, number: u64) -> Option<&T> {
         let position = number.checked_sub(self.origin).filter(|&position| position >= self.first)?;
         let chunk = self.chunks.get((position / CHUNK - self.first / CHUNK) as usize)?;

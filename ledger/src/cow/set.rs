@@ -21,30 +21,25 @@ impl<K> Default for CowSet<K> {
 }
 
 impl<K: Ord + Copy> CowSet<K> {
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
     /// The number of elements.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.len
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
     /// Whether the set contains this element.
-    #[must_use]
     pub fn contains(&self, key: K) -> bool {
         self.chunks.get(self.place(key)).is_some_and(|chunk| chunk.binary_search(&key).is_ok())
     }
 
     /// The smallest element.
-    #[must_use]
     pub fn first(&self) -> Option<K> {
         self.chunks.first().and_then(|chunk| chunk.first()).copied()
     }
@@ -82,7 +77,6 @@ impl<K: Ord + Copy> CowSet<K> {
     }
 
     /// The number of elements below `key`.
-    #[must_use]
     pub fn rank(&self, key: K) -> usize {
         let place = self.place(key);
         let within = self.chunks.get(place).map_or(0, |chunk| chunk.partition_point(|&other| other < key));

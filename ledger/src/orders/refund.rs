@@ -86,32 +86,27 @@ pub struct Dispute {
 }
 
 impl Order {
-    #[must_use]
     pub fn refund(&self, id: RefundId) -> Option<&Refund> {
         self.refunds.iter().find(|refund| refund.id == id)
     }
 
     /// The amount that can still be refunded, in minor units.
-    #[must_use]
     pub fn left(&self) -> u64 {
         self.total.saturating_sub(self.refunded)
     }
 
     /// The discount of the promo code, in minor units.
-    #[must_use]
     pub fn discount(&self) -> u64 {
         self.promo.as_ref().map_or(0, |applied| applied.discount)
     }
 
     /// Whether any ticket is valid.
-    #[must_use]
     pub fn admits(&self) -> bool {
         self.tickets.iter().any(|ticket| !ticket.void)
     }
 
     /// Whether the order was fully refunded: no ticket is valid, and the whole total is refunded. If its reservation was not captured yet,
     /// it is released instead.
-    #[must_use]
     pub fn is_undone(&self) -> bool {
         self.is_confirmed() && !self.admits() && self.refunded == self.total
     }

@@ -20,7 +20,6 @@ const PLAN_FIELDS: u64 = 5;
 const SECTION_FIELDS: u64 = 2;
 
 /// Encodes a plan. Equal plans have equal bytes, so the hash of the bytes identifies the plan.
-#[must_use]
 pub fn encode_plan(plan: &Plan) -> Vec<u8> {
     let mut encoder = Encoder::new(alloc::vec![VERSION]);
     let written = write(plan, &mut encoder);

@@ -41,7 +41,6 @@ pub struct PlanIndex {
 
 impl PlanIndex {
     /// Indexes a plan that passed [`Plan::validate`]. With any other plan it does not fail, but lookups may miss seats.
-    #[must_use]
     pub fn new(plan: Arc<Plan>) -> Self {
         let seats = plan.seat_count() as usize;
         let mut index = Self {
@@ -74,25 +73,21 @@ impl PlanIndex {
         self.row_starts.push(self.seat_rows.len() as u32);
     }
 
-    #[must_use]
     pub fn plan(&self) -> &Arc<Plan> {
         &self.plan
     }
 
     /// The number of numbered seats.
-    #[must_use]
     pub fn seat_count(&self) -> u32 {
         self.seat_rows.len() as u32
     }
 
     /// The number of rows.
-    #[must_use]
     pub fn row_count(&self) -> u32 {
         self.row_sections.len() as u32
     }
 
     /// The position of a seat.
-    #[must_use]
     pub fn place(&self, seat: SeatIndex) -> Option<SeatPlace> {
         let row = *self.seat_rows.get(seat.0 as usize)?;
         let section = self.row_section(row)?;
@@ -100,13 +95,11 @@ impl PlanIndex {
         Some(SeatPlace { section, row, row_in_section, seat: seat.0 - self.row_starts[row as usize] })
     }
 
-    #[must_use]
     pub fn seat(&self, seat: SeatIndex) -> Option<&Seat> {
         self.parts(seat).map(|(_, _, seat)| seat)
     }
 
     /// A seat with its section and row.
-    #[must_use]
     pub fn parts(&self, seat: SeatIndex) -> Option<(&Section, &Row, &Seat)> {
         let place = self.place(seat)?;
         let section = self.plan.sections.get(usize::from(place.section.0))?;
@@ -115,37 +108,31 @@ impl PlanIndex {
     }
 
     /// The label of a seat for display and in the API: `SECTION-ROW-SEAT`.
-    #[must_use]
     pub fn label(&self, seat: SeatIndex) -> Option<String> {
         self.parts(seat).map(|(section, row, seat)| label_of(section, row, seat))
     }
 
     /// The seat with this label.
-    #[must_use]
     pub fn find(&self, label: &str) -> Option<SeatIndex> {
         self.labels.find(label.hash64(), |&seat| self.label(seat).is_some_and(|known| known == label)).copied()
     }
 
     /// The section of a row.
-    #[must_use]
     pub fn row_section(&self, row: u32) -> Option<SectionIndex> {
         self.row_sections.get(row as usize).copied()
     }
 
     /// The seats of a row.
-    #[must_use]
     pub fn row_seats(&self, row: u32) -> Option<Range<u32>> {
         range(&self.row_starts, row as usize)
     }
 
     /// The rows of a section.
-    #[must_use]
     pub fn section_rows(&self, section: SectionIndex) -> Option<Range<u32>> {
         range(&self.section_starts, usize::from(section.0))
     }
 
     /// The seats of a section.
-    #[must_use]
     pub fn section_seats(&self, section: SectionIndex) -> Option<Range<u32>> {
         let rows = self.section_rows(section)?;
         Some(self.row_starts[rows.start as usize]..self.row_starts[rows.end as usize])

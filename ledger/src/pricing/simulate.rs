@@ -41,7 +41,6 @@ pub struct Simulation {
 
 /// Simulates the prices of a level. `course` has the sales in order of time; between two points they are interpolated linearly. Under a
 /// demand policy the price changes once per interval, as in a real sale. The simulation stops after `steps_max` steps.
-#[must_use]
 pub fn simulate(policy: &Policy, price: u64, capacity: u32, course: &[SalePoint], steps_max: usize) -> Simulation {
     let Some(first) = course.first() else { return Simulation::default() };
     let price = policy.opening(price, first.sold.saturating_add(first.held));

@@ -22,33 +22,28 @@ const PERIOD_US: u64 = 3_000_000;
 
 /// The round that decides the draw of a list that was closed at this time: the first one that is published at least [`BEACON_DELAY`] later.
 /// `None` if `beacon` is another one.
-#[must_use]
 pub fn round(beacon: &str, closed: Timestamp) -> Option<u64> {
     let since_us = closed.plus(BEACON_DELAY).0.saturating_sub(GENESIS_US);
     (beacon == NAME).then(|| since_us.div_ceil(PERIOD_US).saturating_add(1))
 }
 
 /// When a round is published.
-#[must_use]
 pub fn published(round: u64) -> Timestamp {
     Timestamp(round.saturating_sub(1).saturating_mul(PERIOD_US).saturating_add(GENESIS_US))
 }
 
 /// The path of a round on drand's HTTP servers.
-#[must_use]
 pub fn path(round: u64) -> String {
     format!("/{CHAIN}/public/{round}")
 }
 
 /// Where everyone can look up the value of a round.
-#[must_use]
 pub fn url(round: u64) -> String {
     format!("https://api.drand.sh{}", path(round))
 }
 
 /// The value of the round with this signature, which drand calls its randomness. `None` if the text is not a signature. Does not check that
 /// drand made it.
-#[must_use]
 pub fn value(signature: &str) -> Option<Hash> {
     hex_bytes::<48>(signature).ok().map(|signature| sha256(&[&signature]))
 }

@@ -12,13 +12,11 @@ use crate::ids::PersonId;
 const ID_BYTES: usize = 16;
 
 /// The bytes of these ids.
-#[must_use]
 pub fn pack(people: &[PersonId]) -> Vec<u8> {
     people.iter().flat_map(|person| person.0.to_be_bytes()).collect()
 }
 
 /// The ids in these bytes; `None` if the last id is incomplete.
-#[must_use]
 pub fn unpack(bytes: &[u8]) -> Option<Vec<PersonId>> {
     let (ids, rest) = bytes.as_chunks::<ID_BYTES>();
     rest.is_empty().then(|| ids.iter().map(|&id| PersonId(u128::from_be_bytes(id))).collect())

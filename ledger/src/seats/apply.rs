@@ -163,7 +163,6 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
 
 impl SeatLedger {
     /// The remembered requests and their answers.
-    #[must_use]
     pub fn requests(&self) -> &Requests {
         &self.requests
     }

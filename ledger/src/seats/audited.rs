@@ -18,7 +18,6 @@ use crate::tickets::TicketAction;
 
 impl SeatLedger {
     /// The group's audit trail.
-    #[must_use]
     pub fn audit(&self) -> &Audit {
         &self.audit
     }

@@ -115,34 +115,28 @@ impl EventSale {
         sale
     }
 
-    #[must_use]
     pub fn id(&self) -> EventId {
         self.id
     }
 
-    #[must_use]
     pub fn plan(&self) -> &Arc<Plan> {
         self.plan.plan()
     }
 
     /// The plan's id: the hash of its content.
-    #[must_use]
     pub fn plan_hash(&self) -> PlanHash {
         self.plan_hash
     }
 
     /// The plan with lookups of labels, rows and sections by seat.
-    #[must_use]
     pub fn plan_index(&self) -> &Arc<PlanIndex> {
         &self.plan
     }
 
-    #[must_use]
     pub fn terms(&self) -> &SaleTerms {
         &self.terms
     }
 
-    #[must_use]
     pub fn state(&self) -> SaleState {
         self.head.state
     }
@@ -155,57 +149,48 @@ impl EventSale {
     }
 
     /// The last receipt number issued. Receipt numbers are consecutive, from 1.
-    #[must_use]
     pub fn receipts(&self) -> u64 {
         self.head.receipts
     }
 
     /// A seat's state; `None` if the plan has no such seat.
-    #[must_use]
     pub fn seat_state(&self, seat: SeatIndex) -> Option<SeatState> {
         self.cells.state(seat.0 as usize)
     }
 
     /// The states of all seats in plan order, 2 bits per seat and four seats per byte, from the lowest bits up: 0 free, 1 held or being
     /// paid, 2 sold, 3 not for sale.
-    #[must_use]
     pub fn packed_states(&self) -> Vec<u8> {
         self.cells.packed()
     }
 
     /// Counters of each section, in plan order.
-    #[must_use]
     pub fn section_counts(&self) -> &[Counts] {
         &self.sections
     }
 
     /// Counters of each area, in plan order.
-    #[must_use]
     pub fn area_counts(&self) -> Vec<Counts> {
         self.areas.iter().map(AreaCell::counts).collect()
     }
 
     /// Counters over all seats and places.
-    #[must_use]
     pub fn totals(&self) -> Counts {
         self.totals
     }
 
     /// The lowest price at which something is free, in minor units; `None` if nothing is.
-    #[must_use]
     pub fn from_price(&self) -> Option<u64> {
         let levels = (0_u16..).zip(&self.free_by_level).filter(|(_, free)| **free > 0);
         levels.map(|(level, _)| self.price(LevelIndex(level))).min()
     }
 
     /// The summary for the catalog.
-    #[must_use]
     pub fn summary(&self) -> SaleSummary {
         SaleSummary { event: self.id, available: self.totals.available, from_price: self.from_price(), sold: self.totals.sold }
     }
 
     /// A hold as its owner sees it. Ended holds are kept for a day.
-    #[must_use]
     pub fn hold(&self, hold: HoldId, now: Now) -> Option<HoldInfo> {
         self.holds.get(&hold).map(|hold| hold.info(self.terms.currency, now))
     }
@@ -215,14 +200,12 @@ impl EventSale {
         self.holds.get(&order.hold).filter(|hold| hold.order == Some(order.id))
     }
 
-    #[must_use]
     pub fn order(&self, order: OrderId) -> Option<OrderView> {
         let order = self.orders.get(&order)?;
         Some(OrderView { order: order.clone(), tickets: order.tickets().map(|(id, _)| id).collect() })
     }
 
     /// A ticket's record, as it is sent to its owner's group.
-    #[must_use]
     pub fn ticket(&self, ticket: TicketId) -> Option<TicketRecord> {
         let (order, ordinal) = order_of(ticket);
         let order = self.orders.get(&order)?;
@@ -230,7 +213,6 @@ impl EventSale {
     }
 
     /// What a user holds and owns of this event.
-    #[must_use]
     pub fn user_count(&self, user: UserId) -> UserCount {
         self.users.get(&user).copied().unwrap_or_default()
     }

@@ -232,25 +232,21 @@ pub(crate) fn hash_change(event: EventId, number: LevelIndex, change: &PriceChan
 
 impl EventSale {
     /// The current price of each level, in minor units.
-    #[must_use]
     pub fn prices(&self) -> Vec<u64> {
         if self.prices.is_fixed() { self.terms.prices.clone() } else { self.prices.levels.iter().map(|level| level.now.price).collect() }
     }
 
     /// The version of each level's price; empty if all prices have always been fixed.
-    #[must_use]
     pub fn price_versions(&self) -> Vec<u32> {
         self.prices.levels.iter().map(|level| level.now.version).collect()
     }
 
     /// Whether the event has price records, because a price can change or a policy was set.
-    #[must_use]
     pub fn has_moving_prices(&self) -> bool {
         !self.prices.is_fixed()
     }
 
     /// The price of a level, with everything that is public about it.
-    #[must_use]
     pub fn price_view(&self, level: LevelIndex) -> Option<PriceView> {
         let place = usize::from(level.0);
         let price = *self.terms.prices.get(place)?;
@@ -273,7 +269,6 @@ impl EventSale {
     }
 
     /// The changes of a level's price after version `after`, oldest first, at most `limit`. Only the last [`CHANGES_MAX`] are kept.
-    #[must_use]
     pub fn price_changes(&self, level: LevelIndex, after: u32, limit: usize) -> Vec<PriceChange> {
         let Some(known) = self.prices.levels.get(usize::from(level.0)) else { return Vec::new() };
         let first = known.changes.first_number();

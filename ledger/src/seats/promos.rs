@@ -98,13 +98,11 @@ pub struct AllocationView {
 }
 
 impl Tally {
-    #[must_use]
     pub fn uses(&self) -> u32 {
         self.held.saturating_add(self.used)
     }
 
     /// In minor units.
-    #[must_use]
     pub fn discount(&self) -> u64 {
         self.reserved.saturating_add(self.spent)
     }
@@ -196,14 +194,12 @@ impl EventSale {
     }
 
     /// A code with its uses, by its normal form.
-    #[must_use]
     pub fn promo(&self, code: &str) -> Option<(&Promo, Tally)> {
         let number = self.promos.number(code)?;
         Some((self.promos.codes.get(number)?, self.promos.tallies.get(number).copied().unwrap_or_default()))
     }
 
     /// All allocations, oldest first. Reads all their seats.
-    #[must_use]
     pub fn allocations(&self) -> Vec<AllocationView> {
         let new = |allocation: &Allocation| AllocationView {
             name: allocation.name.clone(),

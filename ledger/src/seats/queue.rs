@@ -168,35 +168,29 @@ impl Queue {
         }
     }
 
-    #[must_use]
     pub fn terms(&self) -> &QueueTerms {
         &self.terms
     }
 
     /// The tree over the join list, with the number of people in it.
-    #[must_use]
     pub fn list(&self) -> &Tree {
         &self.list
     }
 
     /// The promise for the draw. The leader derives the secret from its incarnation.
-    #[must_use]
     pub fn commitment(&self) -> Commitment {
         self.commitment
     }
 
-    #[must_use]
     pub fn closing(&self) -> Option<Closing> {
         self.closing
     }
 
     /// The draw; `None` if it has not taken place, or if nobody joined early.
-    #[must_use]
     pub fn draw(&self) -> Option<&Draw> {
         self.draw.as_ref()
     }
 
-    #[must_use]
     pub fn state(&self) -> QueueState {
         match &self.closing {
             None if !self.is_drained() => QueueState::Joining,
@@ -209,52 +203,44 @@ impl Queue {
     }
 
     /// The number of people who joined early, so far.
-    #[must_use]
     pub fn early(&self) -> u64 {
         self.closing.map_or(self.list.count(), |closing| closing.early)
     }
 
     /// The number of different people in the draw; 0 before it, and if nobody joined early.
-    #[must_use]
     pub fn distinct(&self) -> u64 {
         self.draw.as_ref().map_or(0, |draw| draw.distinct)
     }
 
     /// People with a lower position may enter. It never falls.
-    #[must_use]
     pub fn threshold(&self) -> u64 {
         self.admission.threshold
     }
 
     /// The number of people whose turn came within the last minute.
-    #[must_use]
     pub fn per_minute(&self) -> u64 {
         self.admission.per_minute()
     }
 
     /// The cluster's incarnation in which people join now, and its first number. A node whose cluster has a later incarnation must first
     /// propose [`Restored`](crate::command::QueueCommand::Restored), and takes no joins until then.
-    #[must_use]
     pub fn incarnation(&self) -> (u64, u64) {
         self.incarnations.last().copied().unwrap_or_default()
     }
 
     /// The incarnation in which this number was given. A pass with another one is not valid: after a restore, numbers are given again.
-    #[must_use]
     pub fn incarnation_of(&self, number: u64) -> Option<u64> {
         let given = self.incarnations.iter().rfind(|(_, first)| *first <= number).filter(|_| number < self.list.count());
         given.map(|(incarnation, _)| *incarnation)
     }
 
     /// The seed of the draw.
-    #[must_use]
     pub fn seed(&self) -> Option<Hash> {
         let (closing, draw) = self.closing.as_ref().zip(self.draw.as_ref())?;
         Some(seed(&draw.secret, &closing.root, closing.early, draw.beacon.as_deref().unwrap_or_default()))
     }
 
     /// The position of the person with this number in the join list; `None` until it is known. For many people, use [`Positions`].
-    #[must_use]
     pub fn position(&self, person: PersonId, number: u64) -> Option<u64> {
         let early = self.closing?.early;
         if number >= early {
@@ -264,14 +250,12 @@ impl Queue {
     }
 
     /// The position with which a person enters; `None` until it is known. Anyone who bypasses the queue comes before everyone.
-    #[must_use]
     pub fn entry_position(&self, person: PersonId, number: u64) -> Option<u64> {
         if self.bypasses.contains(person) { Some(0) } else { self.position(person, number) }
     }
 
     /// The number and the position of a person who has these numbers in the join list, ascending. `None` if all are used up. While their
     /// session is open, they keep the place with which they entered, so that they can continue on another device.
-    #[must_use]
     pub fn place(&self, person: PersonId, numbers: &[u64]) -> Option<(u64, Option<u64>)> {
         let (number, is_bypass) = match self.last_entry(person).filter(|entry| entry.until > self.admission.second) {
             Some(entry) => (entry.number, entry.is_bypass),
@@ -281,7 +265,6 @@ impl Queue {
     }
 
     /// The position with which a person joins the waiting list: that of the first of their numbers with which they have not bought seats.
-    #[must_use]
     pub fn waitlist_position(&self, person: PersonId, numbers: &[u64]) -> Option<u64> {
         // Only people with several numbers can have entered more than once. Few do, so all entries are rarely read.
         let mut entries: Vec<&QueueEntry> = match numbers {
@@ -297,7 +280,6 @@ impl Queue {
     }
 
     /// Whether this person may enter now, if the sale is on and the queue is not paused.
-    #[must_use]
     pub fn is_turn(&self, person: PersonId, number: u64) -> bool {
         self.is_drained() || self.entry_position(person, number).is_some_and(|position| position < self.admission.threshold)
     }
@@ -308,13 +290,11 @@ impl Queue {
     }
 
     /// The open session of an account.
-    #[must_use]
     pub fn session(&self, user: UserId, now: Now) -> Option<QueueSession> {
         self.open_session(self.users.get(&user), now)
     }
 
     /// The open session of a person, who may have entered with another account.
-    #[must_use]
     pub fn session_of(&self, person: PersonId, now: Now) -> Option<QueueSession> {
         self.open_session(self.people.get(&person), now)
     }
@@ -328,7 +308,6 @@ impl Queue {
     }
 
     /// Whether a person has entered with this number or a later one, so that it is not valid any more.
-    #[must_use]
     pub fn is_used_up(&self, person: PersonId, number: u64) -> bool {
         self.last_entry(person).is_some_and(|last| number < last.joined)
     }
@@ -339,13 +318,11 @@ impl Queue {
     }
 
     /// How often people entered.
-    #[must_use]
     pub fn entered(&self) -> u32 {
         self.entries.len() as u32
     }
 
     /// The number of people whom staff let bypass the queue, and who have not entered yet.
-    #[must_use]
     pub fn bypasses(&self) -> usize {
         self.bypasses.len()
     }
@@ -404,7 +381,6 @@ pub(crate) fn hash_bypass(event: EventId, person: PersonId) -> u128 {
 impl SeatLedger {
     /// The answer to a hold whose buyer does not prove that they entered from the event's queue: the first answer if the request is known,
     /// or else a refusal. `None` = the event has no queue.
-    #[must_use]
     pub fn hold_without_session(&self, request: Request, event: EventId) -> Option<Answer<SeatOutcome>> {
         self.event(event)?.queue()?;
         Some(self.first_answer_or(request, || Rejection::QueueRefused { reason: QueueReason::AdmissionRequired }))
@@ -413,14 +389,12 @@ impl SeatLedger {
 
 impl EventSale {
     /// The event's queue, if it has one.
-    #[must_use]
     pub fn queue(&self) -> Option<&Queue> {
         self.queue.as_deref()
     }
 
     /// The command for the event's queue that the leader of the group must propose now. It is refused at any other time, so it does no harm
     /// if two leaders propose it. `level` is the group's feature level.
-    #[must_use]
     pub fn queue_step(&self, now: Now, level: Level) -> Option<QueueStep> {
         let queue = self.queue()?;
         let is_due = |from: Timestamp, delay| from.plus(delay) <= now.clock;
@@ -436,7 +410,6 @@ impl EventSale {
     }
 
     /// The number of users who hold seats or places.
-    #[must_use]
     pub fn holders(&self) -> u32 {
         self.holders
     }

@@ -222,7 +222,6 @@ pub struct Counts {
 }
 
 impl Counts {
-    #[must_use]
     pub fn total(&self) -> u32 {
         self.available.saturating_add(self.held).saturating_add(self.sold).saturating_add(self.blocked)
     }
@@ -317,7 +316,6 @@ impl Lapses {
 
 impl UserCount {
     /// What counts towards the per-user limit.
-    #[must_use]
     pub fn total(self) -> u32 {
         self.held.saturating_add(self.owned)
     }

@@ -19,7 +19,6 @@ pub struct RefundProgress {
 
 impl EventSale {
     /// Counts the orders by the state of their refunds. Reads all orders.
-    #[must_use]
     pub fn refund_progress(&self) -> RefundProgress {
         let mut progress = RefundProgress::default();
         for (_, order) in self.orders.sorted().into_iter().filter(|(_, order)| order.is_confirmed()) {

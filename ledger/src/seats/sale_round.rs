@@ -94,13 +94,11 @@ impl SaleRound {
 
 impl EventSale {
     /// The number of the sale round that a new hold should name.
-    #[must_use]
     pub fn sale_round(&self, now: Now) -> u64 {
         self.next_round(now).number
     }
 
     /// Whether a hold of ordinary seats would find nothing.
-    #[must_use]
     pub fn is_sold_out(&self, now: Now) -> bool {
         !self.next_round(now).is_open
     }
@@ -116,7 +114,6 @@ impl EventSale {
     }
 
     /// The number of free seats and places that a hold of ordinary seats can take.
-    #[must_use]
     pub fn ordinary_free(&self) -> u32 {
         self.areas.iter().fold(self.board.ordinary(&self.seating), |free, area| free.saturating_add(area.available))
     }
@@ -175,7 +172,6 @@ impl Transaction<'_> {
 
 impl SeatLedger {
     /// The number of the sale round that a new hold of an event should name; `None` = the group's feature level has no sale rounds yet.
-    #[must_use]
     pub fn sale_round(&self, event: EventId, now: Now) -> Option<u64> {
         self.event(event).filter(|_| self.level >= SALE_ROUNDS).map(|sale| sale.sale_round(now))
     }
@@ -185,7 +181,6 @@ impl SeatLedger {
     ///
     /// `named` is the sale round that the hold names; `None` = it names none, or it has a promo code. `now` only affects the reason of the
     /// refusal.
-    #[must_use]
     pub fn decided_hold(
         &self,
         request: Request,

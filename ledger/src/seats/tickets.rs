@@ -82,19 +82,16 @@ impl Gate {
     }
 
     /// Whether an account may scan here; `None` = the event's coordinator.
-    #[must_use]
     pub fn takes(&self, user: Option<UserId>) -> bool {
         !self.is_closed && user.is_none_or(|user| self.users.contains(&user))
     }
 
     /// Whether offline scans of an account are accepted. Those of former accounts are, because people were admitted by them.
-    #[must_use]
     pub fn took(&self, user: Option<UserId>) -> bool {
         user.is_none_or(|user| self.users.contains(&user) || self.until(user).is_some())
     }
 
     /// Whether an account could no longer scan here at this time.
-    #[must_use]
     pub fn was_over(&self, user: Option<UserId>, at: Timestamp) -> bool {
         user.and_then(|user| self.until(user)).is_some_and(|until| until <= at)
     }
@@ -232,31 +229,26 @@ pub struct DeadCode {
 
 impl EventSale {
     /// All gates that were registered or have scanned, including closed ones, in the order of their creation.
-    #[must_use]
     pub fn gates(&self) -> &[Gate] {
         &self.book.gates
     }
 
     /// Number of conflicts that offline gates have reported.
-    #[must_use]
     pub fn conflict_count(&self) -> u32 {
         self.book.conflicts.len() as u32
     }
 
     /// A conflict by its number, from 0.
-    #[must_use]
     pub fn conflict(&self, number: u32) -> Option<&Conflict> {
         self.book.conflicts.get(&number)
     }
 
     /// Number of tickets whose holder is inside, and number of tickets that were ever admitted. Reads all admitted tickets.
-    #[must_use]
     pub fn attendance(&self) -> (u32, u32) {
         let entries = self.book.entries.sorted();
         (entries.iter().filter(|(_, entry)| entry.inside).count() as u32, entries.len() as u32)
     }
 
-    #[must_use]
     pub fn last_scan(&self, ticket: TicketId) -> Option<LastScan> {
         let entry = self.book.entries.get(&ticket)?;
         let gate = self.book.gates.get(usize::from(entry.gate)).map(|gate| (*gate.name).into()).unwrap_or_default();
@@ -264,7 +256,6 @@ impl EventSale {
     }
 
     /// The state of a ticket at `now`.
-    #[must_use]
     pub fn ticket_state(&self, ticket: TicketId, now: Timestamp) -> Option<TicketState> {
         let (_, _, known) = self.issued(ticket)?;
         Some(match (known.void, self.book.entries.get(&ticket)) {
@@ -277,14 +268,12 @@ impl EventSale {
     }
 
     /// Tickets with codes that are correctly signed but no longer valid, ordered by id. Reads only these tickets.
-    #[must_use]
     pub fn dead_codes(&self) -> Vec<DeadCode> {
         let known = self.dead.iter().filter_map(|id| Some((id, self.issued(id)?.2)));
         known.map(|(ticket, known)| DeadCode { ticket, good_from: (!known.void).then_some(known.epoch) }).collect()
     }
 
     /// The first `max` tickets after `after` for which `fits` returns `true`, ordered by id. Reads all orders.
-    #[must_use]
     pub fn tickets_after(&self, after: Option<TicketId>, max: usize, mut fits: impl FnMut(TicketId) -> bool) -> Vec<TicketId> {
         let orders = self.orders.sorted();
         let from = after.map_or(0, |after| orders.partition_point(|(order, _)| **order < order_of(after).0));
@@ -293,7 +282,6 @@ impl EventSale {
     }
 
     /// Tickets that are offered to this e-mail address at `now`, ordered by id. Reads all tickets that were ever offered.
-    #[must_use]
     pub fn offers_to(&self, email: &str, now: Timestamp) -> Vec<TicketId> {
         let holders = self.book.holders.sorted().into_iter();
         let offered = |ticket: TicketId| self.live_offer(ticket, now).is_some_and(|offer| offer.to == email);

@@ -16,18 +16,15 @@ use crate::time::{Now, Timestamp};
 
 impl SeatLedger {
     /// The wall time of the last applied entry.
-    #[must_use]
     pub fn at(&self) -> Timestamp {
         self.now.at
     }
 
     /// The times of the last applied entry.
-    #[must_use]
     pub fn now(&self) -> Now {
         self.now
     }
 
-    #[must_use]
     pub fn event(&self, event: EventId) -> Option<&EventSale> {
         self.events.get(&event).map(|sale| &**sale)
     }
@@ -38,35 +35,29 @@ impl SeatLedger {
     }
 
     /// A hold as its owner sees it. Ended holds are kept for a day.
-    #[must_use]
     pub fn hold(&self, event: EventId, hold: HoldId) -> Option<HoldInfo> {
         self.event(event)?.hold(hold, self.now)
     }
 
-    #[must_use]
     pub fn order(&self, event: EventId, order: OrderId) -> Option<OrderView> {
         self.event(event)?.order(order)
     }
 
-    #[must_use]
     pub fn ticket(&self, event: EventId, ticket: TicketId) -> Option<TicketRecord> {
         self.event(event)?.ticket(ticket)
     }
 
     /// A frozen copy of an event's sale. Reading all of it does not block the application of entries.
-    #[must_use]
     pub fn frozen(&self, event: EventId) -> Option<Arc<EventSale>> {
         self.events.get(&event).cloned()
     }
 
     /// Finds a ticket whose event is not known.
-    #[must_use]
     pub fn find_ticket(&self, ticket: TicketId) -> Option<(EventId, TicketRecord)> {
         self.events.values().find_map(|sale| Some((sale.id, sale.ticket(ticket)?)))
     }
 
     /// Tickets of all events that are offered to this e-mail address.
-    #[must_use]
     pub fn offers_to(&self, email: &str) -> Vec<TicketRecord> {
         let events = self.events.values();
         events.flat_map(|sale| sale.offers_to(email, self.now.at).into_iter().filter_map(|ticket| sale.ticket(ticket))).collect()
@@ -74,7 +65,6 @@ impl SeatLedger {
 
     /// Payment attempts that need the payment worker: at most `pinned` that keep seats pinned, then at most `owed` whose money must be
     /// captured or voided. Each kind is ordered by id. The cost is proportional to the size of the result.
-    #[must_use]
     pub fn open_attempts(&self, pinned: usize, owed: usize) -> Vec<OpenAttempt> {
         match &self.agenda {
             Some(agenda) => self.attempts_of(agenda, pinned, owed),
@@ -83,7 +73,6 @@ impl SeatLedger {
     }
 
     /// One payment attempt, if it still needs the payment worker.
-    #[must_use]
     pub fn open_attempt(&self, event: EventId, order: OrderId, attempt: AttemptId) -> Option<OpenAttempt> {
         let sale = self.event(event)?;
         let order = sale.orders.get(&order)?;
@@ -98,7 +87,6 @@ impl SeatLedger {
     }
 
     /// Refunds to request from the provider, ordered by id, at most `max`. Their payments have been captured.
-    #[must_use]
     pub fn open_refunds(&self, max: usize) -> Vec<OpenRefund> {
         match &self.agenda {
             Some(agenda) => self.refunds_of(agenda, max),
@@ -107,7 +95,6 @@ impl SeatLedger {
     }
 
     /// Like [`SeatLedger::open_refunds`], for one order.
-    #[must_use]
     pub fn open_refunds_of(&self, event: EventId, order: OrderId) -> Vec<OpenRefund> {
         let Some(known) = self.event(event).and_then(|sale| sale.orders.get(&order)) else { return Vec::new() };
         let open = known.refunds.iter().filter(|refund| refund.state == RefundState::Requested);
@@ -115,37 +102,31 @@ impl SeatLedger {
     }
 
     /// The first cancelled event with orders that still have to be refunded.
-    #[must_use]
     pub fn refund_backlog(&self) -> Option<EventId> {
         let first = |agenda: &Agenda| agenda.backlog.first().map(|first| first.0);
         self.agenda.as_ref().map_or_else(|| first(&Agenda::of(&self.events)), first)
     }
 
     /// Whether the plan is stored completely, so that events can be created on it.
-    #[must_use]
     pub fn has_plan(&self, plan: PlanHash) -> bool {
         self.blobs.plan(plan).is_some()
     }
 
-    #[must_use]
     pub fn outbox(&self) -> &Outbox {
         &self.outbox
     }
 
     /// Targets with undelivered records, ascending.
-    #[must_use]
     pub fn outbox_targets(&self) -> Vec<u32> {
         self.outbox.targets().collect()
     }
 
     /// The first `max` undelivered records of a target, with their sequence numbers.
-    #[must_use]
     pub fn outbox_records(&self, target: u32, max: usize) -> Vec<(u64, &Delivery)> {
         self.outbox.records(target).take(max).collect()
     }
 
     /// Records about a user that the user's group has not acknowledged.
-    #[must_use]
     pub fn undelivered(&self, user: UserId) -> Vec<Delivery> {
         self.outbox.undelivered(user)
     }

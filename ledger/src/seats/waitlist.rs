@@ -166,7 +166,6 @@ fn hash_end(event: EventId, end: Option<Timestamp>) -> u128 {
 
 impl EventSale {
     /// A buyer's entry in the waiting list; `None` = they are not on it.
-    #[must_use]
     pub fn waitlist_entry(&self, user: UserId, now: Now) -> Option<WaitlistView> {
         let WaitlistEntry { waiting, offer, .. } = *self.waitlist.buyers.get(&user)?;
         let before = || self.waitlist.lines.values().map(|line| line.rank(waiting)).sum::<usize>();
@@ -176,7 +175,6 @@ impl EventSale {
     }
 
     /// The end of the sale, as far as the waiting list knows; `None` if nobody is on it.
-    #[must_use]
     pub fn waitlist_end(&self) -> Option<Timestamp> {
         self.waitlist.sales_end.filter(|_| !self.waitlist.buyers.is_empty())
     }

@@ -82,9 +82,6 @@ pub struct PendingBackup {
 
 impl PendingBackup {
     /// Adds the log up to this cut, and then the manifest.
-    ///
-    /// # Errors
-    /// See [`make`].
     pub async fn complete(mut self, target: &Target, cut: &Cut) -> anyhow::Result<Chain> {
         self.chain.add(target, cut).await?;
         let place = name::manifest(self.chain.backup);
@@ -95,9 +92,6 @@ impl PendingBackup {
 }
 
 /// Starts a full backup: copies the snapshots, which can take long, and the first part of the log.
-///
-/// # Errors
-/// See [`make`].
 pub async fn begin(target: &Target, about: &About, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<PendingBackup> {
     let groups = cut.groups.len() as u32;
     reading.standing.change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));

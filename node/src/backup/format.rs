@@ -114,7 +114,6 @@ pub struct Round {
 
 impl Round {
     /// The time of one of its entries, for comparison with a cut.
-    #[must_use]
     pub fn time_of(&self, stamp: Stamp) -> u64 {
         time_of(stamp, self.until_us, self.read_us)
     }
@@ -122,7 +121,6 @@ impl Round {
 
 /// The time of an entry that was read at `read_us`, when the log was complete up to `until_us`. An entry that was stamped ahead of time
 /// counts as `until_us`.
-#[must_use]
 pub fn time_of(stamp: Stamp, until_us: u64, read_us: u64) -> u64 {
     let at_us = stamp.clock_us();
     if is_ahead(at_us, read_us) { until_us } else { at_us }

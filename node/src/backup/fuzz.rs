@@ -12,13 +12,11 @@ const SECRET: [u8; 32] = [7; 32];
 const PLACE: &str = "a backup/an object";
 
 /// An encrypted object of a backup.
-#[must_use]
 pub fn backup_object(bytes: &[u8]) -> bool {
     frames(bytes, Some(&Key::new(SECRET))).is_some()
 }
 
 /// An unencrypted object of a backup, including the content of its frames.
-#[must_use]
 pub fn plain_backup_object(bytes: &[u8]) -> bool {
     frames(bytes, None).is_some_and(|frames| frames.iter().all(|frame| backup_frame(frame)))
 }
@@ -28,7 +26,6 @@ fn frames(bytes: &[u8], key: Option<&Key>) -> Option<Vec<Vec<u8>>> {
 }
 
 /// A frame of an object: a manifest, a head, a round or entries.
-#[must_use]
 pub fn backup_frame(bytes: &[u8]) -> bool {
     [same::<Manifest>(bytes), same::<Head>(bytes), same::<Round>(bytes), same::<Entries>(bytes)].contains(&true)
 }

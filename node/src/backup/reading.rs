@@ -129,9 +129,6 @@ impl Rounds<'_> {
 }
 
 /// All backups at a target, oldest first. One without a manifest is incomplete, and is left out.
-///
-/// # Errors
-/// When they cannot be listed.
 pub async fn list(target: &Target) -> anyhow::Result<Vec<Listed>> {
     let mut found = Vec::new();
     for backup in target.backups().await? {

@@ -147,9 +147,6 @@ impl<'a> ObjectWriter<'a> {
     }
 
     /// Completes the object.
-    ///
-    /// # Errors
-    /// When the sink fails.
     pub fn finish(self) -> io::Result<Sealed> {
         let mut sealer = self.stream.finish()?;
         sealer.chunk(true)?;
@@ -158,9 +155,6 @@ impl<'a> ObjectWriter<'a> {
 }
 
 /// Creates an object with these frames in memory.
-///
-/// # Errors
-/// See [`ObjectWriter`].
 pub fn object(name: &str, key: Option<&Key>, frames: impl IntoIterator<Item = Vec<u8>>) -> io::Result<(Bytes, Sealed)> {
     let mut bytes = Vec::new();
     let mut sink = |piece: Bytes| {

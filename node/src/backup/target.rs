@@ -80,9 +80,6 @@ impl Target {
     }
 
     /// Reads an object; `None` when it does not exist.
-    ///
-    /// # Errors
-    /// When the storage fails.
     pub async fn get(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
         match self.objects.get(&Place::from(name)).await {
             Ok(found) => Ok(Some(found.bytes().await.with_context(|| format!("cannot read {name}"))?)),
@@ -108,9 +105,6 @@ impl Target {
     }
 
     /// Writes an object unless it exists. Returns whether it did.
-    ///
-    /// # Errors
-    /// See [`Self::put`].
     pub async fn create(&self, name: &str, bytes: Bytes) -> anyhow::Result<bool> {
         self.must_have_room()?;
         let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
@@ -164,9 +158,6 @@ impl Target {
     }
 
     /// All backups, complete or not, oldest first.
-    ///
-    /// # Errors
-    /// When they cannot be listed.
     pub async fn backups(&self) -> anyhow::Result<Vec<BackupId>> {
         let found = self.objects.list_with_delimiter(None).await.with_context(|| format!("cannot list {}", self.says))?;
         let name = |place: Place| BackupId::parse(place.filename()?).ok();
@@ -194,9 +185,6 @@ impl Target {
     }
 
     /// Whether an object exists.
-    ///
-    /// # Errors
-    /// When the storage fails.
     pub async fn has(&self, name: &str) -> anyhow::Result<bool> {
         match self.objects.head(&Place::from(name)).await {
             Ok(_) => Ok(true),

@@ -170,7 +170,6 @@ pub enum Cut {
 }
 
 /// Checks all ledgers of a cluster, from one node's disk or from a backup.
-#[must_use]
 pub fn all(machines: &Machines, counts: GroupCounts, node: u64, cut: Cut) -> Vec<GroupCheck> {
     let seats = |event: EventId| machines.events.get(&counts.of_event_slot(event.slot().number())).map(|stood| &stood.machine);
     let accounts = |user: UserId| machines.users.get(&counts.of_user_slot(user.slot().number())).map(|stood| &stood.machine);
@@ -206,7 +205,6 @@ pub fn of_seats(ledger: &SeatLedger) -> Vec<Finding> {
     vec![records(ledger), tickets(ledger), money(ledger)]
 }
 
-#[must_use]
 pub fn kind_name(kind: Option<GroupKind>) -> &'static str {
     match kind {
         Some(GroupKind::Catalog) => "catalog",

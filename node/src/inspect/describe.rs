@@ -20,7 +20,6 @@ use bytes::Bytes;
 type About = Vec<(&'static str, String)>;
 
 /// Describes an entry of a group of this kind.
-#[must_use]
 pub fn entry(kind: GroupKind, entry: LogEntry) -> EntryView {
     let LogEntry { index, term, node, content } = entry;
     let content = match content {

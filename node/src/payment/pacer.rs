@@ -99,7 +99,6 @@ impl Window {
 
 impl Pacer {
     /// `per_second` is the number of requests that the provider accepts from the whole cluster; `None` = no limit.
-    #[must_use]
     pub fn new(per_second: Option<u32>) -> Self {
         let now = Instant::now();
         let window = Window { running: 0, most: BACKGROUND_FIRST, answered: 0, since: now, halved_at: None, grows_at: now };

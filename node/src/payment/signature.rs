@@ -26,7 +26,6 @@ pub enum Refused {
 }
 
 /// The header's value for a body that is signed at `at_s` seconds since the Unix epoch.
-#[must_use]
 pub fn sign(secret: &[u8], at_s: u64, body: &[u8]) -> String {
     let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret), &signed(at_s, body));
     let digits: String = tag.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
@@ -34,9 +33,6 @@ pub fn sign(secret: &[u8], at_s: u64, body: &[u8]) -> String {
 }
 
 /// Verifies a header against the raw body. Any of the secrets may match, so that a secret can be replaced without an interruption.
-///
-/// # Errors
-/// See [`Refused`].
 pub fn verify(secrets: &[Vec<u8>], header: &str, body: &[u8], now_s: u64) -> Result<(), Refused> {
     let mut at_s = None;
     let mut given: Vec<[u8; 32]> = Vec::new();

@@ -81,16 +81,12 @@ struct Handled {
 
 impl Inbox {
     /// Accepts messages that are signed with one of the secrets. Without secrets, it accepts none.
-    #[must_use]
     pub fn new(secrets: Vec<String>, cluster: String) -> Self {
         let secrets = secrets.into_iter().map(String::into_bytes).collect();
         Self { secrets, cluster, handled: Mutex::default() }
     }
 
     /// Verifies and parses a message: its raw body and signature header, at `now_s` seconds since the Unix epoch.
-    ///
-    /// # Errors
-    /// See [`Refused`].
     pub fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Received, Refused> {
         signature::verify(&self.secrets, signature, body, now_s)?;
         let message: Value = serde_json::from_slice(body).map_err(|_| Refused::Malformed)?;

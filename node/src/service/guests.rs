@@ -100,9 +100,6 @@ impl Guests for Service {
 
 impl Service {
     /// Mails a guest the link to their tickets, with the orders that they have had no e-mail about.
-    ///
-    /// # Errors
-    /// When the e-mail could not be written or sent.
     pub async fn mail_new_orders(&self, cx: Context, user: UserId) -> Result<bool, Unsent> {
         let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
         self.mailer.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;

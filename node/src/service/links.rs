@@ -28,9 +28,6 @@ impl Service {
 
     /// Mails a link. Returns false if there is no account with the address. Runs in a worker, so that its duration reveals nothing to the
     /// client.
-    ///
-    /// # Errors
-    /// When the e-mail could not be written or sent.
     pub async fn mail_link(&self, cx: Context, link: &LinkRequest) -> Result<bool, Unsent> {
         let messages: Vec<Email> = match link {
             LinkRequest::Password(email) => self.reset_email(cx, email).await?.into_iter().collect(),

@@ -20,9 +20,6 @@ const LISTED_MAX: usize = 30;
 
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
-    ///
-    /// # Errors
-    /// When the e-mail could not be written or sent.
     pub async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, Unsent> {
         let Some(message) = self.render(group, notice).await? else { return Ok(false) };
         self.mailer.send(message).await?;

@@ -50,7 +50,6 @@ impl Keyring {
     }
 
     /// The code of a pass: the content of its QR symbol.
-    #[must_use]
     pub fn sign(&self, pass: &Pass) -> String {
         let key = &self.keys[self.signing];
         let body = pass.write(key.id);
@@ -59,7 +58,6 @@ impl Keyring {
     }
 
     /// The pass in a code, if one of the keys signed it.
-    #[must_use]
     pub fn verify(&self, code: &str) -> Option<Pass> {
         if code.len() > CODE_CHARS_MAX {
             return None;
@@ -83,7 +81,6 @@ impl Keyring {
 
 /// Extracts the code from a scanner's keyboard input. The input may end with a new line or a tab, and is in lower case while caps lock is
 /// on. All codes have the same length and none ends with a space, so leading spaces of the code can be told from additional ones.
-#[must_use]
 pub fn typed(text: &str) -> String {
     let text = text.trim_start_matches(|one: char| one.is_control() || one == '\u{FEFF}');
     // Some scanners send the type of the symbol first, such as `]Q3`.

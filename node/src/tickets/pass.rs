@@ -38,7 +38,6 @@ pub struct Pass {
 
 impl Pass {
     /// The pass of a ticket.
-    #[must_use]
     pub fn of(ticket: &TicketRecord, doors: (Timestamp, Timestamp)) -> Self {
         let place = match (ticket.seat, ticket.area) {
             (Some(seat), _) => seat.0,
@@ -49,7 +48,6 @@ impl Pass {
     }
 
     /// Encodes the pass. `key` is the id of the key that will sign it.
-    #[must_use]
     pub fn write(&self, key: [u8; 4]) -> [u8; BODY_BYTES] {
         let mut body = [0_u8; BODY_BYTES];
         body[0] = VERSION;
@@ -64,7 +62,6 @@ impl Pass {
     }
 
     /// Decodes a pass and the id of its key; `None` for an unknown version. Does not verify the signature.
-    #[must_use]
     pub fn read(body: &[u8; BODY_BYTES]) -> Option<([u8; 4], Self)> {
         let number = |from: usize| body[from..from + 4].try_into().map(u32::from_be_bytes).ok();
         let id = |from: usize| body[from..from + 16].try_into().map(u128::from_be_bytes).ok();

@@ -24,7 +24,6 @@ const TERMS: [&str; 5] = [
 ];
 
 /// The PDF; `None` if the code is too long for a symbol.
-#[must_use]
 pub fn draw(printed: &Printed<'_>) -> Option<Vec<u8>> {
     let symbol = Symbol::of(printed.code)?;
     let mut page = Page { content: Content::new(), exact: true };

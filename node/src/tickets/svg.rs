@@ -9,7 +9,6 @@ use super::qr::Symbol;
 pub const QUIET: usize = 4;
 
 /// The SVG; `None` if the code is too long for a symbol.
-#[must_use]
 pub fn draw(printed: &Printed<'_>) -> Option<String> {
     let symbol = Symbol::of(printed.code)?;
     let side = symbol.width + 2 * QUIET;

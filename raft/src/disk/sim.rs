@@ -68,13 +68,11 @@ enum NameOp {
 
 impl SimDisk {
     /// An empty disk without faults and of unlimited size.
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
     /// An independent copy of everything, pending operations and faults included.
-    #[must_use]
     pub fn fork(&self) -> Self {
         Self { state: Arc::new(Mutex::new(self.state.lock().clone())) }
     }
@@ -135,7 +133,6 @@ impl SimDisk {
     }
 
     /// Whether the disk is down, for example after it reached the operation given to `crash_at`.
-    #[must_use]
     pub fn is_down(&self) -> bool {
         self.state.lock().down
     }
@@ -157,25 +154,21 @@ impl SimDisk {
     }
 
     /// Bytes of file content.
-    #[must_use]
     pub fn used(&self) -> u64 {
         self.state.lock().used()
     }
 
     /// Number of modifying operations so far.
-    #[must_use]
     pub fn operations(&self) -> u64 {
         self.state.lock().operations
     }
 
     /// Number of file syncs so far, failed ones included.
-    #[must_use]
     pub fn syncs(&self) -> u64 {
         self.state.lock().syncs
     }
 
     /// Flips the bits of `mask` in one byte of a file, durably and in the page cache. False if there is no such byte.
-    #[must_use]
     pub fn flip(&self, path: &Path, offset: u64, mask: u8) -> bool {
         let mut state = self.state.lock();
         let Some(file) = state.names.get(path).copied().and_then(|id| state.files.get_mut(&id)) else { return false };
@@ -190,7 +183,6 @@ impl SimDisk {
     }
 
     /// The current content of a file, synced or not.
-    #[must_use]
     pub fn content(&self, path: &Path) -> Option<Vec<u8>> {
         let state = self.state.lock();
         state.names.get(path).and_then(|id| state.files.get(id)).map(|file| file.live.clone())

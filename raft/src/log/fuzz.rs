@@ -6,7 +6,6 @@ use super::format::{FrameBuilder, FrameKind, GroupCheckpoint, HEADER, Header, Re
 use super::types::{Entry, EntryId, Vote};
 
 /// Whether these bytes are a valid frame.
-#[must_use]
 pub fn frame(bytes: &[u8]) -> bool {
     let Some(header) = Header::decode(bytes) else { return false };
     assert!(header.frame_bytes() >= HEADER as u64);
@@ -15,7 +14,6 @@ pub fn frame(bytes: &[u8]) -> bool {
 }
 
 /// Whether these bytes are valid records. They are fuzzed without the checksum, which an attacker could compute.
-#[must_use]
 pub fn records(body: &[u8]) -> bool {
     let Some(found) = read_records(body) else { return false };
     for record in found {
@@ -32,7 +30,6 @@ pub fn records(body: &[u8]) -> bool {
 }
 
 /// A valid frame, and its body.
-#[must_use]
 pub fn frame_seed() -> (Vec<u8>, Vec<u8>) {
     let entries: Vec<Entry> =
         (7..10).map(|index| Entry { id: EntryId { term: 3, node: 2, index }, payload: Bytes::from(vec![1; index as usize]) }).collect();

@@ -179,45 +179,38 @@ impl Log {
     }
 
     /// The handle of a group, which need not exist yet.
-    #[must_use]
     pub fn group(&self, group: u32) -> GroupLog {
         GroupLog { handle: Arc::clone(&self.handle), cell: self.handle.shared.cell(group) }
     }
 
     /// Groups that have a vote, entries, a purge mark or a committed index, sorted.
-    #[must_use]
     pub fn groups(&self) -> Vec<u32> {
         self.handle.shared.groups()
     }
 
     /// Counters and sizes.
-    #[must_use]
     pub fn stats(&self) -> LogStats {
         self.handle.shared.stats()
     }
 
     /// False while the disk is too full or stalled, the queue is too long, or the log has stopped. Refuse proposals then, before they reach
     /// consensus.
-    #[must_use]
     pub fn writable(&self) -> bool {
         self.handle.shared.writable()
     }
 
     /// Whether the disk is too full for new entries.
-    #[must_use]
     pub fn is_full(&self) -> bool {
         self.handle.shared.is_full()
     }
 
     /// Free bytes on the disk, as of the last check.
-    #[must_use]
     pub fn free_bytes(&self) -> u64 {
         self.handle.shared.stats.free_bytes.load(Relaxed)
     }
 
     /// Groups whose entries pin the oldest segment while the log is larger than `LogOptions::reclaim_bytes`. They should take a snapshot
     /// and purge. Sorted.
-    #[must_use]
     pub fn pinning_groups(&self) -> Vec<u32> {
         self.handle.shared.pinning.lock().clone()
     }
@@ -252,13 +245,11 @@ impl Log {
 
 impl GroupLog {
     /// The number of this group.
-    #[must_use]
     pub fn id(&self) -> u32 {
         self.cell.group
     }
 
     /// The state of the group: entries, purge mark and committed index as of the last call, and the last durable vote.
-    #[must_use]
     pub fn state(&self) -> GroupState {
         self.cell.memory.lock().state()
     }

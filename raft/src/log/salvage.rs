@@ -67,19 +67,16 @@ impl Salvage {
     }
 
     /// Number of frames with a valid header and a damaged body.
-    #[must_use]
     pub fn bad_frames(&self) -> u64 {
         self.bad_frames
     }
 
     /// Term and node of the leader that created the entry at this index, if there is one.
-    #[must_use]
     pub fn leader(&self, group: u32, index: u64) -> Option<(u64, u64)> {
         self.groups.get(&group)?.get(&index).map(|place| (place.term, place.node))
     }
 
     /// Index of the last entry of a group, valid or removed; 0 without any.
-    #[must_use]
     pub fn last(&self, group: u32) -> u64 {
         self.groups.get(&group).and_then(|known| known.keys().next_back().copied()).unwrap_or(0)
     }

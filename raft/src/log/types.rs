@@ -97,7 +97,6 @@ pub struct LogOptions {
 
 impl LogOptions {
     /// The defaults, for a log in `dir`.
-    #[must_use]
     pub fn new(dir: impl Into<PathBuf>) -> Self {
         Self {
             dir: dir.into(),

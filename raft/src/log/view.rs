@@ -34,7 +34,6 @@ impl LogView {
     }
 
     /// The state of a group; empty if the log does not know the group.
-    #[must_use]
     pub fn state(&self, group: u32) -> GroupState {
         let Some(known) = self.groups.get(&group) else { return GroupState::default() };
         GroupState { vote: known.vote, purged: known.purged, last: known.last(), committed: known.committed }

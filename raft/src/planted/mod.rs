@@ -15,7 +15,6 @@ use disk::PlantedDisk;
 use peers::PlantedPeers;
 
 /// Whether this process was told to have this bug.
-#[must_use]
 pub fn has(bug: &str) -> bool {
     static BUGS: LazyLock<Vec<String>> = LazyLock::new(|| {
         let bugs = std::env::var("BOXOFFICE_PLANTED").unwrap_or_default();

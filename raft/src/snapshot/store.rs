@@ -105,9 +105,6 @@ impl Arriving {
 }
 
 /// The intact snapshots of a group, the oldest first, for read-only access. Damaged ones are skipped.
-///
-/// # Errors
-/// Any I/O error.
 pub fn look(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, group: GroupId) -> io::Result<Vec<Snapshot>> {
     if !disk.exists(dir) {
         return Ok(Vec::new());

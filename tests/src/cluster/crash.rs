@@ -8,16 +8,12 @@ use super::{Cluster, lock};
 
 impl Cluster {
     /// Arms a crash point. Only the next node that reaches it crashes there.
-    ///
-    /// # Errors
-    /// When the file cannot be written.
     pub fn arm(&self, point: &str) -> anyhow::Result<()> {
         ensure!(self.options.can_be_armed, "crash points are not enabled for this cluster");
         Ok(fs::write(self.folder.join("crash"), point)?)
     }
 
     /// Whether a node has exited by itself. It no longer counts as running then.
-    #[must_use]
     pub fn has_died(&self, node: u64) -> bool {
         let mut child = lock(&self.node(node).child);
         let died = child.as_mut().is_some_and(|running| matches!(running.try_wait(), Ok(Some(_))));

@@ -33,7 +33,6 @@ impl Cluster {
     }
 
     /// All e-mails to an address, newest first.
-    #[must_use]
     pub fn emails_to(&self, address: &str) -> Vec<String> {
         let line = format!("To: {address}\r\n");
         let mut names: Vec<PathBuf> =

@@ -19,9 +19,6 @@ use crate::{binary, certificates};
 impl Cluster {
     /// Prepares a new node, except for its invitation: a folder, ports, a certificate, and a configuration like that of node 1. Returns its
     /// number, which is the next one.
-    ///
-    /// # Errors
-    /// When files cannot be written.
     pub fn make_room(&mut self) -> anyhow::Result<u64> {
         let node = self.options.nodes + 1;
         let text = fs::read_to_string(self.config(1))?;
@@ -48,15 +45,11 @@ impl Cluster {
     }
 
     /// The data directory of a prepared node.
-    #[must_use]
     pub fn data_dir(&self, node: u64) -> PathBuf {
         self.node(node).folder.join("data")
     }
 
     /// Invites, joins and starts a new node. Returns its number.
-    ///
-    /// # Errors
-    /// When a step fails.
     pub fn add_node(&mut self) -> anyhow::Result<u64> {
         let node = self.make_room()?;
         let invited = self.json(&["cluster", "add", "--peer", &self.peer_address(node), "--http", &self.url(node), "-o", "json"])?;
@@ -83,7 +76,6 @@ impl Cluster {
     ///
     /// # Panics
     /// When the program cannot be started.
-    #[must_use]
     pub fn command(&self, words: &[&str]) -> Output {
         let running: Vec<String> = (1..=self.options.nodes).filter(|node| self.pid(*node).is_some()).map(|node| self.url(node)).collect();
         Command::new(binary::boxoffice())

@@ -25,7 +25,6 @@ pub struct Mutator {
 
 impl Mutator {
     /// A generator with this number as its seed.
-    #[must_use]
     pub fn new(number: u64) -> Self {
         Self { state: number.wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1 }
     }
@@ -42,7 +41,6 @@ impl Mutator {
     }
 
     /// An input with up to five changes to one of the seeds.
-    #[must_use]
     pub fn input(&mut self, seeds: &[Vec<u8>]) -> Vec<u8> {
         let place = self.below(seeds.len());
         let mut bytes = seeds.get(place).cloned().unwrap_or_default();

@@ -10,9 +10,6 @@ use super::{TARGETS, Target};
 use crate::binary;
 
 /// The seeds of all targets, by name.
-///
-/// # Errors
-/// When a file cannot be read.
 pub fn real() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
     let mut all: BTreeMap<&'static str, Vec<Vec<u8>>> = BTreeMap::new();
     let mut add = |name: &'static str, bytes: Vec<u8>| all.entry(name).or_default().push(bytes);

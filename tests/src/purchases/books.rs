@@ -44,7 +44,6 @@ pub struct Money {
 }
 
 impl Money {
-    #[must_use]
     pub fn json(&self) -> Value {
         json!({
             "paid": self.paid, "confirmed": self.confirmed, "failed": self.failed, "cancelled": self.cancelled, "voided": self.voided,

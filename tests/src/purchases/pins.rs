@@ -46,7 +46,6 @@ impl Pins {
         pins
     }
 
-    #[must_use]
     pub fn json(&self) -> Value {
         let one = |times: &[u64]| {
             let at = |per_thousand: usize| times.get(times.len() * per_thousand / 1000).or(times.last());

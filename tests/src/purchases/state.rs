@@ -43,9 +43,6 @@ impl Journal {
 
 impl State {
     /// Reads the state in a folder, or starts a new one.
-    ///
-    /// # Errors
-    /// When the state cannot be read.
     pub fn open(folder: &Path) -> anyhow::Result<Self> {
         fs::create_dir_all(folder)?;
         let begun = Self { folder: folder.to_owned(), ..Self::default() };
@@ -57,7 +54,6 @@ impl State {
     }
 
     /// Whether the campaign has started.
-    #[must_use]
     pub fn is_begun(&self) -> bool {
         !self.events.is_empty()
     }

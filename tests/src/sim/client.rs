@@ -46,7 +46,6 @@ pub struct Client {
 }
 
 /// The context of a call.
-#[must_use]
 pub fn context(rng: &Rng, freshness: Freshness) -> Context {
     Context {
         deadline: Instant::now() + Duration::from_millis(rng.range(800, 5000)),
@@ -58,14 +57,12 @@ pub fn context(rng: &Rng, freshness: Freshness) -> Context {
 }
 
 /// A request with a new key.
-#[must_use]
 pub fn fresh_request(rng: &Rng) -> Request {
     Request { id: RequestId(u128::from(rng.next()) << 64 | u128::from(rng.next())), fingerprint: 1 }
 }
 
 impl Client {
     /// Creates the client with this number.
-    #[must_use]
     pub fn new(
         world: Arc<World>,
         history: Arc<History>,

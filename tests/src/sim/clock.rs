@@ -24,7 +24,6 @@ pub struct Clock {
 
 impl Clock {
     /// A clock that has only the shared offset.
-    #[must_use]
     pub fn new(origin: Instant, common_us: i64) -> Self {
         Self { origin, common_us: AtomicI64::new(common_us), ahead_us: AtomicI64::new(0), drift_us: AtomicI64::new(0) }
     }

@@ -96,25 +96,21 @@ struct Inner {
 }
 
 impl History {
-    #[must_use]
     pub fn new(trace: Trace) -> Self {
         Self { trace, inner: Mutex::default() }
     }
 
     /// The number of acknowledged writes.
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.inner.lock().count
     }
 
     /// All acknowledged holds.
-    #[must_use]
     pub fn holds(&self) -> Vec<Held> {
         self.inner.lock().holds.values().cloned().collect()
     }
 
     /// The holds of a user that are neither released nor paid.
-    #[must_use]
     pub fn open_holds(&self, user: UserId) -> Vec<Held> {
         let inner = self.inner.lock();
         let open = |held: &&Held| held.info.user == user && held.release_us.is_none() && held.bought.is_none();
@@ -122,7 +118,6 @@ impl History {
     }
 
     /// The highest acknowledged index of a group.
-    #[must_use]
     pub fn acknowledged(&self, group: u32) -> u64 {
         self.inner.lock().acknowledged.get(&group).copied().unwrap_or(0)
     }
@@ -144,7 +139,6 @@ impl History {
     }
 
     /// Takes the writes with an unknown outcome. The caller must resolve them.
-    #[must_use]
     pub fn take_open(&self) -> Vec<Intent> {
         std::mem::take(&mut self.inner.lock().open)
     }

@@ -72,7 +72,6 @@ pub struct Nemesis {
 
 impl Nemesis {
     /// Creates a nemesis that has not started yet.
-    #[must_use]
     pub fn new(world: Arc<World>, failed: UnboundedReceiver<(u64, u64)>) -> Self {
         let rng = Rng::new(world.options.seed, "nemesis");
         Self {
@@ -90,7 +89,6 @@ impl Nemesis {
     }
 
     /// The number of faults so far.
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.count
     }

@@ -36,7 +36,6 @@ struct State {
 
 impl Net {
     /// A network without partitions.
-    #[must_use]
     pub fn new(rng: Rng, trace: Trace, loss: u64, repeat: u64, delay_us: (u64, u64)) -> Self {
         let (nodes, lives, cut) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
         let state = Mutex::new(State { nodes, lives, cut, loss, repeat, delay_us });
@@ -53,7 +52,6 @@ impl Net {
     }
 
     /// The connection of a node to the network, in this life.
-    #[must_use]
     pub fn port(&self, node: u64, life: u64) -> Arc<dyn Peers> {
         Arc::new(Port { net: self.clone(), node, life })
     }

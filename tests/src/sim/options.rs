@@ -66,7 +66,6 @@ pub struct Options {
 
 impl Options {
     /// The parameters for a seed.
-    #[must_use]
     pub fn draw(seed: u64, secs: u64) -> Self {
         let rng = Rng::new(seed, "options");
         // Holds are valid for at least two minutes. Some runs are long and slow enough to include their expiry.

@@ -34,7 +34,6 @@ pub struct Payment {
 
 impl Payment {
     /// The total of all refunds, in minor units.
-    #[must_use]
     pub fn refunded(&self) -> u64 {
         self.refunds.values().sum()
     }
@@ -58,7 +57,6 @@ pub struct Provider {
 
 impl Provider {
     /// A provider with these rates per thousand: calls without a response, and declined payments.
-    #[must_use]
     pub fn new(rng: Rng, unanswered: u64, declined: u64) -> Self {
         Self { rng, unanswered: Mutex::new(unanswered), declined, books: Mutex::default() }
     }
@@ -68,7 +66,6 @@ impl Provider {
         *self.unanswered.lock() = 0;
     }
 
-    #[must_use]
     pub fn books(&self) -> Vec<Payment> {
         self.books.lock().values().cloned().collect()
     }

@@ -43,7 +43,6 @@ pub struct People {
 
 impl People {
     /// The people for whom this account will buy.
-    #[must_use]
     pub fn new(queue: Arc<Queue>, user: UserId) -> Self {
         Self { queue, user, waiting: Vec::new(), inside: None }
     }

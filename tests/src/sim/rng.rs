@@ -10,7 +10,6 @@ pub struct Rng(Arc<Mutex<u64>>);
 
 impl Rng {
     /// An independent generator for each `seed` and `purpose`, so that additional draws for one purpose do not change the others.
-    #[must_use]
     pub fn new(seed: u64, purpose: &str) -> Self {
         let mut state = seed;
         for byte in purpose.bytes() {

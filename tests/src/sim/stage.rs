@@ -21,7 +21,6 @@ use super::rng::Rng;
 use super::world::World;
 
 /// The coordinator of the events.
-#[must_use]
 pub fn coordinator() -> Caller {
     Caller { user: UserId::new(BEGIN_US / 1000, Slot::new(1), 1), role: Role::Coordinator }
 }

@@ -32,7 +32,6 @@ const KEPT: usize = 40;
 
 impl Trace {
     /// Starts a trace.
-    #[must_use]
     pub fn new(verbose: bool) -> Self {
         let inner =
             Inner { origin: Instant::now(), hash: 0xcbf2_9ce4_8422_2325, events: 0, verbose, violations: Vec::new(), last: Vec::new() };
@@ -40,7 +39,6 @@ impl Trace {
     }
 
     /// Simulated microseconds since the start.
-    #[must_use]
     pub fn now_us(&self) -> u64 {
         u64::try_from(self.0.lock().origin.elapsed().as_micros()).unwrap_or(u64::MAX)
     }
@@ -78,26 +76,22 @@ impl Trace {
     }
 
     /// All violations, in order.
-    #[must_use]
     pub fn violations(&self) -> Vec<Violation> {
         self.0.lock().violations.clone()
     }
 
     /// Whether there is a violation.
-    #[must_use]
     pub fn is_broken(&self) -> bool {
         !self.0.lock().violations.is_empty()
     }
 
     /// The hash so far, and the number of events in it.
-    #[must_use]
     pub fn hash(&self) -> (u64, u64) {
         let inner = self.0.lock();
         (inner.hash, inner.events)
     }
 
     /// The last lines of text.
-    #[must_use]
     pub fn last(&self) -> Vec<String> {
         self.0.lock().last.clone()
     }

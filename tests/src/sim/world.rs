@@ -93,7 +93,6 @@ impl World {
     }
 
     /// The number of groups of each kind.
-    #[must_use]
     pub fn counts(&self) -> GroupCounts {
         self.configs[&1].groups
     }
@@ -102,19 +101,16 @@ impl World {
         self.counts().all()
     }
 
-    #[must_use]
     pub fn event_group(&self, event: boxoffice_ledger::ids::EventId) -> GroupId {
         self.counts().of_event_slot(event.slot().number())
     }
 
     /// The running nodes.
-    #[must_use]
     pub fn up(&self) -> Vec<u64> {
         self.live.lock().keys().copied().collect()
     }
 
     /// Whether a node still runs in this life.
-    #[must_use]
     pub fn is_in_life(&self, node: u64, life: u64) -> bool {
         self.live.lock().get(&node).is_some_and(|live| live.life == life)
     }
@@ -142,9 +138,6 @@ impl World {
     }
 
     /// Starts a node, and checks that it has everything that it had reported as durable.
-    ///
-    /// # Errors
-    /// When it does not start.
     pub async fn start(&self, node: u64) -> anyhow::Result<()> {
         let life = self.net.begin_life(node);
         let rng = Rng::new(self.options.seed ^ life << 32, &format!("node {node}"));
@@ -197,7 +190,6 @@ impl World {
     }
 
     /// The state that a running node reports as durable, for each group.
-    #[must_use]
     pub fn durable(&self, node: u64) -> Vec<Durable> {
         self.look(node, |live| live.raft().groups().iter().map(|group| group.durable()).collect()).unwrap_or_default()
     }

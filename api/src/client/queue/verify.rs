@@ -49,7 +49,6 @@ pub struct OwnPlace {
 impl QueueRecord {
     /// Recomputes the list's tree, the draw and everyone's position, and compares them with what was published and with the people who
     /// entered. Also finds the places of the person `own`. For ten million people, it uses 240 MB and takes some seconds, on all cores.
-    #[must_use]
     pub fn verify(mut self, own: Option<PersonId>) -> QueueAudit {
         let mut audit = QueueAudit::default();
         self.check_list(&mut audit);

@@ -30,7 +30,6 @@ pub struct Check {
 }
 
 impl Check {
-    #[must_use]
     pub fn new(name: &'static str, rule: &'static str) -> Self {
         Self { name, rule, checked: 0, violated: 0, violations: Vec::new(), unchecked: None }
     }
@@ -47,13 +46,11 @@ impl Check {
     }
 
     /// Whether there was no violation, and nothing was left out.
-    #[must_use]
     pub fn is_passed(&self) -> bool {
         self.violated == 0 && self.unchecked.is_none()
     }
 
     /// The result in one word.
-    #[must_use]
     pub fn verdict(&self) -> &'static str {
         match (self.violated, &self.unchecked) {
             (0, None) => "passed",
@@ -62,7 +59,6 @@ impl Check {
         }
     }
 
-    #[must_use]
     pub fn json(&self) -> Value {
         json!({
             "name": self.name, "rule": self.rule, "checked": self.checked, "violated": self.violated, "violations": self.violations,
@@ -81,7 +77,6 @@ pub struct Arrival {
 
 impl Arrival {
     /// Between these times, the person sent the request and got this number.
-    #[must_use]
     pub fn new(number: u32, begun: Duration, ended: Duration) -> Self {
         let ms = |time: Duration| u32::try_from(time.as_millis()).unwrap_or(u32::MAX);
         Self { number, begun_ms: ms(begun), ended_ms: ms(ended).saturating_add(1) }

@@ -51,7 +51,6 @@ pub struct Crowd {
 }
 
 impl Crowd {
-    #[must_use]
     pub fn new(cluster: &Rc<Cluster>, event: EventId, people: u32, speed: f64, seed: u64) -> Self {
         Self {
             people: People::new(event, cluster.passes(), people),
@@ -72,13 +71,11 @@ impl Crowd {
     }
 
     /// The time since the crowd gathered.
-    #[must_use]
     pub fn elapsed(&self) -> Duration {
         self.began.elapsed()
     }
 
     /// Whether nobody can buy any more.
-    #[must_use]
     pub fn is_over(&self) -> bool {
         self.is_closed.get() || self.situation.borrow().is_sold_out()
     }
@@ -107,7 +104,6 @@ impl Crowd {
 }
 
 /// A response in a few words.
-#[must_use]
 pub fn told(what: &str, reply: &Reply<'_>) -> String {
     format!("{what}: {} {}", reply.status, text_field(reply.body, "code").unwrap_or_default())
 }
@@ -144,9 +140,6 @@ async fn all<Work: Future<Output = ()> + 'static>(clients: usize, work: impl Fn(
 }
 
 /// Lets people join the queue, each as soon as a connection is free. After `until`, nobody else joins.
-///
-/// # Errors
-/// When a task panics.
 pub async fn join(crowd: &Rc<Crowd>, people: Range<u32>, connections: usize, until: Option<Instant>) -> anyhow::Result<()> {
     let turns = Turns::new(people, until);
     all(connections, || join_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await
@@ -182,9 +175,6 @@ fn read_place(reply: Reply<'_>) -> Result<Place, String> {
 
 /// Lets everyone ask for the state of the queue once, each as soon as a connection is free. Then as many as there are connections ask again
 /// and again until the sale is over.
-///
-/// # Errors
-/// When a task panics.
 pub async fn poll(crowd: &Rc<Crowd>, connections: usize) -> anyhow::Result<()> {
     let turns = Turns::new(0..crowd.people.count(), None);
     all(connections, || poll_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await

@@ -54,9 +54,6 @@ async fn pages(client: &Api, path: &str, mut each: impl FnMut(&Value) -> anyhow:
 }
 
 /// Everyone who entered, in order.
-///
-/// # Errors
-/// When a response is not as documented.
 pub async fn entries(staff: &Api, event: EventId) -> anyhow::Result<Vec<Entry>> {
     let mut entries = Vec::new();
     let read = |item: &Value| {
@@ -73,9 +70,6 @@ pub async fn entries(staff: &Api, event: EventId) -> anyhow::Result<Vec<Entry>> 
 }
 
 /// All valid tickets.
-///
-/// # Errors
-/// When a response is not as documented.
 pub async fn tickets(staff: &Api, event: EventId) -> anyhow::Result<Vec<Ticket>> {
     let mut tickets = Vec::new();
     let read = |item: &Value| {
@@ -92,9 +86,6 @@ pub async fn tickets(staff: &Api, event: EventId) -> anyhow::Result<Vec<Ticket>>
 }
 
 /// The sold seats that each node shows.
-///
-/// # Errors
-/// When a response is not as documented.
 pub async fn maps(nodes: &mut [Client], event: EventId, seats: u32) -> anyhow::Result<Vec<(String, BTreeSet<u32>)>> {
     let mut maps = Vec::new();
     for (number, node) in nodes.iter_mut().enumerate() {

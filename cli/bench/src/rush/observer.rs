@@ -39,7 +39,6 @@ pub struct Situation {
 
 impl Situation {
     /// Whether every seat is sold.
-    #[must_use]
     pub fn is_sold_out(&self) -> bool {
         self.sold > 0 && self.available + self.held == 0
     }
@@ -54,7 +53,6 @@ pub struct Observer {
 
 impl Observer {
     /// `staff` acts for the event's coordinator.
-    #[must_use]
     pub fn new(staff: &Client) -> Rc<Self> {
         Rc::new(Self { staff: staff.clone(), seen: RefCell::default() })
     }
@@ -84,7 +82,6 @@ impl Observer {
 }
 
 /// Reads a number of 16 hexadecimal digits.
-#[must_use]
 pub fn hexadecimal(value: &Value) -> Option<u64> {
     u64::from_str_radix(value.as_str()?, 16).ok()
 }
@@ -100,7 +97,6 @@ pub struct Usage {
 
 impl Usage {
     /// What was used since an earlier reading, and how much the memory has grown.
-    #[must_use]
     pub fn since(self, earlier: Self) -> Self {
         Self {
             cpu_us: self.cpu_us.saturating_sub(earlier.cpu_us),
@@ -145,7 +141,6 @@ impl Nodes {
     }
 
     /// One client for each node.
-    #[must_use]
     pub fn clients(&self) -> &[Client] {
         &self.clients
     }
@@ -171,7 +166,6 @@ impl Nodes {
         }
     }
 
-    #[must_use]
     pub fn states(&self) -> Vec<NodeState> {
         self.states.borrow().clone()
     }
@@ -202,7 +196,6 @@ impl Nodes {
     }
 
     /// The number of the node that leads a group, as the nodes knew last.
-    #[must_use]
     pub fn leader(&self, group: u32) -> Option<u64> {
         let states = self.states.borrow();
         let running = states.iter().filter(|state| state.is_up).filter_map(|state| state.status.as_ref());

@@ -33,24 +33,20 @@ pub struct People {
 
 impl People {
     /// This number of people who want to see an event.
-    #[must_use]
     pub fn new(event: EventId, passes: Passes, count: u32) -> Self {
         Self { event, passes, places: vec![Cell::new(NO_PLACE); count as usize] }
     }
 
-    #[must_use]
     pub fn count(&self) -> u32 {
         self.places.len() as u32
     }
 
     /// The id of a person in the join list.
-    #[must_use]
     pub fn id(&self, person: u32) -> PersonId {
         self.passes.person(self.event, Subject::Partner(&format!("fan {person}")))
     }
 
     /// The pass with which a person joins and enters.
-    #[must_use]
     pub fn pass(&self, person: u32) -> String {
         self.passes.issue(self.event, Pass::Other(self.id(person)))
     }
@@ -61,14 +57,12 @@ impl People {
     }
 
     /// What a node told a person; `None` = they got no response.
-    #[must_use]
     pub fn place(&self, person: u32) -> Option<Place> {
         let packed = self.places.get(person as usize)?.get();
         (packed != NO_PLACE).then_some(Place { number: packed & !EARLY, is_early: packed & EARLY != 0 })
     }
 
     /// The people whose turn comes first, at most `most`, in the order of their positions. Takes some seconds for ten million people.
-    #[must_use]
     pub fn first_in_line(&self, draw: &Draw, most: usize) -> Vec<(u64, u32)> {
         let positions = draw.positions();
         let mut first = BinaryHeap::with_capacity(most.min(self.places.len()));
@@ -119,13 +113,11 @@ impl Draw {
     }
 
     /// Computes the positions of people who joined early. `None` = there are none.
-    #[must_use]
     pub fn positions(&self) -> Option<Positions> {
         self.result.as_ref().map(|(secret, _)| Positions::new(&seed(secret, &self.root, self.early, "")))
     }
 
     /// The position of the person with this number in the join list.
-    #[must_use]
     pub fn position(&self, positions: Option<&Positions>, number: u64, id: impl FnOnce() -> PersonId) -> u64 {
         match positions {
             Some(positions) if number < self.early => positions.of(id()),

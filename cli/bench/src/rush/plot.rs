@@ -34,7 +34,6 @@ pub struct Plot<'a> {
 
 impl Plot<'_> {
     /// The chart with its title and legend, as HTML.
-    #[must_use]
     pub fn html(&self) -> String {
         let points = || self.lines.iter().flat_map(|line| &line.points);
         let end = points().map(|point| point.0).chain(self.marks.iter().map(|mark| mark.at)).fold(1.0, f64::max);
@@ -80,7 +79,6 @@ fn short(value: f64) -> String {
 }
 
 /// A number with separators between thousands.
-#[must_use]
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() + digits.len() / 3);
@@ -94,7 +92,6 @@ pub fn grouped(number: u64) -> String {
 }
 
 /// A text for HTML.
-#[must_use]
 pub fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

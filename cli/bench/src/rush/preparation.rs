@@ -69,9 +69,6 @@ impl Sale {
 }
 
 /// Lets people join the queue of another event for a moment. Returns how many joined per second.
-///
-/// # Errors
-/// When a call fails.
 pub async fn rehearse(cluster: &Rc<Cluster>, staff: &mut Client, sale: &Sale, connections: usize) -> anyhow::Result<f64> {
     let length = Duration::from_secs((sale.people / 1_000_000).clamp(REHEARSAL_S.0, REHEARSAL_S.1).into());
     let sale = Sale { seats: 1, people: sale.people.min(REHEARSAL_PEOPLE), ..*sale };
@@ -84,9 +81,6 @@ pub async fn rehearse(cluster: &Rc<Cluster>, staff: &mut Client, sale: &Sale, co
 }
 
 /// Puts an event on sale that costs money.
-///
-/// # Errors
-/// When a call fails.
 pub async fn put_on_sale(staff: &mut Client, sale: &Sale) -> anyhow::Result<EventId> {
     let (real, least) = HOLD_S;
     let more = json!({"hold_ttl_s": (real / sale.speed).max(least) as u64});
@@ -97,9 +91,6 @@ pub async fn put_on_sale(staff: &mut Client, sale: &Sale) -> anyhow::Result<Even
 }
 
 /// Gives an event a queue. Returns the commitment to the secret of its draw.
-///
-/// # Errors
-/// When a call fails.
 pub async fn open_queue(staff: &mut Client, event: EventId, sale: &Sale, rate: f64) -> anyhow::Result<Hash> {
     let queue = staff.post(&format!("/event/{event}/queue/create"), &sale.terms(rate)).await?;
     queue["commitment"].as_str().and_then(|text| text.parse::<Hash>().ok()).context("the queue has no commitment")

@@ -50,7 +50,6 @@ pub struct Outcome {
 
 impl Outcome {
     /// The result of a crowd. `joining` has what each node used while people joined early.
-    #[must_use]
     pub fn new(
         crowd: &Crowd,
         sale: &Sale,
@@ -81,7 +80,6 @@ impl Outcome {
     }
 
     /// 0 only if every check passed.
-    #[must_use]
     pub fn exit_code(&self) -> ExitCode {
         if self.checks.iter().all(Check::is_passed) {
             return ExitCode::SUCCESS;
@@ -117,7 +115,6 @@ impl Outcome {
         facts
     }
 
-    #[must_use]
     pub fn table(&self) -> String {
         let mut text = String::new();
         for (name, value) in self.facts() {
@@ -136,7 +133,6 @@ impl Outcome {
         text
     }
 
-    #[must_use]
     pub fn json(&self) -> Value {
         let figures = Kind::ALL.into_iter().zip(self.figures).map(|(kind, figures)| {
             let Figures { count, p50_us, p99_us, max_us } = figures;
@@ -165,7 +161,6 @@ impl Outcome {
     }
 
     /// A page that needs no other file. `command` is the one that produced it.
-    #[must_use]
     pub fn html(&self, command: &str) -> String {
         let is_right = self.checks.iter().all(Check::is_passed);
         let title = format!("{} people, {} seats", grouped(self.sale.people.into()), grouped(self.sale.seats.into()));

@@ -20,7 +20,6 @@ pub struct Screen {
 
 impl Screen {
     /// The view of a sale of this number of seats.
-    #[must_use]
     pub fn new(seats: u32) -> Self {
         Self { is_terminal: std::io::stderr().is_terminal(), seats, lines: Cell::new(0) }
     }
@@ -77,7 +76,6 @@ fn line_of(mark: &Mark) -> String {
 }
 
 /// Minutes and seconds.
-#[must_use]
 pub fn clock(seconds: f64) -> String {
     let seconds = seconds as u64;
     format!("{:02}:{:02}", seconds / 60, seconds % 60)

@@ -24,7 +24,6 @@ impl Kind {
     /// In the order in which a person sends them.
     pub const ALL: [Self; 5] = [Self::Join, Self::Poll, Self::Enter, Self::Hold, Self::Pay];
 
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Join => "join",
@@ -87,7 +86,6 @@ impl Tally {
     }
 
     /// The number of requests that were answered.
-    #[must_use]
     pub fn count(&self, kind: Kind) -> u64 {
         self.whole.borrow()[kind as usize].len() + self.recent.borrow()[kind as usize].len()
     }
@@ -98,7 +96,6 @@ impl Tally {
     }
 
     /// The unexpected responses, with their numbers.
-    #[must_use]
     pub fn all_wrong(&self) -> BTreeMap<String, u64> {
         self.wrong.borrow().clone()
     }
@@ -115,7 +112,6 @@ impl Tally {
     }
 
     /// The figures of each kind up to the last call of [`Tally::end_second`].
-    #[must_use]
     pub fn figures(&self) -> [Figures; KINDS] {
         let whole = self.whole.borrow();
         from_fn(|kind| Figures::of(&whole[kind]))

@@ -48,7 +48,6 @@ pub struct Timeline {
 
 impl Timeline {
     /// Starts now.
-    #[must_use]
     pub fn new(screen: Screen) -> Rc<Self> {
         Rc::new(Self { began: Instant::now(), screen, seconds: RefCell::default(), marks: RefCell::default() })
     }
@@ -85,7 +84,6 @@ impl Timeline {
     }
 
     /// The seconds and marks up to now.
-    #[must_use]
     pub fn course(&self) -> (Vec<Second>, Vec<Mark>) {
         (self.seconds.borrow().clone(), self.marks.borrow().clone())
     }

@@ -63,7 +63,6 @@ fn step(currency: Currency) -> u64 {
 }
 
 /// The totals that Stripe charges in a currency; `None` = it does not charge in this currency.
-#[must_use]
 pub fn payable(currency: Currency) -> Option<Payable> {
     let code = currency.code();
     CHARGED.binary_search(&code).ok()?;
@@ -85,14 +84,12 @@ fn stripe_units(money: Money) -> u64 {
 }
 
 /// Converts an amount in Stripe's unit to minor units of ISO 4217.
-#[must_use]
 pub fn minor_units(currency: Currency, amount: u64) -> u64 {
     let (worth, of) = unit(currency);
     amount.saturating_mul(worth) / of
 }
 
 /// Whether Stripe accepts the decimals of an amount in its unit: 500 for 5 ISK, but not 550.
-#[must_use]
 pub fn has_valid_decimals(currency: Currency, amount: u64) -> bool {
     stripe_units(Money { amount: minor_units(currency, amount), currency }) == amount
 }

@@ -11,7 +11,6 @@ use crate::payment::{Listed, NoAnswer, Origin, RefundStanding, Standing};
 const REFERENCE_MAX: usize = 255;
 
 /// Whether a text can be an id of the provider. Such a text is safe as part of a URL path.
-#[must_use]
 pub fn is_reference(text: &str) -> bool {
     (1..=REFERENCE_MAX).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
@@ -25,7 +24,6 @@ pub fn id(object: &Value) -> Result<&str, NoAnswer> {
 }
 
 /// The state of a payment intent; `None` for a status that this version does not know.
-#[must_use]
 pub fn standing(intent: &Value) -> Option<Standing> {
     let amount = |value: &Value| amounts::read(intent, value).ok();
     Some(match intent["status"].as_str()? {
@@ -60,7 +58,6 @@ pub fn listed(origin: Origin, intent: &Value) -> Result<Listed, NoAnswer> {
 }
 
 /// The state of a refund.
-#[must_use]
 pub fn refund_standing(refund: &Value) -> RefundStanding {
     match refund["status"].as_str() {
         Some("succeeded") => RefundStanding::Done,
@@ -73,7 +70,6 @@ pub fn refund_standing(refund: &Value) -> RefundStanding {
 
 impl Origin {
     /// Reads the metadata of an intent or a refund; `None` when boxoffice did not create it.
-    #[must_use]
     pub fn of_metadata(metadata: &Value) -> Option<Self> {
         let text = |name: &str| metadata[name].as_str();
         Some(Self {

@@ -25,7 +25,6 @@ pub struct Job {
 }
 
 /// An outcome as the line that a child prints for its parent.
-#[must_use]
 pub fn line_of(outcome: &Outcome) -> String {
     let violations: Vec<Value> =
         outcome.violations.iter().map(|one| json!({"name": one.name, "detail": one.detail, "at_ms": one.at_ms})).collect();
@@ -98,9 +97,6 @@ fn read(line: &Value) -> Option<Report> {
 
 /// Runs all seeds, `at_once` at a time. Every `twice_every`-th one runs twice, and the hashes must be equal (0 = none). Passes each report
 /// to `tell`, which returns whether to continue.
-///
-/// # Errors
-/// When a child process cannot be run.
 pub fn all(
     seeds: std::ops::Range<u64>,
     at_once: usize,

@@ -16,9 +16,6 @@ const STACK_BYTES: usize = 64 << 20;
 static PANICS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 /// Runs a seed.
-///
-/// # Errors
-/// When the simulation cannot be started.
 pub fn simulate(options: Options) -> anyhow::Result<Outcome> {
     std::panic::set_hook(Box::new(|panic| {
         let text = format!("{panic}").replace('\n', " ");

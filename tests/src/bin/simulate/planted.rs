@@ -36,9 +36,6 @@ pub const BUGS: [&str; 24] = [
 const SEEDS: u64 = 200;
 
 /// Searches for each bug and prints a table. Returns whether all were found.
-///
-/// # Errors
-/// When a child process cannot be run.
 pub fn find_all(bugs: &[&str], from: u64, secs: u64, at_once: usize) -> anyhow::Result<bool> {
     println!("| bug | seed | found by | simulated seconds | seeds tried |\n|---|---|---|---|---|");
     let mut all_found = true;

@@ -37,7 +37,6 @@ pub struct JoinList<'a> {
 
 impl<'a> JoinList<'a> {
     /// A list of `count` people, of whom `early` take part in the draw.
-    #[must_use]
     pub fn new(people: &'a People, early: u64, count: u64) -> Self {
         let mut joins = Check::new("joins", "everyone who joined is in the join list, at the number they were told, and nobody else is");
         let mut told = vec![NOBODY; usize::try_from(count).unwrap_or(0)];
@@ -85,7 +84,6 @@ impl<'a> JoinList<'a> {
 
     /// Completes the checks of the list and of the draw. `promised` is the commitment that was published before anyone joined, and `root`
     /// the root of the whole list.
-    #[must_use]
     pub fn finish(&self, draw: &Draw, promised: Hash, root: Hash) -> [Check; 2] {
         let mut joins = self.joins.clone();
         let count = self.tree.count();
@@ -118,7 +116,6 @@ impl<'a> JoinList<'a> {
 }
 
 /// Checks everyone who entered. `visits` has everyone who tried.
-#[must_use]
 pub fn admission(list: &JoinList<'_>, draw: &Draw, entries: &[Entry], visits: &[Visit]) -> Check {
     let mut check = Check::new("admission", "everyone who entered was in the join list, with a position below the threshold");
     let positions = draw.positions();
@@ -139,7 +136,6 @@ pub fn admission(list: &JoinList<'_>, draw: &Draw, entries: &[Entry], visits: &[
 }
 
 /// Checks that the threshold never fell: in the records of those who entered, in what a quorum showed during the run, and between the two.
-#[must_use]
 pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[Seen]) -> Check {
     let mut check = Check::new("threshold", "the threshold never fell");
     for pair in entries.windows(2) {
@@ -166,7 +162,6 @@ pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[S
 }
 
 /// Checks the order of people who joined after the draw: anyone who got a number before somebody else asked for one has a lower number.
-#[must_use]
 pub fn order_of_arrival(arrivals: &[Arrival]) -> Check {
     let mut check = Check::new("order of arrival", "late numbers keep the order in which people joined");
     let mut arrivals = arrivals.to_vec();

@@ -24,7 +24,6 @@ pub struct Ticket {
 }
 
 /// Checks that each seat has one ticket, of the buyer who was told so. `maps` has the sold seats that each node shows.
-#[must_use]
 pub fn seats(purchases: &[Purchase], tickets: &[Ticket], maps: &[(String, BTreeSet<u32>)]) -> Check {
     let mut check = Check::new("seats", "no seat was sold twice, every sale has its tickets, and every node shows them");
     let mut owners = BTreeMap::new();
@@ -55,7 +54,6 @@ pub fn seats(purchases: &[Purchase], tickets: &[Ticket], maps: &[(String, BTreeS
 }
 
 /// Checks that the payment provider has taken the price of the tickets for each order, and nothing else. `paid` has the amounts by order.
-#[must_use]
 pub fn payments(paid: &BTreeMap<OrderId, u64>, tickets: &[Ticket], price: u64) -> Check {
     let mut check = Check::new("payments", "no payment without a ticket, and no ticket without a payment");
     let mut due = BTreeMap::<OrderId, u64>::new();
@@ -78,7 +76,6 @@ pub struct Digests {
 }
 
 /// Checks that all nodes have the same state. `missing` has the groups that could not be compared, with the reasons.
-#[must_use]
 pub fn replicas(digests: &[Digests], missing: &[String]) -> Check {
     let mut check = Check::new("replicas", "all nodes have the same digest of each group");
     for Digests { group, index, by_node } in digests {
@@ -90,7 +87,6 @@ pub fn replicas(digests: &[Digests], missing: &[String]) -> Check {
 }
 
 /// Checks that people who wait are cheap. `nodes` has what each node used while they joined.
-#[must_use]
 pub fn costs(people: u64, nodes: &[Usage]) -> Check {
     let mut check = Check::new("costs", "each person who waits needs at most 24 bytes of log, and no record in memory");
     for (node, Usage { log_bytes, memory_bytes, .. }) in nodes.iter().enumerate() {
@@ -106,7 +102,6 @@ pub fn costs(people: u64, nodes: &[Usage]) -> Check {
 }
 
 /// Checks that the sale came to its end. `waiting` is the number of people who wanted seats and had no turn.
-#[must_use]
 pub fn sold_out(seats: u64, sold: u64, waiting: u64) -> Check {
     let mut check = Check::new("sale", "every seat was sold, or everyone had their turn");
     check.expect(sold == seats || waiting == 0, || format!("{sold} of {seats} seats were sold, and {waiting} people still waited"));
@@ -114,7 +109,6 @@ pub fn sold_out(seats: u64, sold: u64, waiting: u64) -> Check {
 }
 
 /// Checks that nodes answered as documented. `wrong` has other responses, with their numbers.
-#[must_use]
 pub fn responses(answered: u64, wrong: &BTreeMap<String, u64>) -> Check {
     let mut check = Check::new("responses", "every request got the response that the API documents");
     for (what, count) in wrong {
