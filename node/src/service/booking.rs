@@ -21,7 +21,7 @@ use super::events::invalid;
 use super::orders::progress;
 use super::{Applied, Service, refused};
 use crate::new_id;
-use crate::overload::{Arrival, Pace};
+use crate::overload::{Arrival, HoldPermit, Pace};
 
 /// Holds per event group that may wait for the log although nothing is left.
 pub const SOLD_OUT_HOLDS_MAX: usize = 256;
@@ -33,26 +33,15 @@ const SHED: Failure = Failure::Overloaded(1_000);
 impl Booking for Service {
     async fn hold(&self, cx: Context, caller: Caller, request: Request, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
         self.must_be_open()?;
-        let sale_round = match input.sale_round {
-            Some(round) => Some(self.round_number(cx, event, round).await?),
-            None => None,
-        };
+        let sale_round = self.round_number(cx, event, input.sale_round).await?;
         if let Some(applied) = self.decided_hold(request, event, &input, sale_round)? {
             return hold_of(applied);
         }
-        let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
-        // People with a queue session have waited already, and admission limits their number. Their pass outlives the session.
-        let is_exempt = input.has_entered && self.has_queue_session(event, caller.user);
-        let in_flight = if is_exempt { None } else { Some(limiter.admit(Arrival::now()).ok_or(SHED)?) };
+        let in_flight = self.shed_if_overloaded(caller, event, &input)?;
         let _permit = self.permit_to_hold(event)?;
-        let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
-        let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
-        let HoldInput { choice, expect_total, promo, .. } = input;
-        let command = SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds };
+        let command = self.hold_command(cx, caller, request, event, input, sale_round).await?;
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        if let Some(Pace { interval, until }) = in_flight.and_then(|in_flight| in_flight.committed(Instant::now())) {
-            self.group(self.event_group(event))?.pace(interval, until.into());
-        }
+        self.pace_batches(event, in_flight)?;
         hold_of(applied)
     }
 
@@ -92,13 +81,49 @@ impl Booking for Service {
 
 impl Service {
     /// The number by which the ledger knows a sale round. Rounds of earlier lives of the cluster are over, like round 0.
-    async fn round_number(&self, cx: Context, event: EventId, round: SaleRound) -> Answer<u64> {
+    async fn round_number(&self, cx: Context, event: EventId, round: Option<SaleRound>) -> Answer<Option<u64>> {
+        let Some(round) = round else { return Ok(None) };
         let group = self.event_group(event);
         // A new node does not know the life of the cluster before it has data.
         if self.seats(event)?.read().event(event).is_none() {
             self.barrier(cx, group).await?;
         }
-        Ok(if round.incarnation == self.group(group)?.incarnation() { round.number } else { 0 })
+        Ok(Some(if round.incarnation == self.group(group)?.incarnation() { round.number } else { 0 }))
+    }
+
+    /// Refuses a hold if its group is overloaded, and otherwise counts it as in flight. `None` for people with a queue session: they have
+    /// waited already, and admission limits their number.
+    fn shed_if_overloaded(&self, caller: Caller, event: EventId, input: &HoldInput) -> Answer<Option<HoldPermit<'_>>> {
+        let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
+        // The pass is not enough, because it outlives the session.
+        if input.has_entered && self.has_queue_session(event, caller.user) {
+            return Ok(None);
+        }
+        limiter.admit(Arrival::now()).map(Some).ok_or(SHED)
+    }
+
+    /// The command for a hold, with a new id and this caller's limits.
+    async fn hold_command(
+        &self,
+        cx: Context,
+        caller: Caller,
+        request: Request,
+        event: EventId,
+        input: HoldInput,
+        sale_round: Option<u64>,
+    ) -> Answer<SeatCommand> {
+        let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
+        let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
+        let HoldInput { choice, expect_total, promo, .. } = input;
+        Ok(SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds })
+    }
+
+    /// Reports a committed hold to the limiter. During an overload, the group then sends fewer, larger batches.
+    fn pace_batches(&self, event: EventId, in_flight: Option<HoldPermit<'_>>) -> Answer<()> {
+        if let Some(Pace { interval, until }) = in_flight.and_then(|in_flight| in_flight.committed(Instant::now())) {
+            self.group(self.event_group(event))?.pace(interval, until.into());
+        }
+        Ok(())
     }
 
     /// Whether this node knows an open queue session of the user. Its replica may be behind, so this is no reason for a final refusal.
