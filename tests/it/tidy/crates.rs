@@ -107,11 +107,13 @@ fn every_dependency_is_used_and_explained() {
 fn a_crate_lists_only_what_its_code_names() {
     // Used only by generated code or for feature selection, or listed to pin a version. No source line names them.
     let silent = ["tonic-prost", "prost", "openraft-macros", "idna_adapter"];
+    let for_features = ["aho-corasick", "email_address", "memchr", "num-traits", "regex", "regex-automata"];
     let mut complaints = Vec::new();
     for member in members() {
         let text: String = files(&member, &["rs", "proto"]).into_iter().map(|(_, text)| text).collect();
         for (table, name, _) in dependencies(&member) {
-            if !silent.contains(&name.as_str()) && !has_word(&text, &name.replace('-', "_")) {
+            let is_silent = silent.contains(&name.as_str()) || (member == "cli" && for_features.contains(&name.as_str()));
+            if !is_silent && !has_word(&text, &name.replace('-', "_")) {
                 complaints.push(format!("{member}: [{table}] {name}: no source file names it"));
             }
         }
