@@ -2,7 +2,6 @@
 
 mod backup;
 mod booking;
-mod cart;
 mod catalog;
 mod changes;
 mod diagnostics;
@@ -32,7 +31,6 @@ mod webhooks;
 
 pub use backup::*;
 pub use booking::*;
-pub use cart::*;
 pub use catalog::*;
 pub use changes::*;
 pub use diagnostics::*;
@@ -73,7 +71,6 @@ pub trait Backend:
     + PaymentMessages
     + Diagnostics
     + Identity
-    + Carts
     + Guests
     + Promotions
     + Pricing

@@ -32,7 +32,7 @@ fn policy(body: &[u8]) -> bool {
 }
 
 /// The parsers, one for each type of body. The first byte of the input selects one by its index.
-const BODIES: [Reader; 43] = [
+const BODIES: [Reader; 42] = [
     read::<json::HoldBody>,
     read::<json::EventBody>,
     policy,
@@ -43,7 +43,6 @@ const BODIES: [Reader; 43] = [
     read::<json::EventPatchBody>,
     read::<json::VenueBody>,
     read::<json::RefundBody>,
-    read::<json::CartBody>,
     read::<json::PromoBody>,
     read::<json::PromoPatchBody>,
     read::<json::AllocationBody>,
@@ -163,7 +162,7 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
         (2, r#"{"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"floor":800,"ceiling":2000,"step_max":50}"#),
         (3, r#"{"level":0,"policy":{"type":"fixed"},"reason":"enough"}"#),
         (5, r#"{"payment_method":"pm_test_ok"}"#),
-        (23, r#"{"email":"ada@example.com","password":"correct horse battery"}"#),
+        (22, r#"{"email":"ada@example.com","password":"correct horse battery"}"#),
     ];
     let mut all: Vec<(&'static str, Vec<u8>)> =
         bodies.iter().map(|(kind, body)| ("request_body", [&[*kind][..], body.as_bytes()].concat())).collect();

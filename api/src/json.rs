@@ -3,7 +3,6 @@
 
 mod availability;
 mod backup;
-mod cart;
 mod catalog;
 mod entry;
 mod identity;
@@ -48,7 +47,6 @@ use crate::layout::Offer;
 
 pub use availability::*;
 pub use backup::*;
-pub use cart::*;
 pub use catalog::*;
 pub use entry::*;
 pub use identity::*;

@@ -2,7 +2,6 @@
 
 pub mod admin;
 pub mod backup;
-pub mod cart;
 pub mod change;
 pub mod event;
 pub mod guest;

@@ -9,9 +9,9 @@ use crate::call::Call;
 use crate::edge::Edge;
 use crate::endpoint::{Access, Class, Key, Route, Running, Takes, Verb};
 use crate::route::{
-    admin, backup, cart, change, event, guest, hold, import, inspection, key, list, media, member, payment_webhook, performer, price,
-    promo, queue, queue_control, refund, sale, scan, search, seat, session, site, ticket, user, venue, wait, waitlist, watch_socket,
-    watch_stream, webhook,
+    admin, backup, change, event, guest, hold, import, inspection, key, list, media, member, payment_webhook, performer, price, promo,
+    queue, queue_control, refund, sale, scan, search, seat, session, site, ticket, user, venue, wait, waitlist, watch_socket, watch_stream,
+    webhook,
 };
 use boxoffice_import::UPLOAD_BYTES_MAX;
 
@@ -192,11 +192,6 @@ pub static ROUTES: &[Route] = &[
     post("/event/{id}/hold/{hold}/extend", GUEST, BOOK, |edge, call| Box::pin(hold::extend(edge, call))),
     post("/event/{id}/hold/{hold}/pay", GUEST, BOOK, |edge, call| Box::pin(hold::pay(edge, call))),
 
-    post("/cart", USER, BOOK, |edge, call| Box::pin(cart::create(edge, call))),
-    get("/cart/{id}", USER, BOOK, &[], |edge, call| Box::pin(cart::show(edge, call))),
-    write(Verb::Delete, "/cart/{id}", USER, BOOK, Key::Optional, |edge, call| Box::pin(cart::release(edge, call))),
-    post("/cart/{id}/pay", USER, BOOK, |edge, call| Box::pin(cart::pay(edge, call))),
-    get("/user/cart", USER, BOOK, &[], |edge, call| Box::pin(cart::list(edge, call))),
 
     get("/order/{id}", GUEST, TICKETS, &[], |edge, call| Box::pin(ticket::order(edge, call))),
     post("/order/{id}/refund", GUEST, BOOK, |edge, call| Box::pin(refund::of_order(edge, call))),

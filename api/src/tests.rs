@@ -4,7 +4,6 @@ pub mod fake;
 pub mod harness;
 
 mod backups;
-mod carts;
 mod changes;
 #[cfg(feature = "client")]
 mod clients;

@@ -2,7 +2,6 @@
 //! stored, too: a group that was restored to an earlier time gets those accounts back later. Repeated or late records change nothing.
 
 mod account;
-mod carts;
 mod check;
 mod cluster;
 mod emails;
@@ -37,7 +36,6 @@ use crate::tickets::TicketRecord;
 use crate::time::{Now, Steady, Timestamp};
 
 pub use account::{Account, EmailChange, EmailStep, Key, Reset, Session};
-pub use carts::Carts;
 pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_BYTES_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
 pub use cluster::{ClusterIdentity, KEY_EPOCHS_MAX, KeyEpoch};
 pub use emails::EMAIL_LINK_LIFE;
@@ -62,7 +60,6 @@ const AUDIT_ROOT: u8 = 21;
 const AUDIT_ENTRY: u8 = 22;
 const DENIED_ROOT: u8 = 40;
 const DENIED_ENTRY: u8 = 41;
-const CART: u8 = 23;
 const GUESSES: u8 = 24;
 const NOTICES: u8 = 25;
 const NOTICE: u8 = 26;
@@ -106,7 +103,6 @@ pub struct AccountLedger {
     holdings: CowMap<UserId, Arc<Holdings>>,
     /// Tickets with an offer that was neither withdrawn nor accepted, by the time when it expires.
     offers: BTreeSet<(Timestamp, UserId, TicketId)>,
-    carts: Carts,
     guesses: GuessLog,
     /// Pending e-mails.
     notices: Notices,
@@ -316,7 +312,6 @@ impl AccountLedger {
             AccountCommand::Guest { user, command } => self.guest(*user, command, changes),
             AccountCommand::Key { user, command } => self.key(*user, command, changes),
             AccountCommand::Cluster(command) => self.cluster(command),
-            AccountCommand::Cart { user, cart, command } => self.cart(*user, *cart, command, changes),
             AccountCommand::Audited(_) => rejected(check::malformed("", "an audited command cannot contain another audited command")),
             AccountCommand::Denied { actor, address, what, times } => {
                 let detail = format!("{times} times");
@@ -334,7 +329,6 @@ impl Machine for AccountLedger {
     fn apply(&mut self, now: impl Into<Now>, command: &AccountCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
         self.advance(now.into());
         self.requests.prune(self.now.steady);
-        self.expire_carts(changes);
         match command {
             AccountCommand::Audited(asked) => {
                 let is_over = |account: &Account| asked.version.is_some_and(|version| version < account.version);
@@ -363,7 +357,7 @@ impl Machine for AccountLedger {
     }
 
     fn next_deadline(&self) -> Option<Steady> {
-        self.carts.first_due().into_iter().chain(self.next_expired_offer()).min()
+        self.next_expired_offer()
     }
 
     fn digest(&self) -> Digest {
@@ -371,7 +365,6 @@ impl Machine for AccountLedger {
         digest.merge(self.requests.accumulator());
         digest.merge(self.audit.accumulator());
         digest.merge(self.denied.accumulator());
-        digest.merge(self.carts.accumulator());
         digest.merge(self.guesses.accumulator());
         digest.merge(self.notices.accumulator());
         digest.add(self.level.hash());
@@ -383,7 +376,6 @@ impl Machine for AccountLedger {
         self.requests.check_invariants()?;
         self.audit.check()?;
         self.denied.check()?;
-        self.carts.check()?;
         self.guesses.check()?;
         self.notices.check()?;
         let mut digest = self.check_accounts()?;
@@ -410,7 +402,6 @@ impl Machine for AccountLedger {
         }
         self.audit.write_snapshot(&mut writer, AUDIT_ROOT, AUDIT_ENTRY);
         self.denied.write_snapshot(&mut writer, DENIED_ROOT, DENIED_ENTRY);
-        self.carts.sorted().into_iter().for_each(|(_, cart)| writer.record(CART, &**cart));
         self.guesses.records().for_each(|record| writer.record(GUESSES, &record));
         writer.record(NOTICES, &self.notices.head());
         self.notices.all().for_each(|(_, notice)| writer.record(NOTICE, &notice));

@@ -5,7 +5,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::ids::{AttemptId, CartId, EventId, HoldId, OrderId, PerformerId, PersonId, RefundId, TicketId, UserId, VenueId};
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, PerformerId, PersonId, RefundId, TicketId, UserId, VenueId};
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::pricing::PriceChange;
 use crate::states::{AttemptState, HoldState, OrderState, RefundState, SaleState, SeatState};
@@ -159,14 +159,6 @@ pub enum Change {
     Account {
         #[n(0)]
         user: UserId,
-    },
-    /// A cart was created or changed. Wakes the payment worker of its group.
-    #[n(14)]
-    Cart {
-        #[n(0)]
-        user: UserId,
-        #[n(1)]
-        cart: CartId,
     },
     /// People joined an event's queue. Each node appends them to its join list, which is not part of the state. A replay of the log emits
     /// the same changes again.

@@ -1,7 +1,6 @@
 //! The commands of the ledgers. A command carries every id, name and random choice that it needs.
 
 mod accounts;
-mod carts;
 mod catalog;
 mod deliveries;
 mod events;
@@ -29,7 +28,6 @@ use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
 pub use accounts::*;
-pub use carts::{CartCommand, ItemNews, NewItem, PaymentNews};
 pub use catalog::CatalogCommand;
 pub use deliveries::{Delivery, OrderRecord};
 pub use queue::QueueCommand;

@@ -158,8 +158,6 @@ id_type!(/// One attempt to pay an order; also the idempotency key at the paymen
     AttemptId, "pay_");
 id_type!(/// A refund; also the idempotency key at the payment provider.
     RefundId, "rfd_");
-id_type!(/// Holds of several events that are paid together. Has the slot of its user.
-    CartId, "crt_");
 id_type!(/// One log-in of an account, from its first refresh token to its last. Has the slot of the account.
     SessionId, "ses_");
 id_type!(/// An API key of an account. Has the slot of the account.

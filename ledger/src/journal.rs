@@ -27,7 +27,7 @@ pub struct JournalRow {
 /// Whether the journal contains this change.
 pub fn is_public(change: &Change) -> bool {
     match change {
-        Change::Attempt { .. } | Change::Outbox { .. } | Change::Account { .. } | Change::Cart { .. } => false,
+        Change::Attempt { .. } | Change::Outbox { .. } | Change::Account { .. } => false,
         Change::Joined { .. } | Change::Queue { .. } => false,
         Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => false,
         Change::CatalogEvent { what, .. } => !matches!(what, EventChange::Provisioned | EventChange::Figures),

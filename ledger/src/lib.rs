@@ -10,7 +10,6 @@ pub mod accounts;
 pub mod audit;
 pub mod backups;
 pub mod blobs;
-pub mod carts;
 pub mod catalog;
 pub mod change;
 pub mod codec;

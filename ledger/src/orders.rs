@@ -19,7 +19,7 @@ use alloc::vec::Vec;
 
 pub use refund::{Actor, DISPUTES_MAX, Dispute, DisputeState, OpenRefund, REFUNDS_MAX, Refund};
 
-use crate::ids::{AttemptId, CartId, EventId, HoldId, OrderId, TicketId, UserId};
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, TicketId, UserId};
 use crate::money::Currency;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::promos::Applied;
@@ -66,7 +66,7 @@ pub struct Ticket {
     pub void: bool,
 }
 
-/// One attempt to pay an order or a cart.
+/// One attempt to pay an order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Attempt {
     /// Also the idempotency key at the provider.
@@ -152,9 +152,6 @@ pub struct Order {
     /// In order of their ordinals; empty until the order is confirmed.
     #[cbor(n(11), with = "crate::codec::shared")]
     pub tickets: Arc<[Ticket]>,
-    /// The cart that pays the order; `None` = it is paid separately.
-    #[n(12)]
-    pub cart: Option<CartId>,
     /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts.
     #[n(13)]
     pub refunds: Vec<Refund>,

@@ -1,10 +1,8 @@
 //! The answers to commands. A refusal is an outcome, not an error. Refusals are listed in order of precedence.
 
-use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::carts::Cart;
 use crate::ids::{HoldId, KeyId, OrderId, UserId};
 use crate::money::Currency;
 use crate::orders::Confirmation;
@@ -325,9 +323,6 @@ pub enum AccountOutcome {
         #[n(0)]
         key: KeyId,
     },
-    /// The current state of the cart.
-    #[n(5)]
-    Cart(#[n(0)] Box<Cart>),
     /// Refused: nothing changed.
     #[n(6)]
     Rejected(#[n(0)] Rejection),

@@ -35,7 +35,7 @@ pub struct Feed {
 pub struct Wakers {
     /// The outbox has a new entry.
     pub outbox: Notify,
-    /// A payment attempt, a refund or a cart changed.
+    /// A payment attempt or a refund changed.
     pub attempts: Notify,
     /// The catalog changed.
     pub catalog: Notify,
@@ -189,7 +189,7 @@ impl Feed {
             match change {
                 Change::Outbox { .. } => outbox = true,
                 Change::Joined { event, first, people } => self.lists.add(group, *event, *first, people),
-                Change::Attempt { .. } | Change::Refund { .. } | Change::Cart { .. } => attempts = true,
+                Change::Attempt { .. } | Change::Refund { .. } => attempts = true,
                 Change::CatalogEvent { .. } | Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => catalog = true,
                 Change::Sale { state: SaleState::Cancelled, event, .. } => {
                     // Its payments must be cancelled and its orders refunded.

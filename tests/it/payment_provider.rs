@@ -53,8 +53,8 @@ fn adapter(provider: &Provider, key: &str, pacer: &Arc<Pacer>) -> StripeProvider
 fn charge(number: u128, method: &str) -> Charge {
     Charge {
         attempt: AttemptId::new(1, Slot::new(7), number),
-        order: OrderId::for_tickets(1, Slot::new(7), number << 16).to_string(),
-        event: Some(EventId::new(1, Slot::new(7), 1)),
+        order: OrderId::for_tickets(1, Slot::new(7), number << 16),
+        event: EventId::new(1, Slot::new(7), 1),
         total: Money { amount: TOTAL, currency: Currency::parse("EUR").expect("a currency") },
         method: method.to_owned(),
         reference: None,
@@ -79,7 +79,7 @@ impl Bench {
     }
 
     async fn captured(&self, charge: &Charge) -> Standing {
-        shop::eventually("a capture", TIMEOUT, async || self.stripe.capture(charge, TOTAL).await.ok()).await
+        shop::eventually("a capture", TIMEOUT, async || self.stripe.capture(charge).await.ok()).await
     }
 }
 
@@ -123,7 +123,7 @@ async fn payments_are_captured_and_refunded_only_once() {
     let bench = bench(Vec::new());
     let (stripe, paid) = (&bench.stripe, charge(1, "pm_test_ok"));
     for _ in 0..2 {
-        assert_eq!(stripe.capture(&paid, TOTAL).await, Ok(CAPTURED));
+        assert_eq!(stripe.capture(&paid).await, Ok(CAPTURED));
     }
     assert_eq!(stripe.cancel(&paid).await, Ok(CAPTURED), "a capture that won stays");
     for (refund, amount, standing) in [
@@ -141,23 +141,15 @@ async fn payments_are_captured_and_refunded_only_once() {
     for _ in 0..2 {
         assert_eq!(stripe.cancel(&unwanted).await, Ok(Standing::Cancelled));
     }
-    assert_eq!(stripe.capture(&unwanted, TOTAL).await, Ok(Standing::Cancelled));
-    assert_eq!(stripe.capture(&charge(3, "pm_test_capture_fails"), TOTAL).await, Ok(Standing::Cancelled));
-    assert_eq!(stripe.capture(&charge(4, "pm_test_declined"), TOTAL).await, Ok(declined("generic_decline")));
-
-    // For a payment of several orders, a smaller amount can be captured, and only the captured amount can be refunded.
-    let part = charge(7, "pm_test_ok");
-    for _ in 0..2 {
-        assert_eq!(stripe.capture(&part, 1_000).await, Ok(Standing::Captured { amount: 1_000, refunded: 0 }));
-    }
-    assert_eq!(stripe.refund(&part, RefundId(7), 1_001).await, Ok(RefundStanding::Failed { code: "amount_too_large".into() }));
-    assert_eq!(stripe.refund(&part, RefundId(8), 400).await, Ok(RefundStanding::Done));
+    assert_eq!(stripe.capture(&unwanted).await, Ok(Standing::Cancelled));
+    assert_eq!(stripe.capture(&charge(3, "pm_test_capture_fails")).await, Ok(Standing::Cancelled));
+    assert_eq!(stripe.capture(&charge(4, "pm_test_declined")).await, Ok(declined("generic_decline")));
 
     let stubborn = charge(5, "pm_test_refund_fails");
-    assert_eq!(stripe.capture(&stubborn, TOTAL).await, Ok(CAPTURED));
+    assert_eq!(stripe.capture(&stubborn).await, Ok(CAPTURED));
     assert!(matches!(stripe.refund(&stubborn, RefundId(5), TOTAL).await, Ok(RefundStanding::Failed { .. })));
     let slow = charge(6, "pm_test_refund_pending");
-    assert_eq!(stripe.capture(&slow, TOTAL).await, Ok(CAPTURED));
+    assert_eq!(stripe.capture(&slow).await, Ok(CAPTURED));
     assert_eq!(stripe.refund(&slow, RefundId(6), TOTAL).await, Ok(RefundStanding::Pending));
     shop::eventually("the refund", TIMEOUT, async || {
         (stripe.refund(&slow, RefundId(6), TOTAL).await == Ok(RefundStanding::Done)).then_some(())
@@ -190,7 +182,7 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
     ] {
         let paid = Charge { total, ..charge(number, "pm_test_ok") };
         let captured = Standing::Captured { amount: total.amount, refunded: 0 };
-        assert_eq!(bench.stripe.capture(&paid, total.amount).await, Ok(captured), "{total}");
+        assert_eq!(bench.stripe.capture(&paid).await, Ok(captured), "{total}");
         assert_eq!(bench.stripe.refund(&paid, RefundId(number), refund).await, Ok(RefundStanding::Done), "{total}");
         assert_eq!(bench.decided(&paid).await, Standing::Captured { amount: total.amount, refunded }, "{total}");
     }
@@ -253,7 +245,7 @@ async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
     assert_eq!(bench.stripe.authorize(&paid).await, Err(NoAnswer));
     assert_eq!(bench.pacer.limited(), (1, 0), "fewer people are let in from queues");
     bench.provider.set_faults(&json!({})).await;
-    assert_eq!(bench.stripe.capture(&paid, TOTAL).await, Ok(CAPTURED));
+    assert_eq!(bench.stripe.capture(&paid).await, Ok(CAPTURED));
     assert_eq!(bench.pacer.limited(), (1, 0));
 }
 
@@ -343,7 +335,7 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
     assert_eq!(accepted(&receiver, &inbox), [About::Attempt(AUTHORIZED)]);
 
     let disputed = charge(3, "pm_test_dispute");
-    assert_eq!(bench.stripe.capture(&disputed, TOTAL).await, Ok(CAPTURED));
+    assert_eq!(bench.stripe.capture(&disputed).await, Ok(CAPTURED));
     let abouts =
         shop::eventually("three more events", TIMEOUT, async || Some(accepted(&receiver, &inbox)).filter(|abouts| abouts.len() == 4)).await;
     assert!(abouts[1..].contains(&About::Attempt(AUTHORIZED)) && abouts[1..].contains(&About::Attempt(CAPTURED)), "{abouts:?}");

@@ -84,7 +84,7 @@ pub async fn pay(buyer: &Client, event: &str, hold: &str) -> Reply {
     pay_with(buyer, &format!("/event/{event}/hold/{hold}"), CARD_THAT_PAYS).await
 }
 
-/// Pays a hold or a cart, and waits until the payment is decided or the buyer has to go to their bank.
+/// Pays a hold, and waits until the payment is decided or the buyer has to go to their bank.
 pub async fn pay_with(buyer: &Client, path: &str, method: &str) -> Reply {
     post_until_done(buyer, &format!("{path}/pay"), &new_key(), &json!({"payment_method": method})).await
 }

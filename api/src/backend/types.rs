@@ -6,7 +6,6 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_ledger::carts::Cart;
 use boxoffice_ledger::command::{Event, EventStatus, Performer, Role, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, HoldId, MediaHash, OrderId, PerformerId, TicketId, UserId, VenueId};
 use boxoffice_ledger::money::Currency;
@@ -133,15 +132,6 @@ pub enum Failure {
         code: String,
         /// The present state of the hold.
         hold: Box<HoldInfo>,
-    },
-    /// The cart was not paid. Nothing was charged.
-    CartFailed {
-        /// The reason: the provider's code, or why one of the holds cannot be paid.
-        code: String,
-        /// Whether one of the holds is the reason. Otherwise the provider declined the payment.
-        hold: bool,
-        /// The present state of the cart.
-        cart: Box<Cart>,
     },
     /// The object does not exist, or does not belong to the caller.
     NotFound(&'static str),

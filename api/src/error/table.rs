@@ -33,7 +33,6 @@ pub enum Code {
     TooOften,
     AmountMismatch,
     WrongState,
-    CartRefused,
     TicketRefused,
     FieldFrozen,
     EmailTaken,
@@ -140,7 +139,7 @@ static TABLE: &[Entry] = &[
     entry(Code::SaleMoveRefused, "sale_move_refused", 409, "Sale cannot change to this state", false,
         "state is the state of the sale. For example, only a paused sale can be resumed, and a cancelled sale stays cancelled."),
     entry(Code::PaymentInProgress, "payment_in_progress", 409, "Payment in progress", true,
-        "Wait for the current payment: poll the hold or cart until its state is no longer paying."),
+        "Wait for the current payment: poll the hold until its state is no longer paying."),
     entry(Code::TooOften, "too_often", 409, "Limit reached", false,
         "A hold can last at most three times its original duration. Guests, and accounts without a confirmed e-mail address, can \
          extend it only after a payment attempt."),
@@ -148,9 +147,6 @@ static TABLE: &[Entry] = &[
         "The authorized amount differs from the total of the order. Nothing was sold."),
     entry(Code::WrongState, "wrong_state", 409, "Not possible in this state", false,
         "detail gives the reason."),
-    entry(Code::CartRefused, "cart_refused", 409, "Cart cannot be paid", false,
-        "Nothing was charged, and the cart is released. cart.items shows which hold failed and why. Create a new cart with the other \
-         holds."),
     entry(Code::TicketRefused, "ticket_refused", 409, "Ticket refused", false,
         "reason says why: bad_code, wrong_event, unknown_ticket, void, transferred, outside_doors, already_used, no_reentry, not_inside, \
          gate_removed."),

@@ -8,8 +8,8 @@ use boxoffice_ledger::audit::AuditAction;
 use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::command::{EventStatus, RefundWho, Role, Scope};
 use boxoffice_ledger::ids::{
-    AttemptId, BackupId, CartId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PersonId, PlanHash, RefundId, SessionId,
-    TicketId, UserId, VenueId, WebhookId,
+    AttemptId, BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PersonId, PlanHash, RefundId, SessionId, TicketId,
+    UserId, VenueId, WebhookId,
 };
 use boxoffice_ledger::members::MemberState;
 use boxoffice_ledger::merkle::Hash;
@@ -149,22 +149,7 @@ macro_rules! id_forms {
     )+};
 }
 
-id_forms!(
-    AttemptId,
-    BackupId,
-    CartId,
-    EventId,
-    HoldId,
-    KeyId,
-    OrderId,
-    PerformerId,
-    RefundId,
-    SessionId,
-    TicketId,
-    UserId,
-    VenueId,
-    WebhookId
-);
+id_forms!(AttemptId, BackupId, EventId, HoldId, KeyId, OrderId, PerformerId, RefundId, SessionId, TicketId, UserId, VenueId, WebhookId);
 
 impl TextForm for MediaHash {
     fn pattern() -> String {

@@ -4,7 +4,6 @@
 mod account;
 mod backup;
 mod booking;
-mod cart;
 mod catalog;
 mod change;
 mod event;
@@ -36,7 +35,6 @@ pub fn tags() -> Vec<Tag> {
         tag("Events", "Events, their sales and their seats, with live updates.", event::operations()),
         tag("Search", "Full-text search, suggestions, and imports of events.", search::operations()),
         tag("Booking", "Holds, payments, orders and refunds.", booking::operations()),
-        tag("Carts", "Holds of several events that one payment pays, all or none.", cart::operations()),
         tag(
             "Queues",
             "Waiting rooms of events with more interest than seats, the draw of the order, and waiting lists of sold-out events.",

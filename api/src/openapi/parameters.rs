@@ -11,7 +11,7 @@ use crate::error::Code;
 use crate::json::{STATE_NAMES, TextForm};
 use crate::route::list::SORTS;
 use boxoffice_ledger::ids::{
-    BackupId, CartId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PlanHash, SessionId, TicketId, UserId, VenueId, WebhookId,
+    BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PlanHash, SessionId, TicketId, UserId, VenueId, WebhookId,
 };
 use boxoffice_ledger::limits::{LABEL_BYTES_MAX, PRICE_MAX};
 
@@ -132,7 +132,6 @@ fn id_pattern(path: &str, kind: &str) -> Option<String> {
         "event" => EventId::pattern(),
         "hold" => HoldId::pattern(),
         "order" => OrderId::pattern(),
-        "cart" => CartId::pattern(),
         "venue" => VenueId::pattern(),
         "performer" => PerformerId::pattern(),
         "user" => UserId::pattern(),

@@ -9,7 +9,7 @@ use super::operation::header;
 use super::schemas::{Schemas, answer};
 use crate::backend::SaleStage;
 use crate::error::Code;
-use crate::json::{CartOut, HoldOut, MoneyOut, Named, PublicSeatState, Rfc3339};
+use crate::json::{HoldOut, MoneyOut, Named, PublicSeatState, Rfc3339};
 use boxoffice_ledger::promos::PromoReason;
 use boxoffice_ledger::queue::QueueReason;
 use boxoffice_ledger::states::{HoldState, SaleState};
@@ -105,11 +105,7 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
         Code::FieldFrozen => vec![("pointer", true, text())],
         Code::AmountMismatch => vec![("expected", true, count())],
         Code::TooSoon => vec![("retry_at", true, answer::<Rfc3339>(schemas))],
-        Code::PaymentDeclined => {
-            let (hold, cart) = (answer::<HoldOut>(schemas), answer::<CartOut>(schemas));
-            vec![("decline_code", true, text()), ("hold", false, hold), ("cart", false, cart)]
-        }
-        Code::CartRefused => vec![("cart", true, answer::<CartOut>(schemas))],
+        Code::PaymentDeclined => vec![("decline_code", true, text()), ("hold", false, answer::<HoldOut>(schemas))],
         Code::PromoRefused => {
             let reason = answer::<Named<PromoReason>>(schemas);
             vec![("reason", true, reason), ("errors", true, list::<ErrorSchema>(schemas))]

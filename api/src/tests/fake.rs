@@ -2,7 +2,6 @@
 
 mod backend;
 pub mod backup;
-mod carts;
 pub mod changes;
 mod gates;
 mod guest;
@@ -58,7 +57,6 @@ pub struct Inner {
     pub index: u64,
     pub seats: Vec<SeatState>,
     pub holds: BTreeMap<HoldId, HoldInfo>,
-    pub carts: BTreeMap<CartId, boxoffice_ledger::carts::Cart>,
     /// Fingerprint, outcome and index of each hold request.
     pub requests: BTreeMap<RequestId, (u64, HoldInfo, u64)>,
     /// Whether the event is a draft.

@@ -54,7 +54,6 @@ fn expected(route: &Route) -> Option<Role> {
         (Verb::Post, "/event/{id}/queue" | "/event/{id}/queue/pass" | "/event/{id}/wait/plain") => None,
         (Verb::Post, "/event/{id}/queue/enter") => Some(Role::Guest),
         (Verb::Get, "/event/{id}/queue/status") => Some(Role::Coordinator),
-        (_, path) if path.starts_with("/cart") || path == "/user/cart" => Some(Role::Customer),
         // Guests' accounts are deleted before seats may come back.
         (_, path) if path.ends_with("/waitlist") => Some(Role::Customer),
         (Verb::Post, "/user/guest" | "/user/guest/open" | "/user/guest/claim") => None,

@@ -110,16 +110,11 @@ pub fn act(draft: &mut Draft<'_>, id: &str, accepts: bool) -> Result<Intent, Api
 
 /// `POST /v1/payment_intents/{id}/capture`.
 pub fn capture(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, ApiError> {
-    form.only(&["amount_to_capture"])?;
+    form.only(&[])?;
     let mut intent = known(draft, id)?;
     if intent.status != Status::RequiresCapture {
         return Err(unexpected(draft, &intent, "capture"));
     }
-    let amount = form.amount("amount_to_capture")?.unwrap_or(intent.amount);
-    if amount > intent.amount {
-        return Err(ApiError::invalid("amount_too_large", "The amount exceeds what can be captured.").about("amount_to_capture"));
-    }
-    amounts::check_decimals(&intent.currency, amount).map_err(|error| error.about("amount_to_capture"))?;
     if intent.quirks.contains(&Quirk::CaptureFails) {
         intent.status = Status::Canceled;
         intent.cancellation = Some("automatic".into());
@@ -127,7 +122,7 @@ pub fn capture(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Ap
         let message = "The charge cannot be captured because it has expired.";
         return Err(ApiError::invalid("charge_expired_for_capture", message).with("payment_intent", object));
     }
-    Ok(take(draft, &mut intent, amount))
+    Ok(take(draft, &mut intent))
 }
 
 /// `POST /v1/payment_intents/{id}/cancel`.
@@ -196,11 +191,11 @@ fn authorize(draft: &mut Draft<'_>, intent: &mut Intent) -> Value {
         intent.status = Status::RequiresCapture;
         return draft.put_intent(intent, intent.status.event());
     }
-    take(draft, intent, intent.amount)
+    take(draft, intent)
 }
 
-fn take(draft: &mut Draft<'_>, intent: &mut Intent, amount: u64) -> Value {
-    intent.captured = amount;
+fn take(draft: &mut Draft<'_>, intent: &mut Intent) -> Value {
+    intent.captured = intent.amount;
     intent.status = Status::Succeeded;
     intent.disputed = intent.quirks.contains(&Quirk::Dispute);
     let object = draft.put_intent(intent, intent.status.event());

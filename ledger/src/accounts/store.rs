@@ -8,9 +8,8 @@ use alloc::vec::Vec;
 
 use super::notices::listed_offer;
 use super::{
-    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CART, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, EmailStep,
-    GUESSES, KEYS_MAX, NOTICE, NOTICES, ORDER, POINTER, Pointer, RESETS_MAX, SESSIONS_MAX, TICKET, hash_account, hash_identity,
-    hash_pointer, no,
+    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, EmailStep, GUESSES,
+    KEYS_MAX, NOTICE, NOTICES, ORDER, POINTER, Pointer, RESETS_MAX, SESSIONS_MAX, TICKET, hash_account, hash_identity, hash_pointer, no,
 };
 use crate::audit::AuditAction;
 use crate::change::Change;
@@ -146,7 +145,6 @@ impl AccountLedger {
             }
             TICKET => self.put(&Delivery::Ticket(codec::read_record(bytes)?), false),
             ORDER => self.put(&Delivery::Order(codec::read_record(bytes)?), false),
-            CART => self.carts.store(codec::read_record(bytes)?),
             GUESSES => self.guesses.restore(codec::read_record(bytes)?),
             NOTICES => {
                 self.notices.begin_at(codec::read_record(bytes)?);

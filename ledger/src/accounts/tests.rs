@@ -1,7 +1,6 @@
 //! Tests of the accounts.
 
 mod audited;
-mod carts;
 mod guests;
 mod identity;
 mod notices;
@@ -94,7 +93,6 @@ fn words(answer: &Answer<AccountOutcome>) -> String {
         AccountOutcome::SessionEnded => "session ended".to_string(),
         AccountOutcome::VersionRaised { version } => format!("version {version}"),
         AccountOutcome::KeyCreated { key } => format!("key {}", key.0),
-        AccountOutcome::Cart(cart) => format!("cart {}", cart.id.0),
         AccountOutcome::Rejected(rejection) => tables::refusal(rejection),
     };
     format!("{again}{outcome}")

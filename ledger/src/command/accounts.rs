@@ -1,12 +1,12 @@
-//! Commands of a user group: accounts, sessions, passwords, e-mails, API keys, carts and the identity of the cluster.
+//! Commands of a user group: accounts, sessions, passwords, e-mails, API keys and the identity of the cluster.
 //!
 //! Secrets never reach a command. The node that receives a secret hashes it, and the ledger compares only hashes.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Audited, CartCommand, Delivery, Role, Scopes};
-use crate::ids::{CartId, EventId, KeyId, Request, SecretHash, SessionId, UserId, WebhookId};
+use super::{Audited, Delivery, Role, Scopes};
+use crate::ids::{EventId, KeyId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -156,15 +156,6 @@ pub enum AccountCommand {
         /// Number of such requests since the last record, from 1.
         #[n(3)]
         times: u32,
-    },
-    #[n(16)]
-    Cart {
-        #[n(0)]
-        user: UserId,
-        #[n(1)]
-        cart: CartId,
-        #[n(2)]
-        command: CartCommand,
     },
     /// A webhook of this account was disabled, because all its deliveries failed.
     #[n(17)]

@@ -1,10 +1,10 @@
-//! Commands of an event group about money: payment attempts, refunds, disputes, and orders that a cart pays. Messages about an attempt or a
-//! refund carry no request id: the id of the attempt or refund identifies them, and a repeat changes nothing.
+//! Commands of an event group about money: payment attempts, refunds and disputes. Messages about an attempt or a refund carry no request
+//! id: the id of the attempt or refund identifies them, and a repeat changes nothing.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::ids::{AttemptId, CartId, EventId, HoldId, OrderId, RefundId, Request, TicketId, UserId};
+use crate::ids::{AttemptId, EventId, OrderId, RefundId, Request, TicketId};
 use crate::orders::Actor;
 use crate::orders::DisputeState;
 use crate::time::Timestamp;
@@ -194,53 +194,6 @@ pub enum MoneyCommand {
         #[n(4)]
         amount: u64,
     },
-    /// Pin a hold for a cart. The worker that processes the cart repeats the command, with the same request, until it gets an answer.
-    #[n(9)]
-    Pin {
-        #[n(0)]
-        request: Request,
-        #[n(1)]
-        event: EventId,
-        #[n(2)]
-        hold: HoldId,
-        #[n(3)]
-        user: UserId,
-        /// The id for the order if the hold has none yet.
-        #[n(4)]
-        order: OrderId,
-        /// Identifies the attempt to pay the cart, not the cart itself: see [`pinned_by`](crate::carts::pinned_by).
-        #[n(5)]
-        cart: CartId,
-        /// A keyed hash of the payment card, which has its own limit; `None` = unknown.
-        #[n(6)]
-        card: Option<u64>,
-    },
-    /// The cart's payment is authorized, so sell the seats.
-    #[n(10)]
-    CartConfirm {
-        #[n(0)]
-        event: EventId,
-        #[n(1)]
-        order: OrderId,
-        #[n(2)]
-        cart: CartId,
-        /// The cart's attempt, which refunds refer to.
-        #[n(3)]
-        attempt: AttemptId,
-        /// The provider's own id of the attempt.
-        #[n(4)]
-        reference: String,
-    },
-    /// The cart is not paid: the hold is active again, or its seats are free if it has expired.
-    #[n(11)]
-    CartRelease {
-        #[n(0)]
-        event: EventId,
-        #[n(1)]
-        order: OrderId,
-        #[n(2)]
-        cart: CartId,
-    },
 }
 
 impl MoneyCommand {
@@ -254,17 +207,14 @@ impl MoneyCommand {
             | Self::RefundDone { event, .. }
             | Self::RefundFailed { event, .. }
             | Self::RefundNext { event, .. }
-            | Self::Dispute { event, .. }
-            | Self::Pin { event, .. }
-            | Self::CartConfirm { event, .. }
-            | Self::CartRelease { event, .. } => *event,
+            | Self::Dispute { event, .. } => *event,
         }
     }
 
     /// The request id of the commands that a client sends.
     pub fn request(&self) -> Option<Request> {
         match self {
-            Self::Refund { request, .. } | Self::Pin { request, .. } => Some(*request),
+            Self::Refund { request, .. } => Some(*request),
             _ => None,
         }
     }

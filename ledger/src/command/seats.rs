@@ -158,7 +158,7 @@ pub enum SeatCommand {
         #[n(2)]
         attempt: AttemptId,
     },
-    /// Payments, refunds and carts.
+    /// Payments, refunds and disputes.
     #[n(11)]
     Money(#[n(0)] MoneyCommand),
     /// Refund tickets at full price, or under the refund policy when their owner asks. The refund has the id of the request.

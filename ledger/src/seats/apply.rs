@@ -417,9 +417,6 @@ fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
         MoneyCommand::RefundFailed { order, refund, code, .. } => tx.refund_failed(*order, *refund, code),
         MoneyCommand::RefundNext { limit, .. } => new(tx.refund_next(*limit)),
         MoneyCommand::Dispute { order, dispute, state, amount, .. } => tx.dispute(*order, dispute, *state, *amount),
-        MoneyCommand::Pin { hold, user, order, cart, card, .. } => tx.pin(*hold, *user, *order, *cart, *card),
-        MoneyCommand::CartConfirm { order, cart, attempt, reference, .. } => tx.cart_confirm(*order, *cart, *attempt, reference),
-        MoneyCommand::CartRelease { order, cart, .. } => tx.cart_release(*order, *cart),
     }
 }
 

@@ -18,7 +18,7 @@ const BUYERS: u32 = 2;
 impl EventSale {
     /// The card of an order, and the number of places that it pays or paid for; `None` if the card is unknown or pays for nothing.
     pub(crate) fn card_use(&self, order: &Order) -> Option<(u64, u32)> {
-        let is_paying = order.cart.is_some() || order.attempts.last().is_some_and(Attempt::is_live);
+        let is_paying = order.attempts.last().is_some_and(Attempt::is_live);
         let count = match order.state {
             OrderState::AwaitingPayment if is_paying => self.hold_of(order).map_or(0, |hold| hold.items.count()),
             _ => order.tickets.iter().fold(0, |count, ticket| count + u32::from(!ticket.void)),

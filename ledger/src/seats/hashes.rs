@@ -203,13 +203,13 @@ fn attempt(hasher: RecordHasher, attempt: &Attempt) -> RecordHasher {
     if attempt.decided_at.0 == 0 { hasher } else { hasher.u64(DECIDED).u64(attempt.decided_at.0) }
 }
 
-/// An order's cart, refunds and disputes. They are left out if there are none.
+/// An order's refunds and disputes. They are left out if there are none.
 fn money(hasher: RecordHasher, order: &Order) -> RecordHasher {
-    if order.cart.is_none() && order.refunds.is_empty() && order.disputes.is_empty() {
+    if order.refunds.is_empty() && order.disputes.is_empty() {
         return hasher;
     }
     let lengths = (order.refunds.len() as u64) << 32 | order.disputes.len() as u64;
-    let hasher = hasher.u64(MORE).u128(order.cart.map_or(0, |cart| cart.0)).u64(lengths);
+    let hasher = hasher.u64(MORE).u64(lengths);
     let hasher = order.refunds.iter().fold(hasher, |hasher, refund| {
         let (kind, user) = match refund.by {
             Actor::User(user) => (0, user.0),

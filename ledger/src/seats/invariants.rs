@@ -191,8 +191,8 @@ fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
     must!(order.total == hold.total() && order.promo == hold.promo, "the total of its order differs from its quote");
     let live = order.attempts.last().is_some_and(Attempt::is_live);
     let fits = match hold.state {
-        HoldState::Active => order.state == OrderState::AwaitingPayment && !live && order.cart.is_none(),
-        HoldState::Paying => order.state == OrderState::AwaitingPayment && live != order.cart.is_some(),
+        HoldState::Active => order.state == OrderState::AwaitingPayment && !live,
+        HoldState::Paying => order.state == OrderState::AwaitingPayment && live,
         HoldState::Converted => order.is_confirmed() || order.state == OrderState::Cancelled,
         HoldState::Released | HoldState::Expired | HoldState::Revoked => order.state == OrderState::Failed,
     };

@@ -11,7 +11,7 @@
 //!              schedule: deadlines, ended holds, open attempts                                         derived
 //! ```
 //! Seats: `seating_index` (a plan's index), `free_seats` (bits), `best_available` and `rules` (which seats go together).
-//! Commands: `hold` with `sale_round`, `lifecycle`, `pay`, `refund`, `cart`, `undo`, `scan`, `transfer`, `promo_codes`, `allocation`,
+//! Commands: `hold` with `sale_round`, `lifecycle`, `pay`, `refund`, `undo`, `scan`, `transfer`, `promo_codes`, `allocation`,
 //! `reprice`, `queue_commands`, `waitlist`, `audited`.
 //! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
 //! change the other records.
@@ -22,7 +22,6 @@ mod apply;
 mod audited;
 mod best_available;
 mod card_limits;
-mod cart;
 mod deadlines;
 mod event;
 mod free_seats;

@@ -23,13 +23,11 @@ use crate::time::{Now, Timestamp};
 pub(crate) type Decision = Result<(SeatOutcome, bool), Rejection>;
 
 /// How an order is paid when it is sold.
-pub(crate) enum Payment<'a> {
+enum Payment<'a> {
     /// The total is zero.
     Free,
     /// By the order's last attempt, which is authorized under this reference at the provider. An empty reference keeps the known one.
     Attempt(&'a str),
-    /// By an attempt of a cart, which also pays for other orders.
-    Cart(Attempt),
 }
 
 impl Transaction<'_> {
@@ -121,7 +119,7 @@ impl Transaction<'_> {
 
     /// Returns a pinned hold to its owner after a payment did not succeed. Ends the hold instead if the sale is cancelled, or if no
     /// attempts or time are left.
-    pub(crate) fn unpin(&mut self, id: HoldId, tries: usize) {
+    fn unpin(&mut self, id: HoldId, tries: usize) {
         let Some(hold) = self.sale.holds.get(&id).cloned() else { return };
         let ttl = self.sale.terms.hold_ttl;
         let limit = hold.hard_limit(ttl);
@@ -230,7 +228,7 @@ impl Transaction<'_> {
     }
 
     /// Sells a hold in one entry: marks its seats as sold, issues tickets and a receipt number, updates the counters and fills the outbox.
-    pub(crate) fn sell(&mut self, hold: &Hold, id: OrderId, payment: Payment<'_>) -> Result<SeatOutcome, Rejection> {
+    fn sell(&mut self, hold: &Hold, id: OrderId, payment: Payment<'_>) -> Result<SeatOutcome, Rejection> {
         let tickets = self.issue(hold, id);
         let count = hold.items.count();
         self.count_sale(hold);
@@ -275,13 +273,6 @@ impl Transaction<'_> {
                     }
                 });
             }
-            Payment::Cart(attempt) => {
-                self.change_order(id, |order| {
-                    confirm(order);
-                    order.attempts.push(attempt);
-                });
-                self.change_attempt(id, |_| ());
-            }
         }
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         let mut records = Vec::with_capacity(order.tickets.len() + 1);
@@ -323,7 +314,7 @@ impl Transaction<'_> {
     }
 }
 
-pub(crate) fn new_order(hold: &Hold, id: OrderId) -> Order {
+fn new_order(hold: &Hold, id: OrderId) -> Order {
     Order {
         id,
         hold: hold.id,
@@ -337,7 +328,6 @@ pub(crate) fn new_order(hold: &Hold, id: OrderId) -> Order {
         confirmed_at: Timestamp(0),
         attempts: Vec::new(),
         tickets: Arc::default(),
-        cart: None,
         refunds: Vec::new(),
         disputes: Vec::new(),
         card: 0,

@@ -20,7 +20,7 @@ pub(crate) struct Agenda {
     pub(crate) cancelled: Vec<Due>,
     /// Ended holds, ordered by the time of their end.
     pub(crate) ended: VecDeque<(Steady, EventId, HoldId)>,
-    /// Attempts that keep seats pinned, ordered by id. Those of carts are not included: the groups of the carts have them.
+    /// Attempts that keep seats pinned, ordered by id.
     pub(crate) pinned: BTreeSet<(AttemptId, EventId, OrderId)>,
     /// Attempts whose money must be captured or voided.
     pub(crate) owed: BTreeSet<(AttemptId, EventId, OrderId)>,
@@ -72,8 +72,7 @@ impl Agenda {
     /// Updates the entries of an order's last attempt.
     pub(crate) fn note_attempt(&mut self, event: EventId, order: &Order, last: &Attempt) {
         let key = (last.id, event, order.id);
-        let is_ours = last.is_open() && order.cart.is_none();
-        for (attempts, belongs) in [(&mut self.pinned, is_ours && last.is_live()), (&mut self.owed, is_ours && !last.is_live())] {
+        for (attempts, belongs) in [(&mut self.pinned, last.is_live()), (&mut self.owed, last.is_open() && !last.is_live())] {
             if belongs {
                 attempts.insert(key);
             } else {

@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 use super::SeatLedger;
 use crate::codec::{CodecError, VERSION, golden};
 use crate::command::{BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
-use crate::ids::{AttemptId, CartId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, Slot, TicketId, UserId};
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, Slot, TicketId, UserId};
 use crate::machine::Machine;
 use crate::money::Currency;
 use crate::orders::Actor;
@@ -149,7 +149,7 @@ fn life() -> Vec<SeatCommand> {
 /// The last commands of [`life`]: every command about money.
 fn money() -> Vec<MoneyCommand> {
     let (event, order, code, reason) = (EVENT, order_id(1), "gone".to_string(), "goodwill".to_string());
-    let (cart, attempt) = (CartId::new(6, Slot::new(9), 1), attempt_id(1));
+    let attempt = attempt_id(1);
     let given = |number: u128, tickets, amount, actor| MoneyCommand::Refund {
         request: request(number),
         event,
@@ -169,9 +169,6 @@ fn money() -> Vec<MoneyCommand> {
         MoneyCommand::RefundDone { event, order, refund: RefundId::new(5, SLOT, 201) },
         MoneyCommand::RefundFailed { event, order, refund: RefundId::new(5, SLOT, 202), code: code.clone() },
         MoneyCommand::Dispute { event, order, dispute: "dp_1".to_string(), state: DisputeState::Open, amount: 2500 },
-        MoneyCommand::Pin { request: request(203), event, hold: hold_id(2), user: USER, order: order_id(2), cart, card: None },
-        MoneyCommand::CartConfirm { event, order: order_id(2), cart, attempt: attempt_id(9), reference: "pi_9".to_string() },
-        MoneyCommand::CartRelease { event, order: order_id(2), cart },
         MoneyCommand::Note { event, order, attempt, reference: "pi_1".to_string(), action: Some("https://pay.example/1".to_string()) },
         MoneyCommand::GiveUp { event, order, attempt },
         MoneyCommand::Voided { event, order, attempt },
@@ -181,7 +178,7 @@ fn money() -> Vec<MoneyCommand> {
 }
 
 /// Numbers of the commands of [`life`] that are refused.
-const REFUSED: [u64; 5] = [19, 28, 30, 31, 33];
+const REFUSED: [u64; 5] = [19, 27, 28, 29, 30];
 
 fn lived() -> SeatLedger {
     lived_through(usize::MAX)

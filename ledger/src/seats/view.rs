@@ -76,7 +76,7 @@ impl SeatLedger {
     pub fn open_attempt(&self, event: EventId, order: OrderId, attempt: AttemptId) -> Option<OpenAttempt> {
         let sale = self.event(event)?;
         let order = sale.orders.get(&order)?;
-        let attempt = order.attempts.iter().find(|known| known.id == attempt && known.is_open() && order.cart.is_none())?.clone();
+        let attempt = order.attempts.iter().find(|known| known.id == attempt && known.is_open())?.clone();
         let (total, currency) = (order.total, sale.terms.currency);
         let must_cancel = match attempt.state {
             AttemptState::Authorized => order.is_undone(),

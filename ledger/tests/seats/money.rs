@@ -1,20 +1,15 @@
 //! Commands about money, as text: `note o1 p1 [ref=x] [url=x]`, `giveup|voided o1 p1`, `nocapture o1 p1`,
-//! `refund o1 [o1/0 ...] [amount=N] [block] id=r1`, `refunded|norefund o1 r1`, `refundnext [limit=N]`, `dispute o1 d1 Open amount=N`,
-//! `pin h1 user=1 cart=c1`, `cartconfirm o1 c1 p1`, `cartrelease o1 c1`.
+//! `refund o1 [o1/0 ...] [amount=N] [block] id=r1`, `refunded|norefund o1 r1`, `refundnext [limit=N]`, `dispute o1 d1 Open amount=N`.
 
 use boxoffice_ledger::command::MoneyCommand;
-use boxoffice_ledger::ids::{CartId, OrderId, RefundId, Request, Slot};
+use boxoffice_ledger::ids::{RefundId, Request};
 use boxoffice_ledger::orders::DisputeState;
 
 use crate::house::{SLOT, event};
-use crate::script::{Words, actor, attempt_id, hold_id, moment, number, order_id, raw_order, repeated, ticket_id, user_id};
+use crate::script::{Words, actor, attempt_id, moment, number, order_id, repeated, ticket_id};
 
 pub fn refund_id(name: &str) -> RefundId {
     RefundId::new(1, SLOT, number(name))
-}
-
-pub fn cart_id(name: &str) -> CartId {
-    CartId::new(1, Slot::new(1), number(name))
 }
 
 pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) -> MoneyCommand {
@@ -59,20 +54,6 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
                 .unwrap(),
             amount: words.number("amount").unwrap(),
         },
-        "pin" => MoneyCommand::Pin {
-            request,
-            event,
-            hold: hold_id(names[0]),
-            user: user_id(words.number("user").unwrap()),
-            order: words.get("order").map_or(OrderId::for_tickets(1, SLOT, number(names[0]) << 16), raw_order),
-            cart: cart_id(words.get("cart").unwrap()),
-            card: words.number("card"),
-        },
-        "cartconfirm" => {
-            let (cart, attempt) = (cart_id(names[1]), attempt_id(names[2]));
-            MoneyCommand::CartConfirm { event, order: order(), cart, attempt, reference: "ref".into() }
-        }
-        "cartrelease" => MoneyCommand::CartRelease { event, order: order(), cart: cart_id(names[1]) },
         other => panic!("no such command: {other}"),
     }
 }

@@ -16,7 +16,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use crate::house::{self, event};
-use crate::money::{cart_id, refund_id};
+use crate::money::refund_id;
 use crate::script::{attempt_id, hold_id, order_id, user_id};
 
 const HOUSE: &str = "S A=6 B=..ac. | T/1 A=5 | Floor*12/1";
@@ -53,7 +53,7 @@ fn action(kind: u8, number: usize, seats: &[u32], places: u32, flag: bool) -> Pr
 fn command() -> impl Strategy<Value = SeatCommand> {
     let small = (0_u64..7, 0_u64..4, 0_usize..5, prop::collection::btree_set(0..SEATS, 1..4), 0_u32..4, any::<bool>());
     let request = (0_u128..400).prop_map(|id| Request { id: RequestId(id), fingerprint: 0 });
-    (0_u8..40, small, request).prop_map(|(kind, (hold, user, number, seats, places, flag), request)| {
+    (0_u8..38, small, request).prop_map(|(kind, (hold, user, number, seats, places, flag), request)| {
         let (event, id, order) = (event(), hold_id(&format!("h{hold}")), order_id(&format!("o{hold}")));
         let (attempt, owner) = (attempt_id(&format!("p{hold}")), user_id(user));
         let seats: Vec<u32> = seats.into_iter().collect();
@@ -96,11 +96,8 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                 until: None,
                 step: 0,
             }),
-            36 => SeatCommand::Money(MoneyCommand::Pin { request, event, hold: id, user: owner, order, cart: cart_id("c1"), card: None }),
-            37 if flag => SeatCommand::Money(MoneyCommand::CartRelease { event, order, cart: cart_id("c1") }),
-            37 => SeatCommand::Money(MoneyCommand::CartConfirm { event, order, cart: cart_id("c1"), attempt, reference: "ref".into() }),
-            38 if number == 0 && places == 3 => SeatCommand::SetSale { request, event, action: SaleAction::Cancel },
-            38 => SeatCommand::Pulse,
+            36 if number == 0 && places == 3 => SeatCommand::SetSale { request, event, action: SaleAction::Cancel },
+            36 => SeatCommand::Pulse,
             _ => {
                 let action = [BlockAction::Block, BlockAction::Unblock, BlockAction::Unblock, BlockAction::Kill][places as usize];
                 SeatCommand::Block { request, event, seats: vec![SeatIndex(seats[0])], action, reason: String::new() }

@@ -5,7 +5,7 @@ use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{
     BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand,
 };
-use boxoffice_ledger::ids::{AttemptId, CartId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
+use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::orders::DisputeState;
@@ -18,7 +18,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use crate::house::{self, SLOT, event};
-use crate::money::{cart_id, refund_id};
+use crate::money::refund_id;
 use crate::script::{attempt_id, hold_id, order_id, user_id};
 
 const HOUSE: &str = "S A=7 B=.acr.ca C=4 | T/1 A=66 | Floor*9/1";
@@ -28,7 +28,7 @@ const SEATS: u32 = 7 + 7 + 4 + 66;
 fn command() -> impl Strategy<Value = SeatCommand> {
     let small = (0_u64..8, 0_u64..5, 0_u64..6, 0_u32..SEATS, prop::collection::vec(0..SEATS, 1..6), 0_u8..3, any::<bool>());
     let request = (0_u128..200, 0_u64..12).prop_map(|(id, body)| Request { id: RequestId(id), fingerprint: body / 11 });
-    (0_u8..42, small, request)
+    (0_u8..39, small, request)
         .prop_map(|(kind, (hold, user, attempt, seat, seats, pick, flag), request)| {
             let (event, id, order) = (event(), hold_id(&format!("h{hold}")), order_id(&format!("o{hold}")));
             let attempt = attempt_id(&format!("p{attempt}"));
@@ -75,7 +75,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                 }
                 22 => SeatCommand::SetSale { request, event, action: sale_action(pick, flag && seat > 70) },
                 23 => SeatCommand::OutboxAck { acks: vec![(hold as u32 % 5, u64::from(seat))] },
-                24..=35 => SeatCommand::Money(money(kind, request, hold, seat, pick, flag, (id, order, attempt, user, actor))),
+                24..=32 => SeatCommand::Money(money(kind, request, hold, seat, pick, flag, (order, attempt, actor))),
                 _ => SeatCommand::Ticket {
                     request,
                     event,
@@ -104,16 +104,16 @@ fn sale_action(pick: u8, ends: bool) -> SaleAction {
 /// An action on a ticket. Scans are more frequent than transfers.
 fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) -> TicketAction {
     match kind {
-        36..=38 => TicketAction::Scan(Scan {
+        33..=35 => TicketAction::Scan(Scan {
             gate: ["North", "South"][usize::from(flag)].into(),
             nonce: u64::from(seat) % 4,
-            direction: if kind == 38 { Direction::Out } else { Direction::In },
+            direction: if kind == 35 { Direction::Out } else { Direction::In },
             claim: (seat != 1).then_some(Claim { event: event(), ticket, epoch: 1 + seat % 3 }),
             doors: (house::START, house::START.plus(Millis::from_secs(100_000))),
             offline_at: seat.is_multiple_of(5).then_some(house::START.plus(Millis::from_secs(u64::from(seat)))),
             by: None,
         }),
-        39 | 40 => TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: None },
+        36 | 37 => TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: None },
         _ if flag => TicketAction::Withdraw { ticket, user },
         _ => TicketAction::Claim { ticket, user, email: format!("{}@x", seat % 3) },
     }
@@ -127,10 +127,10 @@ fn money(
     seat: u32,
     pick: u8,
     flag: bool,
-    (hold, order, attempt, user, actor): (HoldId, OrderId, AttemptId, UserId, Actor),
+    (order, attempt, actor): (OrderId, AttemptId, Actor),
 ) -> MoneyCommand {
     let event = event();
-    let (refund, cart) = (refund_id(&format!("r{}", seat % 5)), cart_id(&format!("c{}", seat % 2)));
+    let refund = refund_id(&format!("r{}", seat % 5));
     match kind {
         24 => MoneyCommand::Note { event, order, attempt, reference: "ref".into(), action: flag.then(|| "url".into()) },
         25 if flag => MoneyCommand::GiveUp { event, order, attempt },
@@ -152,13 +152,10 @@ fn money(
         30 => MoneyCommand::RefundDone { event, order, refund },
         31 => MoneyCommand::RefundFailed { event, order, refund, code: "no".into() },
         32 if flag => MoneyCommand::RefundNext { event, limit: seat % 4 },
-        32 => {
+        _ => {
             let state = [DisputeState::Open, DisputeState::Won, DisputeState::Lost][usize::from(pick)];
             MoneyCommand::Dispute { event, order, dispute: format!("d{small}"), state, amount: small }
         }
-        33 => MoneyCommand::Pin { request, event, hold, user, order, cart, card: card_of(user) },
-        34 => MoneyCommand::CartConfirm { event, order, cart, attempt, reference: "ref".into() },
-        _ => MoneyCommand::CartRelease { event, order, cart },
     }
 }
 
@@ -401,8 +398,7 @@ fn hostile() -> impl Strategy<Value = SeatCommand> {
                     let tickets = numbers.iter().map(|&number| TicketId(order.0 | u128::from(number))).collect();
                     SeatCommand::Money(hostile_refund((request, event, order), RefundId(user.0), tickets, actor, text, flag, (a, b, c)))
                 }
-                16 => SeatCommand::Money(MoneyCommand::RefundNext { event, limit: a as u32 }),
-                17 => SeatCommand::Money(MoneyCommand::Pin { request, event, hold, user, order, cart: CartId(user.0), card: Some(c) }),
+                16 | 17 => SeatCommand::Money(MoneyCommand::RefundNext { event, limit: a as u32 }),
                 18..=20 => {
                     let action = hostile_action(kind, event, user, TicketId(order.0), (a, b, c), text, flag);
                     SeatCommand::Ticket { request, event, action }

@@ -121,7 +121,6 @@ fn line(kind: u8, number: u64, ticket: u64, key: usize) -> String {
         10..=12 => format!("scan out {order}/{ticket} gate=South nonce=n{key}"),
         13 => format!("scan in {order}/{ticket} gate=West nonce=n{key} offline=5s"),
         14 => format!("extend h{number} user=1"),
-        15 => format!("pin h{number} user=1 cart=c{number}"),
         _ => format!("release h{number} user=1"),
     };
     format!("{asked} key=k{key}")

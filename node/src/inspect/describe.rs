@@ -134,12 +134,6 @@ fn of_money(command: &MoneyCommand) -> About {
         }
         MoneyCommand::RefundNext { event, limit } => (event, vec![("limit", limit.to_string())]),
         MoneyCommand::Dispute { event, order, .. } => (event, vec![("order", order.to_string())]),
-        MoneyCommand::Pin { event, hold, user, order, cart, .. } => {
-            (event, vec![("hold", hold.to_string()), ("user", user.to_string()), ("order", order.to_string()), ("cart", cart.to_string())])
-        }
-        MoneyCommand::CartConfirm { event, order, cart, .. } | MoneyCommand::CartRelease { event, order, cart, .. } => {
-            (event, vec![("order", order.to_string()), ("cart", cart.to_string())])
-        }
     };
     about.insert(0, ("event", event.to_string()));
     about
@@ -199,9 +193,6 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
         }
         AccountCommand::WebhookDisabled { user, webhook, .. } => {
             named(command, vec![("user", user.to_string()), ("webhook", webhook.to_string())])
-        }
-        AccountCommand::Cart { user, cart, command } => {
-            nested("cart", command, vec![("user", user.to_string()), ("cart", cart.to_string())])
         }
         _ => named(command, Vec::new()),
     }

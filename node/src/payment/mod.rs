@@ -13,7 +13,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::ProviderKind;
-use boxoffice_ledger::ids::{AttemptId, EventId, RefundId};
+use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::money::{Currency, Money};
 
 use none::NoProvider;
@@ -72,10 +72,8 @@ pub enum RefundStanding {
 pub struct Charge {
     /// The attempt's id: the idempotency key of its creation.
     pub attempt: AttemptId,
-    /// What is paid: the id of an order or a cart.
-    pub order: String,
-    /// The event, unless a cart pays several at once.
-    pub event: Option<EventId>,
+    pub order: OrderId,
+    pub event: EventId,
     pub total: Money,
     /// The provider's token of the payment method.
     pub method: String,
@@ -87,10 +85,8 @@ pub struct Charge {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Origin {
     pub attempt: AttemptId,
-    /// What is paid: the id of an order or a cart.
-    pub order: String,
-    /// The event, unless a cart pays several at once.
-    pub event: Option<EventId>,
+    pub order: OrderId,
+    pub event: EventId,
     /// The cluster that created it.
     pub cluster: String,
 }
@@ -174,12 +170,11 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// [`NoAnswer`]: it may have happened or not.
     async fn cancel(&self, charge: &Charge) -> Result<Standing, NoAnswer>;
 
-    /// Captures `amount` minor units of the reserved money and releases the rest. [`Standing::Cancelled`] or [`Standing::Declined`] means
-    /// that the money can no longer be captured.
+    /// Captures the reserved money. [`Standing::Cancelled`] or [`Standing::Declined`] means that it can no longer be captured.
     ///
     /// # Errors
     /// [`NoAnswer`]: call again later.
-    async fn capture(&self, charge: &Charge, amount: u64) -> Result<Standing, NoAnswer>;
+    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer>;
 
     /// Refunds `amount` minor units of a captured attempt. A repeated call refunds nothing more and returns the current state.
     ///

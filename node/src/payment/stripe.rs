@@ -72,7 +72,7 @@ impl StripeProvider {
     async fn create(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
         let (attempt, amount) = (charge.attempt.to_string(), amounts::write(charge.total));
         let currency = charge.total.currency.code().to_ascii_lowercase();
-        let event = charge.event.map(|event| event.to_string());
+        let metadata = self.metadata(charge);
         let mut form = vec![
             ("amount", amount.as_str()),
             ("currency", &currency),
@@ -82,7 +82,7 @@ impl StripeProvider {
             ("return_url", &self.return_url),
             EXPAND,
         ];
-        self.origin_pairs(&attempt, charge, event.as_deref(), &mut form);
+        form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         match self.wire.post("/v1/payment_intents", Some(&attempt), &form).await? {
             // A replayed response has the state at creation, so fetch the current one. If that fails, the reference is still worth
             // returning.
@@ -99,9 +99,14 @@ impl StripeProvider {
         }
     }
 
-    fn origin_pairs<'a>(&'a self, attempt: &'a str, charge: &'a Charge, event: Option<&'a str>, form: &mut Vec<(&'a str, &'a str)>) {
-        form.extend([("metadata[attempt]", attempt), ("metadata[order]", &charge.order), ("metadata[cluster]", &self.cluster)]);
-        form.extend(event.map(|event| ("metadata[event]", event)));
+    /// The metadata from which [`Origin::of_metadata`] reads.
+    fn metadata(&self, charge: &Charge) -> [(&'static str, String); 4] {
+        [
+            ("metadata[attempt]", charge.attempt.to_string()),
+            ("metadata[order]", charge.order.to_string()),
+            ("metadata[cluster]", self.cluster.clone()),
+            ("metadata[event]", charge.event.to_string()),
+        ]
     }
 
     async fn fetch(&self, reference: &str) -> Result<Seen, NoAnswer> {
@@ -147,7 +152,7 @@ impl StripeProvider {
     }
 
     /// Cancels or captures an intent. Returns its state afterwards, whether that worked or not.
-    async fn step(&self, charge: &Charge, verb: &str, amount: Option<&str>) -> Result<Standing, NoAnswer> {
+    async fn step(&self, charge: &Charge, verb: &str) -> Result<Standing, NoAnswer> {
         let (standing, reference) = self.reference(charge).await?;
         if let Some(over @ (Standing::Declined { .. } | Standing::Cancelled)) = standing {
             return Ok(over);
@@ -155,9 +160,7 @@ impl StripeProvider {
         if !is_reference(&reference) {
             return Err(NoAnswer);
         }
-        let mut form = vec![EXPAND];
-        form.extend(amount.map(|amount| ("amount_to_capture", amount)));
-        match self.wire.post(&format!("/v1/payment_intents/{reference}/{verb}"), None, &form).await? {
+        match self.wire.post(&format!("/v1/payment_intents/{reference}/{verb}"), None, &[EXPAND]).await? {
             Answer::Object { object, .. } => standing_of(&object),
             Answer::Refused { .. } | Answer::KeyReused => self.fetch(&reference).await.map(|(standing, _)| standing),
         }
@@ -193,20 +196,19 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn cancel(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
-        self.step(charge, "cancel", None).await
+        self.step(charge, "cancel").await
     }
 
-    async fn capture(&self, charge: &Charge, amount: u64) -> Result<Standing, NoAnswer> {
-        let part = (amount != charge.total.amount).then(|| amounts::write(Money { amount, ..charge.total }));
-        self.step(charge, "capture", part.as_deref()).await
+    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
+        self.step(charge, "capture").await
     }
 
     async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<RefundStanding, NoAnswer> {
         let (_, reference) = self.reference(charge).await?;
         let (key, amount) = (refund.to_string(), amounts::write(Money { amount, ..charge.total }));
-        let (attempt, event) = (charge.attempt.to_string(), charge.event.map(|event| event.to_string()));
+        let metadata = self.metadata(charge);
         let mut form = vec![("payment_intent", reference.as_str()), ("amount", &amount), ("metadata[refund]", &key)];
-        self.origin_pairs(&attempt, charge, event.as_deref(), &mut form);
+        form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         match self.wire.post("/v1/refunds", Some(&key), &form).await? {
             Answer::Object { object, replayed: false } => Ok(refund_standing(&object)),
             Answer::Object { object, .. } => match self.wire.get(&format!("/v1/refunds/{}", reading::id(&object)?), &[]).await? {

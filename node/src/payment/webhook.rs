@@ -142,7 +142,7 @@ fn parse(message: &Value) -> Result<Option<ProviderEvent>, Refused> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use boxoffice_ledger::ids::{AttemptId, EventId};
+    use boxoffice_ledger::ids::{AttemptId, EventId, OrderId};
     use serde_json::json;
 
     const NOW: u64 = 1_790_000_000;
@@ -152,7 +152,7 @@ mod tests {
     }
 
     fn metadata(cluster: &str) -> Value {
-        json!({"attempt": AttemptId(5).to_string(), "order": "ord_x", "event": EventId(9).to_string(), "cluster": cluster})
+        json!({"attempt": AttemptId(5).to_string(), "order": OrderId(7).to_string(), "event": EventId(9).to_string(), "cluster": cluster})
     }
 
     fn message(kind: &str, object: Value) -> Vec<u8> {
@@ -181,7 +181,7 @@ mod tests {
         let event = fresh(&intent("requires_capture", "arena"));
         assert_eq!(event.about, About::Attempt(Standing::Authorized { amount: 700 }));
         let origin = event.origin.unwrap();
-        assert_eq!((origin.attempt, origin.event, origin.order.as_str()), (AttemptId(5), Some(EventId(9)), "ord_x"));
+        assert_eq!((origin.attempt, origin.event, origin.order), (AttemptId(5), EventId(9), OrderId(7)));
         assert_eq!((event.reference.as_str(), event.created_s), ("pi_1", NOW));
     }
 

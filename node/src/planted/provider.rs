@@ -60,11 +60,11 @@ impl PaymentProvider for PlantedProvider {
         self.0.cancel(charge).await
     }
 
-    async fn capture(&self, charge: &Charge, amount: u64) -> Result<Standing, NoAnswer> {
+    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
         if has("capture-forgotten") {
-            return Ok(Standing::Captured { amount, refunded: 0 });
+            return Ok(Standing::Captured { amount: charge.total.amount, refunded: 0 });
         }
-        self.0.capture(charge, amount).await
+        self.0.capture(charge).await
     }
 
     async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<RefundStanding, NoAnswer> {

@@ -4,7 +4,6 @@
 mod accounts;
 mod backups;
 mod booking;
-mod carts;
 mod catalog;
 mod changes;
 mod events;
@@ -78,7 +77,6 @@ use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
 pub use backups::{BackupJobs, fresh_id as fresh_backup_id};
 pub use booking::SOLD_OUT_HOLDS_MAX;
-pub use carts::is_owned;
 pub use catalog::chunks;
 pub use import::{Names, is_imported};
 pub use links::LinkRequest;

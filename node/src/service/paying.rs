@@ -146,8 +146,8 @@ impl Service {
     async fn authorize(&self, begun: ActivePayment, method: String) -> Answer<Written<Payment>> {
         let charge = Charge {
             attempt: begun.subject.attempt,
-            order: begun.subject.order.to_string(),
-            event: Some(begun.subject.event),
+            order: begun.subject.order,
+            event: begun.subject.event,
             total: Money { amount: begun.info.total, currency: begun.info.currency },
             method,
             reference: None,

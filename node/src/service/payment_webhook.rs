@@ -3,14 +3,12 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{Answer, Context, Failure, PaymentMessages, Problem};
-use boxoffice_ledger::carts::Cart;
 use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
-use boxoffice_ledger::ids::{CartId, EventId, OrderId};
 use boxoffice_ledger::orders::{Attempt, DisputeState};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::AttemptState;
 
-use super::{Service, is_owned, reconcile::clip};
+use super::{Service, reconcile::clip};
 use crate::payment::Origin;
 use crate::payment::webhook::{About, Received, Refused};
 
@@ -49,40 +47,16 @@ impl Service {
             "lost" => DisputeState::Lost,
             _ => DisputeState::Open,
         };
-        for (event, order) in self.orders_paid_by(origin) {
-            tracing::warn!(%event, %order, dispute, status, amount, "a buyer disputes a payment");
-            let command = SeatCommand::Money(MoneyCommand::Dispute { event, order, dispute: dispute.clone(), state, amount });
-            self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        }
+        let Origin { event, order, .. } = *origin;
+        tracing::warn!(%event, %order, dispute, status, amount, "a buyer disputes a payment");
+        let command = SeatCommand::Money(MoneyCommand::Dispute { event, order, dispute, state, amount });
+        self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         Ok(())
-    }
-
-    /// The cart that an attempt pays, if this node knows it.
-    fn cart_of(&self, origin: &Origin) -> Option<Cart> {
-        let cart = CartId::parse(&origin.order).ok()?;
-        let accounts = self.accounts(self.user_slot_group(cart.slot())).ok()?;
-        let known = accounts.read().carts().get(cart).cloned();
-        known.filter(|cart| cart.attempts.iter().any(|attempt| attempt.id == origin.attempt))
-    }
-
-    /// The orders that an attempt paid: one, or those of a cart.
-    fn orders_paid_by(&self, origin: &Origin) -> Vec<(EventId, OrderId)> {
-        let of_cart = || self.cart_of(origin).into_iter().flat_map(|cart| cart.items);
-        let paid = || of_cart().filter(|item| item.is_sold() && item.total > 0).map(|item| (item.event, item.order)).collect();
-        order_of(origin).map_or_else(paid, |one| vec![one])
     }
 
     /// Continues the payment or refunds that a message concerns, if this node knows of any. If it does not, the group's worker does it.
     async fn ring(&self, origin: &Origin) {
-        if let Some(cart) = self.cart_of(origin).filter(|cart| cart.is_busy() && !is_owned(cart, self.steady(self.user_group(cart.user)))) {
-            let _ = self.carry_on_cart(cart).await;
-        }
-        for (event, order) in self.orders_paid_by(origin) {
-            self.ring_order(event, order, origin).await;
-        }
-    }
-
-    async fn ring_order(&self, event: EventId, order: OrderId, origin: &Origin) {
+        let Origin { event, order, .. } = *origin;
         let Ok(seats) = self.seats(event) else { return };
         let (attempt, refunds) = {
             let ledger = seats.read();
@@ -99,8 +73,4 @@ impl Service {
             let _ = self.send_refund(&refund).await;
         }
     }
-}
-
-fn order_of(origin: &Origin) -> Option<(EventId, OrderId)> {
-    Some((origin.event?, OrderId::parse(&origin.order).ok()?))
 }

@@ -8,13 +8,12 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{Context, Freshness};
-use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::limits::PAYMENT_CODE_BYTES_MAX;
 use boxoffice_ledger::money::Money;
-use boxoffice_ledger::orders::{Attempt, OpenAttempt, OpenRefund};
+use boxoffice_ledger::orders::{OpenAttempt, OpenRefund};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::AttemptState;
@@ -24,7 +23,7 @@ use super::Service;
 use crate::payment::{Charge, NoAnswer, RefundStanding, Standing};
 
 /// Timeout for recording the result of a step.
-pub(super) const WRITE_TIME: Duration = Duration::from_secs(5);
+const WRITE_TIME: Duration = Duration::from_secs(5);
 
 /// Identifies an attempt.
 #[derive(Clone, Copy)]
@@ -74,8 +73,8 @@ impl Service {
     pub async fn send_refund(&self, open: &OpenRefund) -> Step {
         let charge = Charge {
             attempt: open.attempt,
-            order: open.order.to_string(),
-            event: Some(open.event),
+            order: open.order,
+            event: open.event,
             total: Money { amount: open.total, currency: open.currency },
             method: open.method.to_string(),
             reference: Some(open.reference.to_string()).filter(|reference| !reference.is_empty()),
@@ -123,7 +122,7 @@ impl Service {
     /// Captures the money of a confirmed order.
     async fn capture(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoAnswer> {
         let (event, order, attempt) = (open.event, open.order, open.attempt.id);
-        let standing = self.provider.capture(charge, open.total).await?;
+        let standing = self.provider.capture(charge).await?;
         crash_point!("saga.after_capture");
         Ok(match standing {
             Standing::Captured { amount, .. } => {
@@ -203,11 +202,6 @@ impl Service {
         }
     }
 
-    /// Whether the buyer's time at their bank is over.
-    pub(super) fn is_too_long_at_bank(&self, group: GroupId, attempt: &Attempt) -> bool {
-        self.steady(group).since(attempt.begun).0 >= self.bank_time_ms
-    }
-
     /// Asks the provider for the state of a live attempt.
     async fn look(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoAnswer> {
         let (event, order, attempt) = (open.event, open.order, open.attempt.id);
@@ -223,7 +217,7 @@ impl Service {
                 SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt })
             }
             Standing::Declined { .. } | Standing::Cancelled => SeatCommand::PayFail { event, order, attempt, code: decline_of(&standing) },
-            Standing::RequiresAction { .. } if self.is_too_long_at_bank(self.event_group(event), &open.attempt) => {
+            Standing::RequiresAction { .. } if self.steady(self.event_group(event)).since(open.attempt.begun).0 >= self.bank_time_ms => {
                 SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt })
             }
             Standing::RequiresAction { url } => {
@@ -242,8 +236,8 @@ impl Service {
 fn charge_of(open: &OpenAttempt) -> Charge {
     Charge {
         attempt: open.attempt.id,
-        order: open.order.to_string(),
-        event: Some(open.event),
+        order: open.order,
+        event: open.event,
         total: Money { amount: open.total, currency: open.currency },
         method: open.attempt.method.to_string(),
         reference: Some(open.attempt.reference.to_string()).filter(|reference| !reference.is_empty()),

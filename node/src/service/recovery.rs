@@ -4,10 +4,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use boxoffice_api::backend::{Answer, Failure};
-use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::backups::Recovery;
-use boxoffice_ledger::carts::Cart;
-use boxoffice_ledger::ids::{CartId, OrderId};
 use boxoffice_ledger::orders::OpenAttempt;
 use futures::{StreamExt, TryStreamExt, stream};
 
@@ -62,16 +59,14 @@ impl Service {
             self.barrier(context_of_system(), *group).await.map_err(|_| "a group has no quorum")?;
         }
         let attempts = self.open_attempts();
-        let carts = self.busy_carts();
         if !self.provider.takes_payments() {
-            if !attempts.is_empty() || !carts.is_empty() {
-                let open = attempts.len() + carts.len();
-                tracing::error!(open, "pending payments need a payment provider: their seats stay reserved");
+            if !attempts.is_empty() {
+                tracing::error!(open = attempts.len(), "pending payments need a payment provider: their seats stay reserved");
             }
             return Ok(Settled::default());
         }
-        let asked = (attempts.len() + carts.len()) as u64;
-        self.ask_about(attempts, carts).await.map_err(|NoAnswer| "the payment provider does not respond to queries about open payments")?;
+        let asked = attempts.len() as u64;
+        self.ask_about(attempts).await.map_err(|NoAnswer| "the payment provider does not respond to queries about open payments")?;
         let later = self.payments_after(recovery).await.map_err(|NoAnswer| "the payment provider does not list its payments")?;
         let mut settled = Settled { asked: asked + later.len() as u64, returned: 0 };
         let unknown = later.into_iter().filter(|payment| !self.knows(&payment.origin));
@@ -88,16 +83,10 @@ impl Service {
         self.events.values().flat_map(|replica| replica.read().open_attempts(OPEN_MAX, OPEN_MAX)).collect()
     }
 
-    fn busy_carts(&self) -> Vec<Cart> {
-        self.users.values().flat_map(|replica| replica.read().carts().busy(OPEN_MAX).cloned().collect::<Vec<_>>()).collect()
-    }
-
-    async fn ask_about(&self, attempts: Vec<OpenAttempt>, carts: Vec<Cart>) -> Result<(), NoAnswer> {
+    async fn ask_about(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoAnswer> {
         let answered = |step: Step| if step == Step::NoAnswer { Err(NoAnswer) } else { Ok(()) };
         let attempts = stream::iter(attempts.into_iter().map(|open| async move { answered(self.reconcile(&open).await) }));
-        attempts.buffer_unordered(AT_ONCE).try_collect::<()>().await?;
-        let carts = stream::iter(carts.into_iter().map(|cart| async move { answered(self.carry_on_cart(cart).await) }));
-        carts.buffer_unordered(AT_ONCE).try_collect::<()>().await
+        attempts.buffer_unordered(AT_ONCE).try_collect().await
     }
 
     /// This cluster's payments that the provider created after the cut, or shortly before.
@@ -116,23 +105,13 @@ impl Service {
 
     /// Whether the restored state has this payment. If so, the payment worker handles it.
     fn knows(&self, origin: &Origin) -> bool {
-        let of_order = || {
-            let (event, order) = (origin.event?, OrderId::parse(&origin.order).ok()?);
-            let view = self.seats(event).ok()?.read().order(event, order)?;
-            Some(view.order.attempts.iter().any(|attempt| attempt.id == origin.attempt))
-        };
-        let of_cart = || {
-            let cart = CartId::parse(&origin.order).ok()?;
-            let group: GroupId = self.user_slot_group(cart.slot());
-            let accounts = self.accounts(group).ok()?.read();
-            Some(accounts.carts().get(cart)?.attempts.iter().any(|attempt| attempt.id == origin.attempt))
-        };
-        of_order().or_else(of_cart).unwrap_or(false)
+        let view = self.seats(origin.event).ok().and_then(|seats| seats.read().order(origin.event, origin.order));
+        view.is_some_and(|view| view.order.attempts.iter().any(|attempt| attempt.id == origin.attempt))
     }
 
     /// Voids or refunds a payment that the restored state does not have. Returns whether there was any money to return.
     async fn return_money(&self, payment: Listed) -> Result<bool, NoAnswer> {
-        let (attempt, order, amount) = (payment.origin.attempt, payment.origin.order.clone(), payment.total.amount);
+        let (attempt, order, amount) = (payment.origin.attempt, payment.origin.order, payment.total.amount);
         let had_money = match payment.standing {
             Standing::Cancelled | Standing::Declined { .. } => return Ok(false),
             Standing::Captured { amount, refunded } => refunded < amount,
@@ -152,7 +131,7 @@ impl Service {
             Ended::Cancelled | Ended::Declined(_) => "voided",
         };
         if had_money {
-            tracing::warn!(%attempt, order, reference = payment.reference, amount, how, "refunded a payment made after the backup");
+            tracing::warn!(%attempt, %order, reference = payment.reference, amount, how, "refunded a payment made after the backup");
         }
         Ok(had_money)
     }

@@ -74,7 +74,6 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     workers.spawn(views::run(Arc::clone(service)));
     workers.spawn(join_lists::run(Arc::clone(service)));
     for group in service.counts.user_groups() {
-        workers.spawn(payments::run(Arc::clone(service), group));
         workers.spawn(guests::run(Arc::clone(service), group));
         for mail in [Mail::Transactional, Mail::Bulk] {
             workers.spawn(notices::run(Arc::clone(service), group, mail));

@@ -1,6 +1,6 @@
-//! Completes the payments and refunds of a group, on its leader. It captures authorized payments, resolves attempts whose response was lost
-//! or whose node crashed, cancels abandoned ones, sends refunds, and refunds the orders of cancelled events. In a user group it continues
-//! carts. It never guesses: while the provider does not answer, seats stay pinned and refunds stay open.
+//! Completes the payments and refunds of an event group, on its leader. It captures authorized payments, resolves attempts whose response was lost
+//! or whose node crashed, cancels abandoned ones, sends refunds, and refunds the orders of cancelled events. It never guesses: while the
+//! provider does not answer, seats stay pinned and refunds stay open.
 //!
 //! The open work is read from the ledger, so a new leader continues where the previous one stopped. This node only remembers when to retry
 //! each job.
@@ -10,9 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::carts::{Cart, CartState};
-use boxoffice_ledger::ids::{AttemptId, CartId, EventId, RefundId};
+use boxoffice_ledger::ids::{AttemptId, EventId, RefundId};
 use boxoffice_ledger::orders::{OpenAttempt, OpenRefund};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::AttemptState;
@@ -22,7 +20,7 @@ use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 
 use super::{PAUSE, leads};
-use crate::service::{EDGE_OWNS_MS, Service, Step, is_owned};
+use crate::service::{EDGE_OWNS_MS, Service, Step};
 
 /// Maximum number of concurrent steps per group for jobs that keep seats pinned. For the others, such as captures and refunds, the pacer of
 /// the payment provider sets the number.
@@ -62,14 +60,12 @@ enum Key {
     Attempt(AttemptId),
     Refund(RefundId),
     Backlog(EventId),
-    Cart(CartId),
 }
 
 /// A change of this restarts a job's retry schedule.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Stage {
     attempt: Option<AttemptState>,
-    cart: Option<CartState>,
     must_cancel: bool,
 }
 
@@ -77,7 +73,6 @@ enum Job {
     Attempt(OpenAttempt),
     Refund(OpenRefund),
     Backlog(EventId),
-    Cart(Box<Cart>),
 }
 
 impl Job {
@@ -86,14 +81,12 @@ impl Job {
             Self::Attempt(open) => Key::Attempt(open.attempt.id),
             Self::Refund(open) => Key::Refund(open.refund),
             Self::Backlog(event) => Key::Backlog(*event),
-            Self::Cart(cart) => Key::Cart(cart.id),
         }
     }
 
     fn stage(&self) -> Stage {
         match self {
-            Self::Attempt(open) => Stage { attempt: Some(open.attempt.state), cart: None, must_cancel: open.must_cancel },
-            Self::Cart(cart) => Stage { attempt: cart.last().map(|last| last.state), cart: Some(cart.state), must_cancel: false },
+            Self::Attempt(open) => Stage { attempt: Some(open.attempt.state), must_cancel: open.must_cancel },
             Self::Refund(_) | Self::Backlog(_) => Stage::default(),
         }
     }
@@ -102,7 +95,6 @@ impl Job {
     fn is_urgent(&self) -> bool {
         match self {
             Self::Attempt(open) => open.attempt.is_live(),
-            Self::Cart(cart) => matches!(cart.state, CartState::Pinning | CartState::Paying | CartState::Selling | CartState::Releasing),
             Self::Refund(_) | Self::Backlog(_) => false,
         }
     }
@@ -111,7 +103,6 @@ impl Job {
     fn free_at(&self, now: Steady) -> Option<Instant> {
         let begun = match self {
             Self::Attempt(open) if open.attempt.state == AttemptState::Created && !open.must_cancel => open.attempt.begun,
-            Self::Cart(cart) if is_owned(cart, now) => cart.last()?.begun,
             _ => return None,
         };
         let left = EDGE_OWNS_MS.checked_sub(now.since(begun).0)?;
@@ -123,7 +114,6 @@ impl Job {
             Self::Attempt(open) => service.reconcile(&open).await,
             Self::Refund(open) => service.send_refund(&open).await,
             Self::Backlog(event) => service.refund_next(event, REFUND_NEXT).await,
-            Self::Cart(cart) => service.carry_on_cart(*cart).await,
         }
     }
 }
@@ -252,7 +242,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         looks += 1;
         let owed = if looks.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_OFTEN + schedule.running.background };
-        let jobs = jobs(&service, group, owed);
+        let jobs = service.events.get(&group).map(|replica| jobs(&replica.read(), owed)).unwrap_or_default();
         if jobs.iter().filter(|job| !job.is_urgent()).count() < owed {
             schedule.forget_others(&jobs);
         }
@@ -263,17 +253,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// The open jobs of a group of either kind. `owed` limits those that keep no seats pinned.
-fn jobs(service: &Service, group: GroupId, owed: usize) -> Vec<Job> {
-    let of_events = service.events.get(&group).map(|replica| jobs_of_events(&replica.read(), owed));
-    of_events.or_else(|| service.users.get(&group).map(|replica| jobs_of_users(&replica.read()))).unwrap_or_default()
-}
-
-fn jobs_of_users(ledger: &AccountLedger) -> Vec<Job> {
-    ledger.carts().busy(OPEN_MAX).cloned().map(Box::new).map(Job::Cart).collect()
-}
-
-fn jobs_of_events(ledger: &SeatLedger, owed: usize) -> Vec<Job> {
+/// The open jobs of a group. `owed` limits those that keep no seats pinned.
+fn jobs(ledger: &SeatLedger, owed: usize) -> Vec<Job> {
     let attempts = ledger.open_attempts(OPEN_MAX, owed).into_iter().map(Job::Attempt);
     let refunds = ledger.open_refunds(owed).into_iter().map(Job::Refund);
     attempts.chain(refunds).chain(ledger.refund_backlog().map(Job::Backlog)).collect()

@@ -1,10 +1,10 @@
-//! The scripted calls of promo codes, allocations, prices, guests, carts, queues and waiting lists.
+//! The scripted calls of promo codes, allocations, prices, guests, queues and waiting lists.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, TIMEOUT};
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::people::{PASSWORD, as_person, new_email, token};
 use boxoffice_tests::queue;
-use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms, id};
+use boxoffice_tests::shop::{self, Terms, id};
 use serde_json::{Value, json};
 
 use super::script::Script;
@@ -73,33 +73,6 @@ impl Script<'_, '_> {
         self.order(&guest, event).await;
         let cluster = self.cluster;
         shop::eventually("the e-mail with the link", TIMEOUT, async || token(&cluster.email_to(email).await.ok()?, "guest")).await
-    }
-
-    /// Carts: one is released, one is paid.
-    pub async fn carts(&mut self, venue: &str) {
-        let buyer = self.buyer.clone();
-        let mut items = Vec::new();
-        for _ in 0..2 {
-            let event = self.on_sale(venue, Terms::free(SEATS).priced(700)).await;
-            let hold = self.call(&buyer, "createHold", &[("id", &event)], json!({"best": {"quantity": 1}})).await;
-            items.push(json!({"event": event, "hold": id(&hold)}));
-        }
-        let away = id(&self.call(&buyer, "createCart", &[], json!({"items": items})).await);
-        self.call(&buyer, "releaseCart", &[("id", &away)], Value::Null).await;
-        let cart = id(&self.call(&buyer, "createCart", &[], json!({"items": items})).await);
-        self.call(&buyer, "getCart", &[("id", &cart)], Value::Null).await;
-        self.call(&buyer, "payCart", &[("id", &cart)], json!({"payment_method": CARD_THAT_PAYS})).await;
-        self.paid(&buyer, &cart).await;
-        self.call(&buyer, "listCarts", &[], Value::Null).await;
-    }
-
-    async fn paid(&mut self, buyer: &Client, cart: &str) {
-        shop::eventually("the cart is confirmed", TIMEOUT, async || {
-            let seen = buyer.get(&format!("/cart/{cart}")).await;
-            (seen.body["state"] == "confirmed").then_some(())
-        })
-        .await;
-        self.call(buyer, "getCart", &[("id", cart)], Value::Null).await;
     }
 
     /// The queue of an event: somebody joins, enters, and holds a seat.

@@ -51,7 +51,6 @@ async fn a_node_responds_as_documented() {
     stops.part("promo codes", script.promos(&venue)).await;
     stops.part("prices", script.prices(&venue)).await;
     stops.part("guests", script.guests(&venue)).await;
-    stops.part("carts", script.carts(&venue)).await;
     stops.part("queues", script.queues(&venue)).await;
     stops.part("waiting lists", script.waitlists(&venue)).await;
     stops.part("changes and webhooks", script.changes()).await;

@@ -119,7 +119,7 @@ impl PaymentProvider for Provider {
         self.change(charge, cancel).await
     }
 
-    async fn capture(&self, charge: &Charge, _amount: u64) -> Result<Standing, NoAnswer> {
+    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
         let capture = |payment: &mut Payment| {
             if payment.state == State::Authorized {
                 payment.state = State::Captured;

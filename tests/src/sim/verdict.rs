@@ -200,12 +200,12 @@ fn seats(world: &World, history: &History, event: EventId, ledger: &SeatLedger) 
 
 /// Checks that the provider captured exactly what was sold, order by order.
 fn money(world: &World, event: EventId, ledger: &SeatLedger) {
-    let mut books: BTreeMap<String, Vec<Payment>> = BTreeMap::new();
-    for payment in world.provider.books().into_iter().filter(|payment| payment.charge.event == Some(event)) {
-        books.entry(payment.charge.order.clone()).or_default().push(payment);
+    let mut books: BTreeMap<OrderId, Vec<Payment>> = BTreeMap::new();
+    for payment in world.provider.books().into_iter().filter(|payment| payment.charge.event == event) {
+        books.entry(payment.charge.order).or_default().push(payment);
     }
-    for (text, payments) in &books {
-        let order = OrderId::parse(text).ok().and_then(|order| ledger.order(event, order)).map(|view| view.order);
+    for (&id, payments) in &books {
+        let order = ledger.order(event, id).map(|view| view.order);
         let owed = order.as_ref().filter(|order| order.state == OrderState::Confirmed).map_or(0, |order| order.total);
         let taken: u64 = payments
             .iter()
@@ -220,13 +220,13 @@ fn money(world: &World, event: EventId, ledger: &SeatLedger) {
             _ if reserved > 0 => "money_left_reserved",
             _ => continue,
         };
-        world.trace.wrong(name, format!("{text}: {order:?}, but the provider has {payments:?}"));
+        world.trace.wrong(name, format!("{id}: {order:?}, but the provider has {payments:?}"));
     }
     for ticket in tickets_of(ledger, event) {
         let order = ledger.ticket(event, ticket).map(|record| (record.order, record.price));
         if let Some((order, price)) = order
             && price > 0
-            && !books.contains_key(&order.to_string())
+            && !books.contains_key(&order)
         {
             world.trace.wrong("ticket_without_payment", format!("{ticket:?} of {order:?}"));
         }

@@ -44,7 +44,7 @@ fn check_unpaid(sale: &EventSale, order: &Order) -> Check {
     let none = order.tickets.is_empty() && order.receipt == 0 && order.refunded == 0 && order.refunds.is_empty();
     must!(none, "tickets or refunds before its confirmation");
     must!(live || matches!(last(order), None | Some(AttemptState::Failed)), "payment before its confirmation");
-    must!(order.state != OrderState::Failed || (!live && order.cart.is_none()), "it failed, but an attempt or a cart is still open");
+    must!(order.state != OrderState::Failed || !live, "it failed, but an attempt is still open");
     let held = sale.hold_of(order).is_some_and(Hold::is_live);
     must!(held == (order.state == OrderState::AwaitingPayment), "{:?} does not match the state of its hold", order.state);
     Ok(())

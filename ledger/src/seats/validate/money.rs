@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::{at_most, check_tickets, malformed, new_order, same_slot_hold, same_slot_order};
+use super::{at_most, check_tickets, malformed, same_slot_order};
 use crate::command::MoneyCommand;
 use crate::ids::{OrderId, TicketId};
 use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_BYTES_MAX};
@@ -22,8 +22,7 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
         }
         MoneyCommand::GiveUp { event, order, .. }
         | MoneyCommand::Voided { event, order, .. }
-        | MoneyCommand::RefundDone { event, order, .. }
-        | MoneyCommand::CartRelease { event, order, .. } => same_slot_order(*event, *order),
+        | MoneyCommand::RefundDone { event, order, .. } => same_slot_order(*event, *order),
         MoneyCommand::CaptureFailed { event, order, code, .. } | MoneyCommand::RefundFailed { event, order, code, .. } => {
             same_slot_order(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
@@ -40,14 +39,6 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
         MoneyCommand::Dispute { event, order, dispute, .. } => {
             same_slot_order(*event, *order)?;
             at_most("/dispute", dispute, PAYMENT_METHOD_BYTES_MAX)
-        }
-        MoneyCommand::Pin { event, hold, order, .. } => {
-            same_slot_hold(*event, *hold)?;
-            new_order(*event, *order)
-        }
-        MoneyCommand::CartConfirm { event, order, reference, .. } => {
-            same_slot_order(*event, *order)?;
-            at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)
         }
     }
 }

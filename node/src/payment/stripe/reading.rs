@@ -1,6 +1,6 @@
 //! Interprets the provider's objects.
 
-use boxoffice_ledger::ids::{AttemptId, EventId};
+use boxoffice_ledger::ids::{AttemptId, EventId, OrderId};
 use boxoffice_ledger::money::Money;
 use serde_json::Value;
 
@@ -74,8 +74,8 @@ impl Origin {
         let text = |name: &str| metadata[name].as_str();
         Some(Self {
             attempt: AttemptId::parse(text("attempt")?).ok()?,
-            order: text("order")?.to_owned(),
-            event: text("event").and_then(|event| EventId::parse(event).ok()),
+            order: OrderId::parse(text("order")?).ok()?,
+            event: EventId::parse(text("event")?).ok()?,
             cluster: text("cluster")?.to_owned(),
         })
     }
