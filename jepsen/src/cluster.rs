@@ -23,6 +23,8 @@ pub use members::is_test_build;
 
 /// The timeout until a node is ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(120);
+/// How long buyers may take at their bank, in seconds.
+pub const BANK_TIME_S: u64 = 10;
 /// The name of every test cluster.
 const NAME: &str = "jepsen";
 
@@ -168,7 +170,7 @@ impl Cluster {
         let _ = write!(
             text,
             "[payment]\nprovider = \"stripe\"\nbase_url = \"http://{}\"\nkey_file = {:?}\nwebhook_secret_files = [{:?}]\nreturn_url = \
-             \"http://127.0.0.1/\"\n",
+             \"http://127.0.0.1/\"\nbank_time_s = {BANK_TIME_S}\n",
             self.provider_at,
             file("provider-key"),
             file("provider-secret")

@@ -4,7 +4,6 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::campaign::{Campaign, Fault, GAP_TIMEOUT};
 use boxoffice_tests::check;
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::process::Signal;
@@ -12,15 +11,6 @@ use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
 use crate::shared::own_cluster;
-
-#[test]
-fn killed_nodes_lose_and_double_nothing() {
-    let cluster = own_cluster();
-    let campaign = Campaign { fault: Fault::KillOne, rounds: 3, rate: 60.0, clients: 8, seed: 20, pause_max: GAP_TIMEOUT };
-    let verdict = campaign.run(&cluster, &mut []).expect("the campaign runs to its end");
-    println!("{}", verdict.table());
-    assert!(verdict.is_clean(), "{}", verdict.table());
-}
 
 #[tokio::test]
 async fn without_a_majority_reads_continue_and_bookings_are_refused() {

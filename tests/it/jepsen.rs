@@ -71,6 +71,29 @@ async fn a_good_cluster_passes_kills_and_partitions() {
     assert!(!outcome.faults.is_empty() && outcome.verdict.counts["operations on seats searched"] > 20, "{outcome:#?}");
 }
 
+/// Sells seats for money while each of these faults is injected at least once, unless the machine is slow.
+async fn assert_sale_survives(faults: &[Fault]) {
+    let _permit = permit();
+    let (_folder, plan) = plan(Workload::Sale, faults, None);
+    let plan = Plan { time: Duration::from_secs(4 + 5 * faults.len() as u64), ..plan };
+    let outcome = run(&plan).await.expect("the run comes to its end");
+    assert_good(&outcome, &plan);
+    assert!(!outcome.faults.is_empty() && outcome.verdict.counts["orders compared with the provider's ledger"] > 10, "{outcome:#?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn orders_match_the_providers_ledger_after_kills_and_faults_of_the_provider() {
+    assert_sale_survives(&[Fault::Kill, Fault::KillLeader, Fault::KillAll, Fault::Provider, Fault::ProviderFaults]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn everything_acknowledged_survives_a_power_cut() {
+    if let Some(why) = Disk::unavailable() {
+        return cluster::skip("root", why);
+    }
+    assert_sale_survives(&[Fault::PowerCut, Fault::PowerCutAll]).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tickets_have_one_owner_and_admit_once_during_failovers() {
     let _permit = permit();

@@ -1,7 +1,5 @@
-//! Payments and refunds recover from a crash after any step without manual work, buyers return from their bank, and the orders match the
-//! provider's ledger.
+//! Payments and refunds recover from a crash after any step without manual work, and buyers return from their bank.
 
-mod books;
 mod crashes;
 mod leaders;
 mod refunds;

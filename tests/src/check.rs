@@ -1,17 +1,15 @@
-//! Checks over the whole cluster: replicas are equal at the same index, and acknowledged sales have tickets.
+//! Checks over the whole cluster: replicas are equal at the same index.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use boxoffice_bench::load::{Buyer, Tally};
 use boxoffice_ledger::command::Role;
 use serde_json::Value;
 
 use crate::cluster::Cluster;
 use crate::http::Client;
-use crate::shop;
 
-/// The timeout until replicas and tickets are up to date.
+/// The timeout until replicas are up to date.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A digest that is equal on all nodes.
@@ -84,66 +82,6 @@ async fn digest(node: &Client, group: u32, index: Option<u64>) -> Option<(u64, S
     };
     let reply = node.try_get(&path).await.ok().filter(|reply| reply.status == 200)?;
     Some((reply.body["index"].as_u64()?, reply.body["digest"].as_str()?.to_owned()))
-}
-
-/// Checks that every acknowledged sale of an event has exactly one ticket, which belongs to its buyer. Returns the number of tickets.
-///
-/// # Errors
-/// One line for each violation, up to 30.
-pub async fn sales_are_tickets(cluster: &Cluster, event: &str, buyers: &[Buyer], tally: &Tally) -> Result<usize, Vec<String>> {
-    let nodes: Vec<u64> = (1..=cluster.size()).collect();
-    sales_are_tickets_on(cluster, &nodes, event, buyers, tally).await
-}
-
-/// Like [`sales_are_tickets`], with requests to these nodes.
-pub async fn sales_are_tickets_on(
-    cluster: &Cluster,
-    nodes: &[u64],
-    event: &str,
-    buyers: &[Buyer],
-    tally: &Tally,
-) -> Result<usize, Vec<String>> {
-    let mut expected: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
-    for sale in &tally.sales {
-        expected.entry(sale.buyer).or_default().push(sale.seat);
-    }
-    let mut owners: BTreeMap<u64, u32> = BTreeMap::new();
-    let mut complaints = Vec::new();
-    let mut count = 0;
-    for (number, buyer) in buyers.iter().enumerate() {
-        let node = nodes[number % nodes.len()];
-        let client = Client::at(&cluster.url(node)).with_token(&buyer.token);
-        let wanted = expected.remove(&(number as u32)).unwrap_or_default();
-        let shown = tickets_of(&client, event, &wanted).await;
-        count += shown.len();
-        for &seat in &wanted {
-            if !shown.contains(&u64::from(seat)) {
-                complaints.push(format!("buyer {number} has no ticket for seat {seat}, although its sale was acknowledged"));
-            }
-        }
-        for seat in shown {
-            if let Some(other) = owners.insert(seat, number as u32) {
-                complaints.push(format!("seat {seat} has two tickets, of buyers {other} and {number}"));
-            }
-        }
-    }
-    complaints.truncate(30);
-    if complaints.is_empty() { Ok(count) } else { Err(complaints) }
-}
-
-/// The seats for which a buyer has tickets. Waits for a while until they include `wanted`.
-async fn tickets_of(client: &Client, event: &str, wanted: &[u32]) -> Vec<u64> {
-    let since = Instant::now();
-    loop {
-        let (tickets, _) = shop::tickets(client).await;
-        let valid = tickets.iter().filter(|ticket| ticket["state"] == "issued" && ticket["event"] == event);
-        let seats: Vec<u64> = valid.filter_map(|ticket| ticket["seat"]["index"].as_u64()).collect();
-        let missing = wanted.iter().any(|&seat| !seats.contains(&u64::from(seat)));
-        if !missing || since.elapsed() > TIMEOUT {
-            return seats;
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
 }
 
 /// The applied index of each group on a node.

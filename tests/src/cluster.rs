@@ -68,8 +68,6 @@ pub struct Options {
     pub clocks: Vec<String>,
     /// The nodes' log filter, as in `BOXOFFICE_LOG`; empty = the default.
     pub log: &'static str,
-    /// The nodes' data directories. Other nodes use the cluster's folder.
-    pub data: Vec<PathBuf>,
     /// A folder that is kept. If it has the data of an earlier cluster, that one is continued. `None` = a temporary folder.
     pub folder: Option<PathBuf>,
     /// Whether several tests share the cluster until the test run ends. It needs no permit then.
@@ -95,7 +93,6 @@ impl Default for Options {
             can_be_armed: false,
             clocks: Vec::new(),
             log: "",
-            data: Vec::new(),
             folder: None,
             is_shared: false,
         }
@@ -177,7 +174,7 @@ impl Cluster {
             let config = Config {
                 cluster: ClusterId(NAME.into()),
                 node: NodeId(node),
-                data_dir: options.data.get(node as usize - 1).cloned().unwrap_or_else(|| own.join("data")),
+                data_dir: own.join("data"),
                 http: address(2 * node - 2),
                 peer: address(2 * node - 1),
                 probes: None,

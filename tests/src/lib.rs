@@ -1,9 +1,8 @@
 //! Clusters of real processes for the tests: started, killed, paused, restarted, and used over HTTP.
 //!
 //! ```text
-//!  tests/it, bin/kills, bin/powercut
+//!  tests/it
 //!      |             what a test says: cluster.kill(2), shop.hold(..)
-//!  campaign, growth  faults or changes of members under load, with a verdict
 //!  shop, queue       the product's API calls, in one place
 //!  check             the comparisons of replicas
 //!      |
@@ -19,20 +18,16 @@
 
 pub mod binary;
 pub mod budget;
-pub mod campaign;
 pub mod check;
 pub mod cluster;
 pub mod drand;
 pub mod faketime;
 pub mod fuzz;
-pub mod growth;
 pub mod http;
 pub mod mail_server;
 pub mod people;
-pub mod power;
 pub mod process;
 pub mod provider;
-pub mod purchases;
 pub mod queue;
 pub mod receiver;
 pub mod shop;

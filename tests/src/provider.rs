@@ -148,19 +148,11 @@ impl Provider {
     /// # Panics
     /// When the page does not respond.
     pub async fn act(&self, url: &str, accepts: bool) -> Reply {
-        self.try_act(url, accepts).await.expect("the page answers")
-    }
-
-    /// Like [`Provider::act`], for a provider that may be down.
-    ///
-    /// # Errors
-    /// When the page does not respond.
-    pub async fn try_act(&self, url: &str, accepts: bool) -> reqwest::Result<Reply> {
         // A browser would follow the redirect to the shop. Here its target is part of the result.
         boxoffice_tls::install();
-        let http = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).tls_certs_only([]).build()?;
+        let http = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).tls_certs_only([]).build().expect("a client");
         let body = if accepts { "decision=accept" } else { "decision=decline" };
-        Client::at(url).send(http.post(url).body(body)).await
+        Client::at(url).send(http.post(url).body(body)).await.expect("the page answers")
     }
 
     fn child(&self) -> std::sync::MutexGuard<'_, Option<Child>> {

@@ -5,6 +5,7 @@ pub mod ledger;
 pub mod live;
 pub mod members;
 pub mod order;
+pub mod payments;
 pub mod queue;
 pub mod read_availability;
 pub mod realtime;

@@ -306,6 +306,7 @@ impl Nemesis<'_> {
         let faults = json!({
             "seed": self.draw.below(1 << 32), "lost_answer": 0.1, "lost_request": 0.05, "slow": 0.1, "slow_ms": 1500, "decline": 0.1,
             "processing": 0.05, "capture_fails": 0.05, "duplicate_webhook": 0.2, "late_webhook": 0.2, "lost_webhook": 0.2,
+            "out_of_order_webhook": 0.2, "down": 0.05, "dispute": 0.1, "refund_pending": 0.1,
         });
         let is_real = self.tell_provider(&faults).await;
         self.rest().await;

@@ -1,9 +1,9 @@
-//! Purchases with payments: many clients buy seats of one event with cards that succeed, are declined, respond slowly or lose responses. At
-//! the end, the provider's ledger, the tickets and the seats are compared.
+//! Purchases with payments: many clients buy seats of one event with cards that succeed, are declined, need the bank's consent, respond
+//! slowly or lose responses. At the end, the provider's ledger, the orders, the tickets and the seats are compared.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -15,6 +15,7 @@ use super::buyer::{Buyer, Outcome, Shared, Write};
 use super::seat::{Habits, value};
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
+use crate::check::payments::{self, CARD_WITH_BANK};
 use crate::check::{Anomaly, Verdict};
 use crate::client::{self, Answer, Reply, Request};
 use crate::draw::Draw;
@@ -24,6 +25,8 @@ use crate::run::Plan;
 const PRICE: u64 = 2_500;
 /// The timeout until payments settle after the faults are over.
 const SETTLE: Duration = Duration::from_secs(120);
+/// How often a buyer looks for the address of the bank's page, and the pause in between.
+const BANK_LOOKS: (u32, Duration) = (10, Duration::from_millis(200));
 
 impl Work for Shop {
     fn event(&self) -> &str {
@@ -49,6 +52,10 @@ pub struct Shop {
     seats: u64,
     people: Vec<Person>,
     coordinator: String,
+    /// The holds that buyers tried to pay: the path and the buyer's token.
+    tried: Mutex<Vec<(String, String)>>,
+    /// The orders that buyers got as the result of a payment.
+    acknowledged: Mutex<BTreeSet<String>>,
 }
 
 impl Shop {
@@ -61,7 +68,7 @@ impl Shop {
         for number in 0..plan.clients {
             people.push(setup::person(&shared.cluster, &shared.http, &format!("buyer-{number}")).await?);
         }
-        Ok(Self { event, seats, people, coordinator })
+        Ok(Self { event, seats, people, coordinator, tried: Mutex::default(), acknowledged: Mutex::default() })
     }
 
     /// Runs one client until it is stopped.
@@ -100,22 +107,37 @@ impl Shop {
             let _ = ask(buyer, write("release", asked, Method::DELETE, path, Value::Null)).await;
             return;
         }
-        let cards = ["pm_test_declined", "pm_test_insufficient_funds", "pm_test_slow", "pm_test_lost_answer"];
+        self.tried.lock().unwrap_or_else(PoisonError::into_inner).push((path.clone(), person.token.clone()));
+        let cards =
+            ["pm_test_declined", "pm_test_insufficient_funds", "pm_test_slow", "pm_test_lost_answer", CARD_WITH_BANK, CARD_WITH_BANK];
         let card = cards.get(buyer.draw.below(16) as usize).copied().unwrap_or("pm_test_ok");
-        let pay = write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": card}));
-        let Some(order) = ask(buyer, pay).await else { return };
-        if order["object"] == "order" && buyer.draw.percent(10) {
+        let pay = |card: &str| write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": card}));
+        let mut paid = ask(buyer, pay(card)).await;
+        if paid.is_none() && buyer.draw.percent(50) {
+            paid = ask(buyer, Write { key: format!("second-card-{name}"), ..pay("pm_test_ok") }).await;
+        } else if card == CARD_WITH_BANK && buyer.draw.percent(70) {
+            visit_bank(buyer, &path, &person.token).await;
+        }
+        let Some(order) = paid.filter(|paid| paid["object"] == "order") else { return };
+        self.acknowledged.lock().unwrap_or_else(PoisonError::into_inner).extend(order["id"].as_str().map(str::to_owned));
+        if buyer.draw.percent(10) {
             let path = format!("/order/{}/refund", order["id"].as_str().unwrap_or_default());
             let _ = ask(buyer, write("void", asked, Method::POST, path, json!({"reason": "changed plans"}))).await;
         }
     }
 
-    /// Waits until no payment is in progress, and compares money, tickets and seats.
+    /// Waits until no payment is in progress, and compares money, orders, tickets and seats.
     pub async fn balance(&self, shared: &Shared) -> anyhow::Result<Verdict> {
         let since = Instant::now();
         loop {
             let books = self.books(shared).await?;
-            let verdict = self.compare(&books);
+            let mut verdict = self.compare(&books);
+            let acknowledged = self.acknowledged.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            verdict.add(payments::check_money(&books.orders, &acknowledged, &books.intents));
+            // Orders show wall time, which the cluster corrects by hours after some faults of clocks.
+            if !shared.cluster.clocks_can_lie() {
+                verdict.add(payments::check_pins(&books.orders, &books.intents));
+            }
             if verdict.is_good() || since.elapsed() > SETTLE {
                 return Ok(verdict);
             }
@@ -145,7 +167,19 @@ impl Shop {
         let map = read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None).await?;
         let states = super::seat::states(&map.body).context("the seat map has no states")?;
         let sale = read(shared, &format!("/event/{}/sale", self.event), Some(&self.coordinator)).await?;
-        Ok(Books { intents, tickets, states, sale: sale.body })
+        Ok(Books { intents, orders: self.orders(shared).await?, tickets, states, sale: sale.body })
+    }
+
+    /// The orders of all holds that buyers tried to pay, as staff see them.
+    async fn orders(&self, shared: &Shared) -> anyhow::Result<Vec<Value>> {
+        let tried = self.tried.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let mut orders = Vec::new();
+        for (path, token) in tried {
+            if let Some(order) = read(shared, &path, Some(&token)).await?.body["order"].as_str() {
+                orders.push(read(shared, &format!("/order/{order}"), Some(&self.coordinator)).await?.body);
+            }
+        }
+        Ok(orders)
     }
 
     fn compare(&self, books: &Books) -> Verdict {
@@ -184,6 +218,7 @@ impl Shop {
 /// The data to compare.
 struct Books {
     intents: Vec<Value>,
+    orders: Vec<Value>,
     /// Seat, and whether the ticket is valid, by ticket id.
     tickets: BTreeMap<String, (Option<u64>, bool)>,
     states: Vec<u64>,
@@ -208,6 +243,24 @@ pub async fn read(shared: &Shared, path: &str, token: Option<&str>) -> anyhow::R
         }
         anyhow::ensure!(since.elapsed() < SETTLE, "GET {path}: no node responds");
         tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
+/// Accepts or declines a hold's payment on the bank's page. A buyer who does not get there abandons the payment.
+async fn visit_bank(buyer: &mut Buyer, hold: &str, token: &str) {
+    let (looks, pause) = BANK_LOOKS;
+    for _ in 0..looks {
+        let base = buyer.shared.cluster.url(*buyer.draw.one(&buyer.shared.cluster.nodes()));
+        let request = Request { base: &base, path: hold, token: Some(token), ..Request::default() };
+        if let Answer::Definite(reply) = buyer.shared.http.send(&request).await
+            && let Some(url) = reply.body["next_action"]["url"].as_str()
+            && let Ok(browser) = client::builder().redirect(reqwest::redirect::Policy::none()).timeout(pause * looks).build()
+        {
+            let decision = if buyer.draw.percent(50) { "decision=accept" } else { "decision=decline" };
+            let _ = browser.post(url).body(decision).send().await;
+            return;
+        }
+        tokio::time::sleep(pause).await;
     }
 }
 
