@@ -12,8 +12,9 @@ pub const AVAILABILITY_MAX: usize = 1_000;
 pub const CHANGES_MAX: usize = 1_000;
 /// Most log entries in a page.
 pub const ENTRIES_MAX: usize = 1_000;
-/// Shortest and longest lifetime of a hold, in seconds.
-pub const HOLD_TTL_S_MIN: u64 = HOLD_TTL_RANGE.0.0 / 1000;
+/// Shortest lifetime of a hold, in seconds, unless the configuration has another one.
+pub const HOLD_TTL_S_MIN: u64 = 120;
+/// Longest lifetime of a hold, in seconds.
 pub const HOLD_TTL_S_MAX: u64 = HOLD_TTL_RANGE.1.0 / 1000;
 /// Highest limit of tickets per buyer that an event can have.
 pub const PER_USER_MAX: u32 = 100_000;

@@ -56,6 +56,8 @@ pub struct ApiConfig {
     pub secure_cookies: bool,
     /// Most seats and places in one hold.
     pub seats_per_hold_max: usize,
+    /// Shortest lifetime of holds that an event can have, in seconds.
+    pub hold_ttl_min_s: u64,
     pub clock: WallClock,
 }
 
@@ -86,6 +88,7 @@ impl ApiConfig {
             token_ttl: Duration::from_secs(15 * 60),
             secure_cookies: false,
             seats_per_hold_max: 50,
+            hold_ttl_min_s: crate::bounds::HOLD_TTL_S_MIN,
             clock: Arc::new(system_clock),
         }
     }

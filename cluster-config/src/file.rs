@@ -171,6 +171,8 @@ pub struct Limits {
     pub sockets_max: usize,
     /// Open connections. Regardless of this limit, the process reserves some file descriptors for the log.
     pub connections_max: usize,
+    /// Shortest lifetime of holds that an event can have, in seconds. Tests lower it, so that they need not wait for minutes.
+    pub hold_ttl_min_s: u64,
 }
 
 impl Default for Limits {
@@ -187,6 +189,7 @@ impl Default for Limits {
             requests_max: 4096,
             sockets_max: 10_000,
             connections_max: 20_000,
+            hold_ttl_min_s: 120,
         }
     }
 }

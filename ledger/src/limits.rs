@@ -36,8 +36,8 @@ pub const IMAGES_MAX: usize = 8;
 /// The highest price of one ticket, in minor units. The sum over a full venue still fits into 64 bits.
 pub const PRICE_MAX: u64 = 1_000_000_000_000;
 
-/// The shortest and the longest TTL of a hold.
-pub const HOLD_TTL_RANGE: (Millis, Millis) = (Millis::from_mins(2), Millis::from_mins(30));
+/// The shortest and the longest TTL of a hold. The API accepts no less than `limits.hold_ttl_min_s` of the configuration.
+pub const HOLD_TTL_RANGE: (Millis, Millis) = (Millis::from_secs(1), Millis::from_mins(30));
 
 /// The most seats and area places in one hold.
 pub const HOLD_ITEMS_MAX: u32 = 50;

@@ -33,6 +33,7 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> a
     api.limits.user = rate(config.limits.user_per_minute);
     api.limits.login_address = rate(config.limits.log_ins_per_minute);
     api.requests_max = config.limits.requests_max;
+    api.hold_ttl_min_s = config.limits.hold_ttl_min_s;
     Ok(api)
 }
 

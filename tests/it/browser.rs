@@ -16,7 +16,7 @@ use crate::shared::{cluster, coordinator};
 #[test]
 fn the_pages_modules_pass_their_tests() {
     if !has_program("node") {
-        return skip("node", "node is not installed");
+        return skip("node", "install Node.js");
     }
     let output = Command::new("node").args(["--test", "api/page/test/"]).current_dir(source_tree()).output().expect("node runs");
     let text = String::from_utf8_lossy(&output.stdout);
@@ -24,13 +24,22 @@ fn the_pages_modules_pass_their_tests() {
     assert!(!text.contains("# tests 0") && !text.contains("tests 0\n"), "no test was found: {text}");
 }
 
+#[test]
+fn a_skipped_test_says_what_to_install() {
+    let name = "browser::the_pages_modules_pass_their_tests";
+    let mut command = Command::new(std::env::current_exe().expect("the operating system knows this executable"));
+    command.args(["--exact", name]).env("PATH", "").env_remove("BOXOFFICE_REQUIRE").env_remove("RUST_TEST_NOCAPTURE");
+    let errors = String::from_utf8_lossy(&command.output().expect("the test runs").stderr).into_owned();
+    assert!(errors.contains(&format!("SKIPPED {name}: install Node.js")), "{errors}");
+}
+
 /// The folder of the browser tests, if they can run here.
 fn flows() -> Option<PathBuf> {
     let folder = source_tree().join("tests/browser");
     if !has_program("chromium") || !has_program("node") {
-        skip("chromium", "node or chromium is not installed");
+        skip("chromium", "install Node.js and Chromium, then run npm ci in tests/browser");
     } else if !folder.join("node_modules").exists() {
-        skip("chromium", "tests/browser has no node_modules: run npm ci there");
+        skip("chromium", "run npm ci in tests/browser");
     } else {
         return Some(folder);
     }

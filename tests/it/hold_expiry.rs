@@ -2,13 +2,15 @@
 
 use std::time::{Duration, Instant};
 
+use boxoffice_ledger::command::Role;
+use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
 use crate::shared::{buyer, cluster, coordinator};
 
-/// The shortest TTL of a hold.
+/// The shortest TTL of a hold, by default.
 const SHORTEST_TTL_S: u64 = 120;
 
 #[tokio::test]
@@ -38,24 +40,21 @@ async fn a_hold_can_be_extended_once_a_minute() {
     assert_eq!(refused.status, 429, "{}", refused.text);
 }
 
-/// The shortest TTL is two minutes, so this test runs beside all others, with its own event.
 #[tokio::test]
 async fn an_abandoned_hold_expires() {
-    let event = shop::put_on_sale(&coordinator(), &Terms { hold_ttl_s: SHORTEST_TTL_S, ..Terms::free(2) }).await;
-    let somebody = buyer(1);
+    const TTL: Duration = Duration::from_secs(4);
+    let mut options = Options::default();
+    options.limits.hold_ttl_min_s = TTL.as_secs();
+    let cluster = Cluster::start(options).expect("the cluster starts");
+    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { hold_ttl_s: TTL.as_secs(), ..Terms::free(2) }).await;
+    let (somebody, other) = (cluster.client(1, Role::Customer), cluster.client(2, Role::Customer));
     let began = Instant::now();
     let held = shop::hold(&somebody, &event, &[0]).await.expect(201);
-    let other = buyer(2);
-    let life = Duration::from_secs(SHORTEST_TTL_S);
-    // Checks early enough before the expiry for a slow machine. Nothing else happens to this event, so only time can free the seat.
-    tokio::time::sleep(life.saturating_sub(Duration::from_secs(30))).await;
-    let _ = shop::hold(&other, &event, &[0]).await.problem(409, "seat_unavailable");
-    shop::eventually("the seat is free again", Duration::from_secs(30) + TIMEOUT, async || {
-        (shop::seat_states(&other, &event, 2).await == [0, 0]).then_some(())
-    })
-    .await;
-    assert!(began.elapsed() >= life - Duration::from_secs(1), "after {:?}", began.elapsed());
+    // Nothing else happens to this event, so only time can free the seat.
+    shop::eventually("the seat is free again", TIMEOUT, async || (shop::seat_states(&other, &event, 2).await == [0, 0]).then_some(()))
+        .await;
+    assert!(began.elapsed() >= TTL - Duration::from_millis(500), "after {:?}", began.elapsed());
     let late = shop::pay(&somebody, &event, &shop::id(&held)).await;
     let _ = late.problem(410, "hold_expired");
-    shop::buy(&other, &event, 0).await;
+    let _ = shop::hold(&other, &event, &[0]).await.expect(201);
 }

@@ -82,19 +82,22 @@ async fn assert_sale_survives(faults: &[Fault]) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn orders_match_the_providers_ledger_after_kills_and_faults_of_the_provider() {
     assert_sale_survives(&[Fault::Kill, Fault::KillLeader, Fault::KillAll, Fault::Provider, Fault::ProviderFaults]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn everything_acknowledged_survives_a_power_cut() {
     if let Some(why) = Disk::unavailable() {
-        return cluster::skip("root", why);
+        return cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed"));
     }
     assert_sale_survives(&[Fault::PowerCut, Fault::PowerCutAll]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn tickets_have_one_owner_and_admit_once_during_failovers() {
     let _permit = permit();
     let (_folder, plan) = plan(Workload::Ticket, &[Fault::KillLeader, Fault::CrashPoint], None);
@@ -104,6 +107,7 @@ async fn tickets_have_one_owner_and_admit_once_during_failovers() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn live_maps_match_the_ledger_on_every_node() {
     let _permit = permit();
     let (_folder, plan) = plan(Workload::Live, &[Fault::Kill, Fault::SlowLinks], None);
@@ -113,6 +117,7 @@ async fn live_maps_match_the_ledger_on_every_node() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn people_keep_their_places_in_queues_during_failovers() {
     let _permit = permit();
     let (_folder, plan) = plan(Workload::Queue, &[Fault::KillLeader, Fault::PauseLeader], None);
@@ -125,24 +130,28 @@ async fn people_keep_their_places_in_queues_during_failovers() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn people_who_enter_with_the_number_of_somebody_else_are_found() {
     let _permit = permit();
     assert_found(Workload::Queue, &[], "number-not-checked", &["entered_without_place"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn an_acknowledged_release_without_effect_is_found() {
     let _permit = permit();
     assert_found(Workload::Seat, &[], "ack-before-commit", &["not_linearizable"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn forgotten_keys_are_found() {
     let _permit = permit();
     assert_found(Workload::Idempotency, &[], "forget-idempotency", &["unexpected_answer"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn stale_linearizable_reads_are_found() {
     let _permit = permit();
     assert_found(
@@ -155,9 +164,10 @@ async fn stale_linearizable_reads_are_found() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn writes_without_a_sync_are_found() {
     if let Some(why) = Disk::unavailable() {
-        return cluster::skip("root", why);
+        return cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed"));
     }
     let _permit = permit();
     let (_folder, plan) = plan(Workload::Seat, &[Fault::PowerCutAll], Some("skip-fsync"));

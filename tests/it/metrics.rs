@@ -100,7 +100,7 @@ async fn the_dashboard_and_the_alerts_use_metrics_that_exist() {
 #[test]
 fn the_alerts_fire_when_they_should() {
     if !has_program("promtool") {
-        return skip("promtool", "there is no promtool (Debian's package prometheus)");
+        return skip("promtool", "install promtool (Debian's package prometheus)");
     }
     for words in [["check", "rules", "alerts.yml"], ["test", "rules", "alerts-test.yml"]] {
         let done = Command::new("promtool").args(words).current_dir(source_tree().join("ops")).output().expect("it runs");

@@ -175,7 +175,7 @@ async fn no_e_mail_about_offers_and_accounts_is_lost() {
 #[tokio::test]
 async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     if faketime::library().is_none() {
-        return skip("faketime", "libfaketime is not installed");
+        return skip("faketime", "install libfaketime");
     }
     let cluster = Cluster::start(Options { nodes: 1, clocks: vec!["+0".into()], ..Options::default() }).expect("the node starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { name: "Salome".into(), ..Terms::free(2) }).await;

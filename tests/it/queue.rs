@@ -9,7 +9,7 @@ use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::drand::value;
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::people::new_email;
-use boxoffice_tests::queue::{Fan, Queue, code_in, proof};
+use boxoffice_tests::queue::{Fan, Queue, code_in, hmac, proof};
 use boxoffice_tests::shop;
 use futures::future::join_all;
 use serde_json::{Value, json};
@@ -205,4 +205,10 @@ async fn places_survive_a_crash_and_the_loss_of_a_list() {
     let again = fans[0].join().await;
     assert!(again["number"].as_u64() > numbers.last().copied(), "{again}");
     assert_eq!(fans[0].at(&cluster.url(2)).join().await["number"], again["number"]);
+}
+
+#[test]
+fn the_partner_of_these_tests_signs_as_the_standard_says() {
+    // Computed with Python's hmac module.
+    assert_eq!(hmac(&Hash([7; 32]), b"fan 17").to_string(), "d48b4141cf8374f6cdb5d7b272dc0499184eb0c14edf5fd06ce29aa920b40077");
 }

@@ -13,6 +13,7 @@ const CHECKS: [&str; 11] =
     ["joins", "draw", "admission", "threshold", "order of arrival", "seats", "payments", "sale", "replicas", "costs", "responses"];
 
 #[test]
+#[ignore = "campaign"]
 fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
     let _permit = permit();
     let folder = tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");

@@ -14,15 +14,27 @@ fn simulate(arguments: &[&str]) -> String {
 }
 
 /// Every 20th seed runs twice, and the hashes of all events must be equal.
-#[test]
-fn seeds_keep_every_promise() {
-    let text = simulate(&["--seeds", "80", "--secs", "3", "--jobs", "2"]);
-    assert!(text.contains("80 seeds, 0 broken"), "{text}");
+fn assert_seeds_pass(from: &str, seeds: &str) {
+    let text = simulate(&["--from", from, "--seeds", seeds, "--secs", "3", "--jobs", "2"]);
+    assert!(text.contains(&format!("{seeds} seeds, 0 broken")), "{text}");
 }
 
 #[test]
-fn planted_bugs_are_found() {
-    let text = simulate(&["--planted", "--plant", "skip-fsync,follower-skips", "--secs", "6"]);
+fn ten_seeds_keep_every_promise() {
+    assert_seeds_pass("11", "10");
+}
+
+#[test]
+#[ignore = "campaign"]
+fn many_seeds_keep_every_promise() {
+    assert_seeds_pass("1", "80");
+}
+
+#[test]
+#[ignore = "campaign"]
+fn every_planted_bug_is_found() {
+    let text = simulate(&["--planted", "--secs", "6"]);
+    println!("{text}");
     assert!(!text.contains("NOT FOUND"), "{text}");
 }
 

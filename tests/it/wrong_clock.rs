@@ -20,7 +20,7 @@ const MINUTE: Duration = Duration::from_secs(60);
 #[tokio::test]
 async fn a_clock_that_is_off_by_an_hour_affects_neither_sessions_nor_payments() {
     if faketime::library().is_none() {
-        return skip("faketime", "libfaketime is not installed");
+        return skip("faketime", "install libfaketime");
     }
     // Longer than the validity of an access token, and than the time for which a request owns its payment.
     let clocks = vec![String::new(), "+1h".into(), "-1h".into()];
@@ -75,7 +75,7 @@ async fn keeps_its_time(buyer: &Client, event: &str, hold: &str) {
 #[tokio::test]
 async fn clocks_that_were_all_behind_recover_without_an_operator() {
     if faketime::library().is_none() {
-        return skip("faketime", "libfaketime is not installed");
+        return skip("faketime", "install libfaketime");
     }
     let (cluster, event, buyer, hold) = held("-8h").await;
     let coordinator = cluster.client(1, Role::Coordinator);
@@ -96,7 +96,7 @@ async fn clocks_that_were_all_behind_recover_without_an_operator() {
 #[tokio::test]
 async fn clocks_that_were_all_ahead_need_a_single_command() {
     if faketime::library().is_none() {
-        return skip("faketime", "libfaketime is not installed");
+        return skip("faketime", "install libfaketime");
     }
     let (cluster, event, buyer, hold) = held("+8h").await;
     for node in 1..=3 {

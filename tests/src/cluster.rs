@@ -32,7 +32,7 @@ use crate::http::Client;
 use crate::ports::ports_of;
 use crate::process::{self, Signal};
 use crate::provider::Provider;
-pub use crate::requirements::{has_program, is_required, skip};
+pub use crate::requirements::{has_program, skip};
 use crate::{binary, drand, faketime, readiness, shop};
 
 /// The timeout until a node is ready, on a busy machine with an unoptimised build.

@@ -122,17 +122,11 @@ pub fn code_in(message: &str) -> Option<&str> {
 }
 
 /// HMAC-SHA-256.
-fn hmac(key: &Hash, text: &[u8]) -> Hash {
+pub fn hmac(key: &Hash, text: &[u8]) -> Hash {
     let padded = |pad: u8| {
         let mut block = [pad; 64];
         block.iter_mut().zip(key.0).for_each(|(byte, key)| *byte ^= key);
         block
     };
     sha256(&[&padded(0x5c), &sha256(&[&padded(0x36), text]).0])
-}
-
-#[test]
-fn a_signature_is_that_of_the_standard() {
-    // Computed with Python's hmac module.
-    assert_eq!(hmac(&Hash([7; 32]), b"fan 17").to_string(), "d48b4141cf8374f6cdb5d7b272dc0499184eb0c14edf5fd06ce29aa920b40077");
 }

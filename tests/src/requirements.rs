@@ -1,20 +1,24 @@
 //! Requirements of some tests, such as root. Where one is missing, these tests are skipped with a visible message, or fail if it is
 //! required.
 
+use std::io::Write;
 use std::path::Path;
 
 /// Whether tests of this kind must not be skipped: `BOXOFFICE_REQUIRE=root,node,chromium`.
-pub fn is_required(kind: &str) -> bool {
+fn is_required(kind: &str) -> bool {
     std::env::var("BOXOFFICE_REQUIRE").is_ok_and(|kinds| kinds.split(',').any(|required| required == kind))
 }
 
-/// Prints that a test is skipped.
+/// Prints that a test is skipped. `why` says what is missing, and how to get it.
 ///
 /// # Panics
 /// When this kind of test is required.
 pub fn skip(kind: &str, why: &str) {
-    assert!(!is_required(kind), "{kind} is required, but {why}");
-    eprintln!("\n*** SKIPPED (needs {kind}): {why} ***\n");
+    assert!(!is_required(kind), "{kind} is required: {why}");
+    let thread = std::thread::current();
+    let message = format!("\n*** SKIPPED {}: {why} ***\n", thread.name().unwrap_or("a test"));
+    // The test harness captures `eprintln!`, and shows it only for tests that fail.
+    let _ = std::io::stderr().write_all(message.as_bytes());
 }
 
 /// Whether a program is in one of the folders of `PATH`.

@@ -15,7 +15,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use super::price::policies;
 use super::{Outcome, page, tagged};
 use crate::backend::{Context, EventPatch, EventView, Freshness, NewEvent};
-use crate::bounds::{HOLD_TTL_S_MAX, HOLD_TTL_S_MIN, HOURS_BEFORE_MAX, LAPSES_MAX, PER_USER_MAX};
+use crate::bounds::{HOLD_TTL_S_MAX, HOURS_BEFORE_MAX, LAPSES_MAX, PER_USER_MAX};
 use crate::call::Call;
 use crate::check::Check;
 use crate::edge::Edge;
@@ -95,7 +95,7 @@ pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
         starts_at,
         ends_at: body.ends_at.as_deref().map(|text| check.moment("/ends_at", text)),
         sales_end,
-        terms: terms(&mut check, &body, currency, starts_at),
+        terms: terms(&mut check, &body, currency, starts_at, edge.config.hold_ttl_min_s),
         status: if body.draft == Some(true) { EventStatus::Draft } else { EventStatus::Published },
         images: images(&mut check, body.images.as_deref().unwrap_or_default()),
     };
@@ -123,12 +123,12 @@ pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
     Ok(tagged(&call, response, &tag(view)))
 }
 
-fn terms(check: &mut Check, body: &EventBody, currency: Option<Currency>, starts_at: Timestamp) -> SaleTerms {
+fn terms(check: &mut Check, body: &EventBody, currency: Option<Currency>, starts_at: Timestamp, hold_ttl_min_s: u64) -> SaleTerms {
     let hold_ttl_s = body.hold_ttl_s.unwrap_or(HOLD_TTL_S);
     if body.open_sale == Some(false) && body.on_sale_at.is_some() {
         check.wrong("/open_sale", "conflict", "must not be false if on_sale_at is set");
     }
-    check.range("/hold_ttl_s", hold_ttl_s, HOLD_TTL_S_MIN, HOLD_TTL_S_MAX);
+    check.range("/hold_ttl_s", hold_ttl_s, hold_ttl_min_s, HOLD_TTL_S_MAX);
     check.range("/per_user_limit", u64::from(body.per_user_limit.unwrap_or(0)), 0, PER_USER_MAX.into());
     check.range("/lapses_max", u64::from(body.lapses_max.unwrap_or(0)), 0, LAPSES_MAX.into());
     SaleTerms {

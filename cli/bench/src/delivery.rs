@@ -29,11 +29,11 @@ pub struct Delays {
     pub samples: usize,
 }
 
-/// Buys one seat after the other, until none is left or the run is stopped. `buyer` is the number for the returned sales.
+/// Buys one seat after the other, until none is left or the run is stopped.
 ///
 /// # Errors
 /// When a call fails, or a purchase does not appear.
-pub async fn measure(cluster: &Cluster, event: &str, seats: u32, buyer: u32, progress: &Progress) -> anyhow::Result<(Delays, Vec<Sale>)> {
+pub async fn measure(cluster: &Cluster, event: &str, seats: u32, progress: &Progress) -> anyhow::Result<(Delays, Vec<Sale>)> {
     let (mut delays, mut sales) = (Delays::default(), Vec::new());
     while let Some(seat) = progress.take_seat(seats).filter(|_| !progress.is_stopped()) {
         let (mut nodes, begun) = (cluster.clients(Role::Customer)?, progress.elapsed());
@@ -41,7 +41,7 @@ pub async fn measure(cluster: &Cluster, event: &str, seats: u32, buyer: u32, pro
         let hold = nodes[first].post(&format!("/event/{event}/hold"), &json!({"seats": [seat]})).await?;
         let (hold, held) = (hold["id"].as_str().context("the hold has no id")?, progress.elapsed());
         nodes[first].post(&format!("/event/{event}/hold/{hold}/pay"), &json!({"payment_method": "pm_test_ok"})).await?;
-        sales.push(Sale { seat, buyer, begun, held, at: progress.elapsed() });
+        sales.push(Sale { seat, begun, held, at: progress.elapsed() });
         let paid = Instant::now();
         delays.ticket = delays.ticket.max(listed(&mut nodes[second], "/user/ticket", paid).await?);
         delays.order = delays.order.max(listed(&mut nodes[second], "/user/order", paid).await?);

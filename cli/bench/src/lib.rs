@@ -242,7 +242,7 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     let backups = args.backups.then(|| backups::Backups::start(cluster)).transpose()?;
     let progress = Arc::new(Progress::default());
     let (tally, measured) = std::thread::scope(|scope| {
-        let measuring = scope.spawn(|| runtime.block_on(delivery::measure(cluster, &event, args.seats, clients as u32, &progress)));
+        let measuring = scope.spawn(|| runtime.block_on(delivery::measure(cluster, &event, args.seats, &progress)));
         let tally = load::run(&workload, &progress);
         progress.stop();
         (tally, measuring.join())

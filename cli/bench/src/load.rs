@@ -75,14 +75,12 @@ pub enum Arrivals {
 pub struct Progress {
     began: Instant,
     next_seat: AtomicU64,
-    sold: AtomicU64,
     stop: AtomicBool,
 }
 
 impl Default for Progress {
     fn default() -> Self {
-        let zero = || AtomicU64::new(0);
-        Self { began: Instant::now(), next_seat: zero(), sold: zero(), stop: AtomicBool::new(false) }
+        Self { began: Instant::now(), next_seat: AtomicU64::new(0), stop: AtomicBool::new(false) }
     }
 }
 
@@ -90,11 +88,6 @@ impl Progress {
     /// The time since the run started.
     pub fn elapsed(&self) -> Duration {
         self.began.elapsed()
-    }
-
-    /// The number of seats sold so far.
-    pub fn sold(&self) -> u64 {
-        self.sold.load(Ordering::Relaxed)
     }
 
     /// The next seat that nobody has asked for, of an event with this many.
@@ -122,8 +115,6 @@ impl Progress {
 pub struct Sale {
     /// The seat's index in the layout.
     pub seat: u32,
-    /// The buyer's index in the workload.
-    pub buyer: u32,
     /// When its hold was first sent, since the run started.
     pub begun: Duration,
     /// When its hold was acknowledged, since the run started.
@@ -357,14 +348,12 @@ impl Client {
             self.note_wrong("pay", &paid);
             return;
         }
-        self.progress.sold.fetch_add(1, Ordering::Relaxed);
         let mut tally = self.tally.borrow_mut();
         tally.hold.saturating_record(hold_us);
         tally.pay.saturating_record(micros(paying.elapsed()));
         tally.sale.saturating_record(micros(begun.elapsed()));
         tally.sales.push(Sale {
             seat,
-            buyer: self.number as u32,
             begun: begun.saturating_duration_since(self.progress.began),
             held: paying.saturating_duration_since(self.progress.began),
             at: self.progress.began.elapsed(),

@@ -79,7 +79,7 @@ pub fn event(event: &Event) -> Check {
 
 pub fn terms(terms: &SaleTerms) -> Check {
     if terms.hold_ttl < HOLD_TTL_RANGE.0 || terms.hold_ttl > HOLD_TTL_RANGE.1 {
-        return Err(malformed("/terms/hold_ttl", "2 to 30 minutes"));
+        return Err(malformed("/terms/hold_ttl", "1 second to 30 minutes"));
     }
     if let Some((pointer, detail)) = terms.refunds.fault() {
         return Err(malformed(pointer, detail));

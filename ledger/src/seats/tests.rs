@@ -364,7 +364,7 @@ fn an_event_needs_its_plan_fitting_prices_and_a_sound_ttl_and_is_created_once() 
     assert_eq!(create(false, terms()), (no_plan, 0));
     assert_eq!(pointer(create(true, SaleTerms { prices: vec![1], ..terms() }).0), "/terms/prices");
     assert_eq!(pointer(create(true, SaleTerms { prices: vec![1, u64::MAX], ..terms() }).0), "/terms/prices/1");
-    for ttl in [0, 119_999, 1_800_001, u64::MAX] {
+    for ttl in [0, 999, 1_800_001, u64::MAX] {
         assert_eq!(pointer(create(true, SaleTerms { hold_ttl: Millis(ttl), ..terms() }).0), "/terms/hold_ttl");
     }
     assert_eq!(create(true, terms()), (SeatOutcome::Done, 1));

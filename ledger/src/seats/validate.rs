@@ -146,7 +146,7 @@ fn at_most(pointer: &str, text: &str, bytes: usize) -> Result<(), Rejection> {
 fn check_terms(terms: &SaleTerms) -> Result<(), Rejection> {
     let (shortest, longest) = HOLD_TTL_RANGE;
     if terms.hold_ttl < shortest || terms.hold_ttl > longest {
-        return Err(malformed("/terms/hold_ttl", format!("{} ms: 2 to 30 minutes are allowed", terms.hold_ttl.0)));
+        return Err(malformed("/terms/hold_ttl", format!("{} ms: 1 second to 30 minutes are allowed", terms.hold_ttl.0)));
     }
     if let Some((pointer, detail)) = terms.refunds.fault() {
         return Err(malformed(pointer, detail));

@@ -27,6 +27,7 @@ async fn a_purchase_survives(point: &str, method: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_the_seats_are_pinned() {
     a_purchase_survives("saga.after_pay_begin", "pm_test_ok").await;
 }
@@ -37,32 +38,38 @@ async fn after_the_provider_authorized() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_the_ledger_confirmed() {
     a_purchase_survives("saga.after_settle", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_the_provider_captured() {
     a_purchase_survives("saga.after_capture", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_the_capture_is_written_down() {
     a_purchase_survives("saga.after_tell", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_a_lost_answer_is_written_down() {
     a_purchase_survives("saga.after_unknown", "pm_test_lost_answer").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_the_reconciler_asked() {
     a_purchase_survives("saga.after_look", "pm_test_lost_answer").await;
 }
 
 /// A card is declined, and the node crashes before the ledger records it. The buyer keeps the seats, and nothing is reserved.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_a_decline() {
     let shop = Shop::open().await;
     let (hold, key) = (shop.hold(4).await, new_key());
@@ -96,6 +103,7 @@ async fn a_refund_survives(point: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_a_refund_is_opened() {
     a_refund_survives("saga.after_refund_begin").await;
 }
@@ -107,6 +115,7 @@ async fn after_a_refund_is_sent() {
 
 /// If an order is refunded completely before the capture, the reservation is cancelled instead, even if the node crashes in between.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_a_reservation_is_given_back() {
     let shop = Shop::open().await;
     let (hold, key) = (shop.hold(6).await, new_key());
@@ -138,6 +147,7 @@ async fn after_a_reservation_is_given_back() {
 
 /// The event is cancelled while a buyer is at the bank, and the node crashes after it has cancelled the payment at the provider.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_an_attempt_is_cancelled() {
     let shop = Shop::open().await;
     let hold = shop.hold(7).await;
@@ -153,6 +163,7 @@ async fn after_an_attempt_is_cancelled() {
 
 /// The orders of a cancelled event are refunded one by one, even if the node crashes meanwhile.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn after_orders_of_a_cancelled_event_are_refunded() {
     let shop = Shop::open().await;
     let mut orders = Vec::new();

@@ -52,6 +52,7 @@ impl Shop {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn another_leader_completes_the_operation() {
     let mut shop = Shop::open_with(Options { can_be_armed: true, ..Options::default() }).await;
     for (seat, (point, method)) in (0..).zip(PURCHASE) {

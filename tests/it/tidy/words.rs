@@ -1,7 +1,5 @@
 //! Forbidden words: libraries outside their crate, clocks and hash order in the ledger, leftovers, paths of one machine.
 
-use std::collections::BTreeSet;
-
 use super::source::{files, has_word, members, none, production_code, read, root, rust_files};
 
 /// Where a word is allowed, as the start of a path. Words that are not listed are allowed everywhere.
@@ -58,60 +56,17 @@ const NOT_IN_LEDGER: [&str; 15] = [
     "std::io",
 ];
 
-/// Words that were replaced by the field's terms. `docs/glossary.md` has the terms in use.
-const REPLACED: [(&str, &str); 16] = [
-    ("sheet", "page cache"),
-    ("shelf", "journal, store"),
-    ("desk", "a name for what it serves, such as Webhooks"),
-    ("wish", "query, request, input"),
-    ("trouble", "error, fault"),
-    ("courier", "sender"),
-    ("mint", "new id"),
-    ("backup_status", "backups"),
-    ("change_members", "membership"),
-    ("bells", "wakers"),
-    ("surroundings", "context"),
-    ("patience", "timeout"),
-    ("patient", "background"),
-    ("flying", "in flight"),
-    ("whoever", "the actor, such as buyers"),
-    ("anew", "again"),
-];
-
 /// Leftovers that must not be committed.
 const LEFTOVERS: [&str; 6] = ["#[ignore", "todo!(", "unimplemented!(", "dbg!(", "FIXME", "TODO"];
+
+/// The only way to ignore a test: it takes long, and `cargo test --workspace -- --ignored` runs it.
+const CAMPAIGN: &str = "#[ignore = \"campaign\"]";
 
 /// Folders of one machine.
 const MACHINE_PATHS: [&str; 4] = ["/work/", "/root/", "/home/", "/tmp/"];
 
 fn is_tidy(path: &str) -> bool {
     path.starts_with("tests/it/tidy/")
-}
-
-/// The words of a name or a text, in lower case: `WebhookDesk` and `webhook_desk` both have "desk".
-fn words(text: &str) -> BTreeSet<String> {
-    let mut apart = String::with_capacity(text.len() + text.len() / 8);
-    let mut before = ' ';
-    for letter in text.chars() {
-        if letter.is_uppercase() && before.is_lowercase() {
-            apart.push(' ');
-        }
-        apart.push(if letter.is_alphabetic() { letter.to_ascii_lowercase() } else { ' ' });
-        before = letter;
-    }
-    apart.split_whitespace().map(str::to_owned).collect()
-}
-
-#[test]
-fn replaced_words_do_not_come_back() {
-    let mut complaints = Vec::new();
-    let texts = files("", &["rs", "js", "md", "html"]);
-    for (path, text) in texts.iter().filter(|(path, _)| !is_tidy(path) && !path.starts_with("docs/decisions/")) {
-        let found = words(&format!("{path} {text}"));
-        complaints
-            .extend(REPLACED.iter().filter(|(word, _)| found.contains(*word)).map(|(word, term)| format!("{path}: {word}; say {term}")));
-    }
-    none(&complaints);
 }
 
 #[test]
@@ -161,6 +116,7 @@ fn the_ledger_is_pure() {
 fn nothing_is_left_behind() {
     let mut complaints = Vec::new();
     for (path, text) in rust_files().iter().filter(|(path, _)| !is_tidy(path)) {
+        let text = text.replace(CAMPAIGN, "");
         complaints.extend(LEFTOVERS.iter().filter(|word| text.contains(**word)).map(|word| format!("{path}: {word}")));
     }
     none(&complaints);

@@ -104,8 +104,8 @@ fn one(cli: &Cli, seed: u64) -> anyhow::Result<bool> {
 fn planted(cli: &Cli) -> anyhow::Result<bool> {
     let named = cli.plant.as_deref().unwrap_or_default();
     let named: Vec<&str> = named.split(',').filter(|name| !name.is_empty()).collect();
-    let bugs = if named.is_empty() { &planted::BUGS[..] } else { &named[..] };
-    planted::find_all(bugs, cli.from, cli.secs, cli.jobs)
+    let bugs = if named.is_empty() { planted::BUGS.map(|(name, _)| name).to_vec() } else { named };
+    planted::find_all(&bugs, cli.from, cli.secs, cli.jobs)
 }
 
 fn many(cli: &Cli) -> anyhow::Result<bool> {

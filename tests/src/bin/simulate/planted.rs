@@ -4,36 +4,37 @@ use std::time::Instant;
 
 use super::batch::{self, Job};
 
-/// All planted bugs. `raft/src/planted` and `node/src/planted` describe them.
-pub const BUGS: [&str; 24] = [
-    "skip-fsync",
-    "ack-before-flush",
-    "snapshot-not-synced",
-    "snapshot-names-not-synced",
-    "stale-reads",
-    "read-without-quorum",
-    "refused-vote-counts",
-    "unknown-is-refused",
-    "follower-skips",
-    "snapshot-leaves-out",
-    "local-clock",
-    "holds-by-wall-time",
-    "ack-before-commit",
-    "forget-idempotency",
-    "rounds-repeat",
-    "join-before-commit",
-    "number-not-checked",
-    "threshold-before-commit",
-    "draw-has-strangers",
-    "draw-miscounts",
-    "outbox-forgets",
-    "double-charge",
-    "free-without-answer",
-    "capture-forgotten",
+/// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes. A change of the code can make it miss:
+/// the search then goes on with other seeds. `raft/src/planted` and `node/src/planted` describe the bugs.
+pub const BUGS: [(&str, u64); 24] = [
+    ("skip-fsync", 3),
+    ("ack-before-flush", 6),
+    ("snapshot-not-synced", 48),
+    ("snapshot-names-not-synced", 48),
+    ("stale-reads", 2),
+    ("read-without-quorum", 118),
+    ("refused-vote-counts", 2),
+    ("unknown-is-refused", 21),
+    ("follower-skips", 2),
+    ("snapshot-leaves-out", 3),
+    ("local-clock", 2),
+    ("holds-by-wall-time", 6),
+    ("ack-before-commit", 2),
+    ("forget-idempotency", 2),
+    ("rounds-repeat", 83),
+    ("join-before-commit", 1),
+    ("number-not-checked", 1),
+    ("threshold-before-commit", 1),
+    ("draw-has-strangers", 1),
+    ("draw-miscounts", 55),
+    ("outbox-forgets", 2),
+    ("double-charge", 3),
+    ("free-without-answer", 19),
+    ("capture-forgotten", 3),
 ];
 
-/// The maximum number of seeds for each bug.
-const SEEDS: u64 = 200;
+/// The maximum number of seeds for each bug. Only about one seed in a hundred finds the rarest.
+const SEEDS: u64 = 1_000;
 
 /// Searches for each bug and prints a table. Returns whether all were found.
 pub fn find_all(bugs: &[&str], from: u64, secs: u64, at_once: usize) -> anyhow::Result<bool> {
@@ -43,15 +44,21 @@ pub fn find_all(bugs: &[&str], from: u64, secs: u64, at_once: usize) -> anyhow::
         let since = Instant::now();
         let (mut found, mut tried) = (None, 0_u64);
         let job = |seed| Job { seed, secs, plant: Some((*bug).to_owned()) };
-        batch::all(from..from + SEEDS, at_once, 0, job, |seed, report| {
-            tried += 1;
-            if let Some((name, _, at_ms)) = report.violations.first()
-                && found.is_none()
-            {
-                found = Some((seed, name.clone(), *at_ms));
+        let known = BUGS.iter().filter(|(name, _)| name == bug).map(|&(_, seed)| seed..seed + 1);
+        for seeds in known.chain(std::iter::once(from..from + SEEDS)) {
+            batch::all(seeds, at_once, 0, job, |seed, report| {
+                tried += 1;
+                if let Some((name, _, at_ms)) = report.violations.first()
+                    && found.is_none()
+                {
+                    found = Some((seed, name.clone(), *at_ms));
+                }
+                found.is_none()
+            })?;
+            if found.is_some() {
+                break;
             }
-            found.is_none()
-        })?;
+        }
         let is_found = found.is_some();
         match found {
             Some((seed, name, at_ms)) => println!("| `{bug}` | {seed} | `{name}` | {:.1} | {tried} |", at_ms as f64 / 1000.0),
