@@ -17,7 +17,6 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use boxoffice_ledger::accounts::KeyEpoch;
-use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{SessionId, UserId};
 use jsonwebtoken::{Algorithm, Header, Validation};
 use parking_lot::{Mutex, RwLock};
@@ -27,7 +26,6 @@ use serde_json::Value;
 pub use self::ring::KeyError;
 use self::ring::{Ring, SigningKey};
 use crate::backend::{Caller, Grant};
-use crate::json;
 
 /// Longest token that is checked, in bytes.
 const TOKEN_BYTES_MAX: usize = 1024;
@@ -127,7 +125,7 @@ impl Tokens {
             iss: self.cluster.clone(),
             aud: self.cluster.clone(),
             sub: grant.caller.user.to_string(),
-            role: json::role(grant.caller.role).into(),
+            role: grant.caller.role.into_str().into(),
             iat: now_s,
             nbf: now_s,
             exp: now_s + ttl.as_secs(),
@@ -193,20 +191,12 @@ impl Tokens {
         if claims.nbf > now_us / 1_000_000 + CLOCK_SKEW_S {
             return None;
         }
-        let caller = Caller { user: UserId::parse(&claims.sub).ok()?, role: role_of(&claims.role)? };
+        let caller = Caller { user: UserId::parse(&claims.sub).ok()?, role: claims.role.parse().ok()? };
         let session = claims.sid.map(|sid| SessionId::parse(&sid)).transpose().ok()?;
         // The result is cached no longer than the key is valid.
         let expires_s = until_us.map_or(claims.exp, |until| claims.exp.min(until / 1_000_000));
         Some(Seen { grant: Grant { caller, version: claims.ver, session }, expires_s })
     }
-}
-
-/// All roles, lowest first.
-pub const ROLES: [Role; 6] = [Role::Guest, Role::Customer, Role::Gate, Role::Coordinator, Role::Operator, Role::Admin];
-
-/// The role with this name.
-pub fn role_of(name: &str) -> Option<Role> {
-    ROLES.into_iter().find(|&role| json::role(role) == name)
 }
 
 #[cfg(test)]

@@ -15,7 +15,6 @@ use crate::call;
 use crate::edge::Edge;
 use crate::endpoint::{Access, Route, Verb};
 use crate::error::{Code, HttpProblem};
-use crate::json;
 
 /// Name of the cookie that carries the page's access token.
 pub const SESSION_COOKIE: &str = "boxoffice_session";
@@ -152,12 +151,12 @@ fn allow(route: &Route, who: &Who) -> Result<(), HttpProblem> {
     let Access::Role(least) = route.access else { return Ok(()) };
     let caller = who.caller().ok_or_else(call::unauthenticated)?;
     if caller.role < least {
-        return Err(HttpProblem::new(Code::Forbidden, format!("This requires the role {} or higher.", json::role(least))));
+        return Err(HttpProblem::new(Code::Forbidden, format!("This requires the role {} or higher.", least.into_str())));
     }
     let Who::Program(_, scopes) = who else { return Ok(()) };
     match route.scope {
         Some(scope) if scopes.contains(scope) => Ok(()),
-        Some(scope) => Err(HttpProblem::new(Code::Forbidden, format!("This requires an API key with the scope {}.", json::scope(scope)))),
+        Some(scope) => Err(HttpProblem::new(Code::Forbidden, format!("This requires an API key with the scope {}.", scope.into_str()))),
         None => Err(HttpProblem::new(Code::Forbidden, "This does not work with an API key. Log in instead.")),
     }
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::backend::{ChangeView, Revision};
 use crate::changes::{Kind, event, kind};
-use crate::json::{Named, PriceChangeOut, Rfc3339, Text, hold_state, order_state, sale_state, seat_state};
+use crate::json::{Named, PriceChangeOut, Rfc3339, Text, seat_state};
 
 /// A change.
 #[derive(Serialize, JsonSchema)]
@@ -56,7 +56,7 @@ impl Data {
     fn new(view: &ChangeView) -> Self {
         let of = |user: &UserId| view.with_user.then_some(Text(*user));
         match &view.change {
-            Change::Sale { state, .. } => Self { state: Some(sale_state(*state)), ..Self::default() },
+            Change::Sale { state, .. } => Self { state: Some(state.into_str()), ..Self::default() },
             Change::Price { level, change, .. } => {
                 Self { price: view.currency.map(|currency| PriceChangeOut::new(*level, change, currency)), ..Self::default() }
             }
@@ -69,10 +69,10 @@ impl Data {
                 Self { area: Some(places), ..Self::default() }
             }
             Change::Hold { hold, user, state, .. } => {
-                Self { hold: Some(Text(*hold)), state: Some(hold_state(*state)), user: of(user), ..Self::default() }
+                Self { hold: Some(Text(*hold)), state: Some(state.into_str()), user: of(user), ..Self::default() }
             }
             Change::Order { order, user, state, .. } => {
-                Self { order: Some(Text(*order)), state: Some(order_state(*state)), user: of(user), ..Self::default() }
+                Self { order: Some(Text(*order)), state: Some(state.into_str()), user: of(user), ..Self::default() }
             }
             Change::Refund { order, refund, .. } => Self { order: Some(Text(*order)), refund: Some(Text(*refund)), ..Self::default() },
             Change::Ticket { ticket, user, .. } => Self { ticket: Some(Text(*ticket)), user: of(user), ..Self::default() },

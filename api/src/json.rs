@@ -31,17 +31,16 @@ use std::fmt;
 
 use axum::body::Body;
 use axum::http::{HeaderValue, Response, StatusCode, header};
-use boxoffice_ledger::command::{Event, EventStatus, Role, Scope};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
-use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
+use boxoffice_ledger::states::SeatState;
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
-use crate::backend::{Read, SaleStage, Written};
+use crate::backend::{Read, Written};
 use crate::headers;
 use crate::layout::Offer;
 
@@ -257,102 +256,3 @@ pub fn seat_state(state: SeatState) -> &'static str {
 
 /// Names of the four states that the public sees, by their two bits.
 pub const STATE_NAMES: [&str; 4] = ["available", "held", "sold", "blocked"];
-
-/// Name of a sale's state, without regard to its opening time.
-pub fn sale_state(state: SaleState) -> &'static str {
-    sale_stage(state.into())
-}
-
-/// Name of a sale's stage.
-pub fn sale_stage(stage: SaleStage) -> &'static str {
-    match stage {
-        SaleStage::Published => "published",
-        SaleStage::Scheduled => "scheduled",
-        SaleStage::OnSale => "on_sale",
-        SaleStage::Paused => "paused",
-        SaleStage::Closed => "closed",
-        SaleStage::Cancelled => "cancelled",
-    }
-}
-
-/// Name of a hold's state.
-pub fn hold_state(state: HoldState) -> &'static str {
-    match state {
-        HoldState::Active => "active",
-        HoldState::Paying => "paying",
-        HoldState::Converted => "converted",
-        HoldState::Released => "released",
-        HoldState::Expired => "expired",
-        HoldState::Revoked => "revoked",
-    }
-}
-
-/// Name of an order's state.
-pub fn order_state(state: OrderState) -> &'static str {
-    match state {
-        OrderState::AwaitingPayment => "awaiting_payment",
-        OrderState::Confirmed => "confirmed",
-        OrderState::PartRefunded => "part_refunded",
-        OrderState::Refunded => "refunded",
-        OrderState::Failed => "failed",
-        OrderState::Cancelled => "cancelled",
-    }
-}
-
-/// Name of a payment attempt's state.
-pub fn attempt_state(state: AttemptState) -> &'static str {
-    match state {
-        AttemptState::Created => "created",
-        AttemptState::Unknown => "unknown",
-        AttemptState::Authorized => "authorized",
-        AttemptState::Captured => "captured",
-        AttemptState::Failed => "failed",
-        AttemptState::RequiresAction => "requires_action",
-        AttemptState::Cancelling => "cancelling",
-        AttemptState::Voided => "voided",
-        AttemptState::CaptureFailed => "capture_failed",
-    }
-}
-
-/// The public name of an event's status.
-pub fn public_status(event: &Event) -> &'static str {
-    match event.status {
-        EventStatus::Published if event.previous_start.is_some() => POSTPONED,
-        status => event_status(status),
-    }
-}
-
-/// Status of a published event that was moved to another start.
-pub const POSTPONED: &str = "postponed";
-
-/// Name of an event's status.
-pub fn event_status(status: EventStatus) -> &'static str {
-    match status {
-        EventStatus::Draft => "draft",
-        EventStatus::Published => "published",
-        EventStatus::Cancelled => "cancelled",
-    }
-}
-
-/// Name of a role.
-pub fn role(role: Role) -> &'static str {
-    match role {
-        Role::Guest => "guest",
-        Role::Customer => "customer",
-        Role::Gate => "gate",
-        Role::Coordinator => "coordinator",
-        Role::Operator => "operator",
-        Role::Admin => "admin",
-    }
-}
-
-/// Name of a scope of API keys.
-pub fn scope(scope: Scope) -> &'static str {
-    match scope {
-        Scope::Book => "book",
-        Scope::Tickets => "tickets",
-        Scope::Events => "events",
-        Scope::Scan => "scan",
-        Scope::Operate => "operate",
-    }
-}

@@ -14,7 +14,6 @@ use serde_json::{Map, Value, json};
 
 use crate::endpoint::{Access, Key, Route, Verb};
 use crate::error::Code;
-use crate::json as forms;
 use crate::router::ROUTES;
 use describe::Tag;
 use operation::Operation;
@@ -131,10 +130,10 @@ fn security(route: &Route, operation: &Operation) -> Value {
             ways.extend(operation.cookie.map(|cookie| json!({cookie: []})));
         }
         Access::Role(role) => {
-            let role = forms::role(role);
+            let role = role.into_str();
             ways.push(json!({"bearer": [role]}));
             ways.push(json!({"session": [role]}));
-            ways.extend(route.scope.map(|scope| json!({"key": [role, forms::scope(scope)]})));
+            ways.extend(route.scope.map(|scope| json!({"key": [role, scope.into_str()]})));
         }
     }
     ways.into()

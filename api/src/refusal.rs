@@ -107,18 +107,19 @@ fn from_rejection(rejection: Rejection, offer: Option<&Offer>) -> HttpProblem {
         Rejection::SaleNotOn { state, opens_at } => {
             // The coordinator has opened the sale, but its opening time has not come yet.
             let stage = if state == SaleState::OnSale { SaleStage::Scheduled } else { state.into() };
-            let problem = HttpProblem::new(Code::SaleNotOn, format!("The sale is {}.", json::sale_stage(stage)));
-            let problem = problem.with("state", json::sale_stage(stage).into());
+            let problem = HttpProblem::new(Code::SaleNotOn, format!("The sale is {}.", stage.into_str()));
+            let problem = problem.with("state", stage.into_str().into());
             match opens_at {
                 Some(at) => problem.with("opens_at", Rfc3339(at).to_string().into()),
                 None => problem,
             }
         }
-        Rejection::SaleMove { state } => HttpProblem::new(Code::SaleMoveRefused, format!("The sale is {}.", json::sale_state(state)))
-            .with("state", json::sale_state(state).into()),
+        Rejection::SaleMove { state } => {
+            HttpProblem::new(Code::SaleMoveRefused, format!("The sale is {}.", state.into_str())).with("state", state.into_str().into())
+        }
         Rejection::HoldEnded { state } => {
             let code = if state == HoldState::Expired { Code::HoldExpired } else { Code::HoldEnded };
-            HttpProblem::new(code, format!("The hold is {}.", json::hold_state(state))).with("state", json::hold_state(state).into())
+            HttpProblem::new(code, format!("The hold is {}.", state.into_str())).with("state", state.into_str().into())
         }
         Rejection::AttemptLive => HttpProblem::new(Code::PaymentInProgress, "A payment for this order is in progress.").after_ms(1_000),
         Rejection::TooSoon { retry_at } => too_soon(retry_at),
@@ -175,8 +176,8 @@ pub fn promo_refused(reason: PromoReason) -> HttpProblem {
         PromoReason::UsedUp => "This promo code has reached its usage limit.",
         PromoReason::NotForTheseSeats => "This promo code is not valid for these seats.",
     };
-    let errors = json!([{"pointer": "/promo", "code": json::promo_reason(reason), "detail": detail}]);
-    HttpProblem::new(Code::PromoRefused, detail).with("reason", json::promo_reason(reason).into()).with("errors", errors)
+    let errors = json!([{"pointer": "/promo", "code": reason.into_str(), "detail": detail}]);
+    HttpProblem::new(Code::PromoRefused, detail).with("reason", reason.into_str().into()).with("errors", errors)
 }
 
 /// The problem for a person whom a queue does not let in.
@@ -194,7 +195,7 @@ pub fn queue_refused(reason: QueueReason) -> HttpProblem {
         }
         QueueReason::NotYourTurn => (Code::NotYourTurn, "Other people are before you."),
     };
-    HttpProblem::new(code, detail).with("reason", json::queue_reason(reason).into())
+    HttpProblem::new(code, detail).with("reason", reason.into_str().into())
 }
 
 fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {
@@ -210,7 +211,7 @@ fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {
         ScanReason::NotInside => "The ticket holder is not inside.",
         ScanReason::GateRemoved => "The account that made the scan had been removed from the gate.",
     };
-    let problem = HttpProblem::new(Code::TicketRefused, detail).with("reason", json::scan_reason(reason).into());
+    let problem = HttpProblem::new(Code::TicketRefused, detail).with("reason", reason.into_str().into());
     match used {
         Some(used) => problem.with("used_at", Rfc3339(used.at).to_string().into()).with("used_gate", used.gate.into()),
         None => problem,

@@ -8,6 +8,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use serde_json::{Value, json};
+use strum::IntoStaticStr;
 
 use super::connection::Connection;
 use super::exit;
@@ -37,7 +38,8 @@ pub struct DoctorArgs {
 }
 
 /// The result of a check.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 enum Verdict {
     Ok,
     Warn,
@@ -65,19 +67,11 @@ impl Finding {
 
     fn json(&self) -> Value {
         let advice = (!self.advice.is_empty()).then_some(self.advice);
-        json!({"check": self.check, "place": self.place, "verdict": self.verdict.word(), "detail": self.detail, "advice": advice})
+        json!({"check": self.check, "place": self.place, "verdict": self.verdict.into_str(), "detail": self.detail, "advice": advice})
     }
 }
 
 impl Verdict {
-    fn word(self) -> &'static str {
-        match self {
-            Self::Ok => "ok",
-            Self::Warn => "warn",
-            Self::Fail => "fail",
-        }
-    }
-
     /// The verdict on a value that should not exceed these bounds.
     fn above(value: f64, warn: f64, fail: f64) -> Self {
         if value > fail {
@@ -102,7 +96,7 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
         Output::Table => {
             let row = |found: &Finding| {
                 let detail = if found.advice.is_empty() { found.detail.clone() } else { format!("{}: {}", found.detail, found.advice) };
-                vec![found.verdict.word().to_owned(), found.check.to_owned(), found.place.clone(), detail]
+                vec![found.verdict.into_str().to_owned(), found.check.to_owned(), found.place.clone(), detail]
             };
             print!("{}", table(&["", "check", "where", "found"], &findings.iter().map(row).collect::<Vec<_>>()));
         }

@@ -116,11 +116,11 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
         let mut found = listings::read(&bytes).with_context(|| format!("cannot read {name}"))?;
         report.read += found.listings.len() + found.skipped.len();
         for skip in &found.skipped {
-            report.skip(&name, &skip.pointer, skip.code.as_str(), &skip.detail);
+            report.skip(&name, &skip.pointer, skip.code.into_str(), &skip.detail);
         }
         let ahead = in_time(&mut found.listings, args.move_dates);
         for listing in ahead.over {
-            report.skip(&name, &listing.key, SkipCode::Over.as_str(), &listing.name);
+            report.skip(&name, &listing.key, SkipCode::Over.into_str(), &listing.name);
         }
         if ahead.shift.weeks > 0 {
             eprintln!("{name}: dates moved by {} weeks, same weekday and local time", ahead.shift.weeks);

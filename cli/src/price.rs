@@ -114,7 +114,7 @@ async fn show(args: &EventArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn row(level: &LevelPrice) -> anyhow::Result<Vec<String>> {
-    let policy = level.policy()?.name();
+    let policy = level.policy()?.into_str();
     let LevelPrice { level: number, name, price, version, floor, ceiling, taken, free, .. } = level;
     let [price, floor, ceiling] = [price, floor, ceiling].map(|one| money(one.amount, &one.currency));
     let numbers = [number.to_string(), name.clone(), price, version.to_string(), floor, ceiling];

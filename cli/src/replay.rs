@@ -18,7 +18,6 @@ use serde_json::{Value, json};
 
 use super::exit;
 use super::output::{Output, moment, print_fields};
-use boxoffice_node::inspect::check::kind_name;
 use boxoffice_node::inspect::machines::{LedgerAt, counts_of, replay};
 
 /// Arguments.
@@ -99,7 +98,7 @@ fn told<M: Machine>(
     json!({
         "object": "replay",
         "group": group.0,
-        "kind": kind_name(Some(kind)),
+        "kind": kind.into_str(),
         "index": stood.index,
         "at": moment(at(&stood.machine)),
         "digest": format!("{:032x}", stood.machine.digest().0),

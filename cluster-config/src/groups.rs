@@ -1,6 +1,7 @@
 //! The assignment of slots to groups. It is fixed when the cluster is created.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::ids::GroupId;
 
@@ -11,7 +12,8 @@ pub const SLOT_COUNT: u16 = 4096;
 pub const CATALOG: GroupId = GroupId(0);
 
 /// The kind of data in a group.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum GroupKind {
     /// Venues, performers, events, plans.
     Catalog,

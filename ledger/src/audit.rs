@@ -13,6 +13,7 @@ use crate::ids::UserId;
 use crate::snapshot::FrameWriter;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 /// The most entries that a group keeps.
 pub const ENTRIES_MAX: usize = 10_000;
@@ -20,8 +21,9 @@ pub const ENTRIES_MAX: usize = 10_000;
 /// The longest object, detail and address, in bytes. Longer texts are truncated.
 pub const TEXT_BYTES_MAX: usize = 200;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum AuditAction {
     /// The role of an account changed.
     #[n(0)]
@@ -51,6 +53,7 @@ pub enum AuditAction {
     #[n(8)]
     AdminClaimed,
     /// The signing key was rotated.
+    #[strum(serialize = "signing_key_rotated")]
     #[n(9)]
     KeyRotated,
     /// Staff changed the state of a sale.

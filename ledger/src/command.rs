@@ -26,6 +26,7 @@ use crate::pricing::Policy;
 use crate::tickets::EntryTerms;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr};
 
 pub use accounts::*;
 pub use catalog::CatalogCommand;
@@ -161,8 +162,9 @@ pub enum Choice {
 }
 
 /// Transitions of an event's sale.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SaleAction {
     /// Published -> OnSale.
     #[n(0)]
@@ -182,8 +184,9 @@ pub enum SaleAction {
 }
 
 /// How to change whether seats are for sale.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, EnumString)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum BlockAction {
     /// Available (or Held: the hold is revoked) -> Blocked.
     #[n(0)]

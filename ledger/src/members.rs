@@ -17,6 +17,7 @@ use crate::level::Level;
 use crate::snapshot::FrameWriter;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 /// The most nodes, not counting removed ones.
 pub const MEMBERS_MAX: usize = 64;
@@ -29,8 +30,9 @@ pub const INVITATION_MIN: Millis = Millis::from_secs(1);
 /// The longest TTL of an invitation.
 pub const INVITATION_MAX: Millis = Millis::from_mins(7 * 24 * 60);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum MemberState {
     /// It has a number and an invitation, but has not joined yet.
     #[n(0)]

@@ -14,6 +14,7 @@ pub use validate::PlanProblem;
 use alloc::string::String;
 use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
+use strum::IntoStaticStr;
 
 /// The most seats of a plan.
 pub const SEATS_MAX: u32 = 200_000;
@@ -123,8 +124,9 @@ pub struct Seat {
 }
 
 /// The kind of a seat.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SeatKind {
     /// An ordinary seat.
     #[default]

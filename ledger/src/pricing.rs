@@ -25,6 +25,7 @@ use alloc::vec::Vec;
 use crate::limits::PRICE_MAX;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
+use strum::IntoStaticStr;
 
 /// The most tiers of a level.
 pub const TIERS_MAX: usize = 20;
@@ -55,8 +56,9 @@ pub const BPS: u32 = 10_000;
 pub const GAIN_MAX: u32 = 100_000;
 
 /// How the price of a level changes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr)]
 #[cbor(flat)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Policy {
     /// The price does not change.
     #[default]
@@ -224,15 +226,6 @@ impl Policy {
         match self {
             Self::Tiers(tiers) => tier_of(tiers, taken),
             _ => 0,
-        }
-    }
-
-    /// The policy's name: "fixed", "tiers" or "demand".
-    pub fn name(&self) -> &'static str {
-        match self {
-            Self::Fixed => "fixed",
-            Self::Tiers(_) => "tiers",
-            Self::Demand(_) => "demand",
         }
     }
 

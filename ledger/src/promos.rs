@@ -13,6 +13,7 @@ use crate::money::Currency;
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 /// The shortest and the longest code, in bytes.
 pub const CODE_BYTES: (usize, usize) = (3, 40);
@@ -123,8 +124,9 @@ pub enum PromoAction {
 }
 
 /// Why a code cannot be used. A disabled code, or one that is not valid yet, is reported as unknown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum PromoReason {
     /// The event has no such code at this time.
     #[n(0)]

@@ -17,6 +17,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use ring::hmac;
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use crate::ids::{PersonId, UserId};
 use crate::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX};
@@ -45,8 +46,9 @@ pub const REJOIN_TIME: Millis = Millis::from_mins(10);
 pub(crate) const SESSIONS_MAX: u32 = 3;
 
 /// How people prove that they are one person.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Identity {
     /// A log-in. The id is derived from the account's e-mail address, as with [`Identity::Mail`].
     #[n(0)]
@@ -214,8 +216,9 @@ pub struct QueueSession {
 }
 
 /// Why a queue refuses a person.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum QueueReason {
     /// The event has a queue, and the buyer has no session.
     #[n(0)]
@@ -227,6 +230,7 @@ pub enum QueueReason {
     #[n(2)]
     JoinAgain,
     /// The position is not below the threshold yet.
+    #[strum(serialize = "wait")]
     #[n(3)]
     NotYourTurn,
 }

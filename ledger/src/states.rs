@@ -1,6 +1,7 @@
 //! The states of seats, sales, holds, orders, payment attempts and refunds.
 
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
 #[cbor(index_only)]
@@ -37,8 +38,9 @@ impl SeatState {
 }
 
 /// State of an event's sale.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SaleState {
     /// Created, but not open yet.
     #[n(0)]
@@ -58,8 +60,9 @@ pub enum SaleState {
 }
 
 /// State of a hold. It ends in exactly one way.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum HoldState {
     /// Reserved until it expires.
     #[n(0)]
@@ -81,8 +84,9 @@ pub enum HoldState {
 }
 
 /// State of an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum OrderState {
     /// A payment attempt is in progress or may be started.
     #[n(0)]
@@ -105,8 +109,9 @@ pub enum OrderState {
 }
 
 /// State of a payment attempt. The allowed transitions are in `orders.rs`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum AttemptState {
     /// Recorded. The provider may or may not know the attempt.
     #[n(0)]
@@ -138,8 +143,9 @@ pub enum AttemptState {
 }
 
 /// State of a refund.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RefundState {
     /// The provider has not been asked yet, or has not answered.
     #[n(0)]

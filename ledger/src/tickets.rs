@@ -9,6 +9,7 @@ use crate::money::Currency;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 /// The longest name of a gate, in bytes.
 pub const GATE_BYTES_MAX: usize = 40;
@@ -90,8 +91,9 @@ impl EntryTerms {
 }
 
 /// The direction of a scan.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Direction {
     /// Entering.
     #[n(0)]
@@ -212,8 +214,9 @@ pub enum TicketAction {
 }
 
 /// Why a scan is refused, in order of precedence: the ticket's validity is checked before its use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ScanReason {
     /// The code was not issued by this cluster, or was altered.
     #[n(0)]
@@ -311,7 +314,8 @@ pub struct TicketOffer {
     pub is_silent: Option<bool>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum TicketState {
     /// Valid for entry.
     Issued,

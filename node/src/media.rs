@@ -284,7 +284,7 @@ pub fn hash_of(bytes: &[u8]) -> MediaHash {
 
 /// The error for an invalid upload.
 fn refused(fault: Fault) -> Failure {
-    Failure::Invalid(vec![Problem { pointer: String::new(), code: fault.code(), detail: fault.to_string() }])
+    Failure::Invalid(vec![Problem { pointer: String::new(), code: fault.into_str(), detail: fault.to_string() }])
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use openraft::ServerState;
 use openraft::async_runtime::WatchReceiver;
+use strum::IntoStaticStr;
 
 use crate::core::GroupCore;
 use crate::histogram::Durations;
@@ -18,7 +19,8 @@ use crate::settings::Comparison;
 const SILENT_AFTER: Duration = Duration::from_secs(5);
 
 /// The role of a node in a group.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Role {
     /// It leads, and a quorum follows it.
     Leader,

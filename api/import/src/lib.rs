@@ -26,11 +26,9 @@ pub mod worldcup;
 #[cfg(test)]
 mod tests;
 
-use std::fmt;
-use std::str::FromStr;
-
 use boxoffice_ledger::plan::Plan;
 use serde_json::Value;
+use strum::{Display, EnumString};
 
 use draft::Draft;
 use json::At;
@@ -51,7 +49,8 @@ pub enum Format {
 }
 
 /// The changes that the import may make.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Display, EnumString)]
+#[strum(serialize_all = "snake_case", parse_err_ty = UnknownFix, parse_err_fn = unknown_fix)]
 pub enum Fix {
     /// Nothing. A plan with a problem is refused.
     #[default]
@@ -60,34 +59,14 @@ pub enum Fix {
     Renumber,
 }
 
-impl Fix {
-    /// The value for `?fix=`.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Fix::None => "none",
-            Fix::Renumber => "renumber",
-        }
-    }
-}
-
-impl fmt::Display for Fix {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
-    }
-}
-
-impl FromStr for Fix {
-    type Err = UnknownFix;
-
-    fn from_str(text: &str) -> Result<Self, UnknownFix> {
-        [Fix::None, Fix::Renumber].into_iter().find(|fix| fix.as_str() == text).ok_or(UnknownFix)
-    }
-}
-
 /// There is no fix with this name.
 #[derive(Debug, thiserror::Error, PartialEq, Eq)]
 #[error("must be none or renumber")]
 pub struct UnknownFix;
+
+fn unknown_fix(_: &str) -> UnknownFix {
+    UnknownFix
+}
 
 /// An imported plan.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -12,6 +12,7 @@ use std::collections::btree_map::Entry;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use serde_json::Value;
+use strum::IntoStaticStr;
 
 use super::{ImportError, UPLOAD_BYTES_MAX};
 use boxoffice_ledger::limits::{DESCRIPTION_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS_MAX};
@@ -57,7 +58,8 @@ pub struct Listing {
 }
 
 /// The reason for leaving out a listing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SkipCode {
     /// It has no name.
     NoName,
@@ -73,20 +75,6 @@ pub enum SkipCode {
     Duplicate,
     /// It is in the past.
     Over,
-}
-
-impl SkipCode {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::NoName => "no_name",
-            Self::NoTime => "no_time",
-            Self::NoPlace => "no_place",
-            Self::UnknownPlace => "unknown_place",
-            Self::Private => "private",
-            Self::Duplicate => "duplicate",
-            Self::Over => "over",
-        }
-    }
 }
 
 /// A listing that was left out.

@@ -3,13 +3,16 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use strum::{Display, IntoStaticStr};
+
 use super::Fix;
 
 /// Most problems (or notices) that are listed. Further ones are only counted.
 pub const LISTED_MAX: usize = 100;
 
-/// The type of a problem. Its text form is part of the API; see [`Code::as_str`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// The type of a problem. Its name is part of the API.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, Display)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Code {
     /// A value is missing or has the wrong type.
     WrongType,
@@ -50,30 +53,6 @@ pub enum Code {
 }
 
 impl Code {
-    /// The stable name in the API.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Code::WrongType => "wrong_type",
-            Code::BadCoordinate => "bad_coordinate",
-            Code::MissingLabel => "missing_label",
-            Code::BadLabel => "bad_label",
-            Code::DuplicateSeatId => "duplicate_seat_id",
-            Code::DuplicateSeat => "duplicate_seat",
-            Code::DuplicateRow => "duplicate_row",
-            Code::DuplicateSection => "duplicate_section",
-            Code::DuplicateLabel => "duplicate_label",
-            Code::DuplicateCategory => "duplicate_category",
-            Code::MissingCategory => "missing_category",
-            Code::UnknownCategory => "unknown_category",
-            Code::BadCapacity => "bad_capacity",
-            Code::Unsupported => "unsupported",
-            Code::TooMany => "too_many",
-            Code::EmptyPlan => "empty_plan",
-            Code::Renumbered => "renumbered",
-            Code::Assumed => "assumed",
-        }
-    }
-
     /// The fix that solves every problem of this type, if there is one.
     pub fn fix(self) -> Option<Fix> {
         match self {
@@ -82,12 +61,6 @@ impl Code {
             }
             _ => None,
         }
-    }
-}
-
-impl fmt::Display for Code {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
     }
 }
 

@@ -24,7 +24,7 @@ fn seats(plan: &Plan) -> impl Iterator<Item = &Seat> {
 }
 
 fn listed(problems: &Problems) -> Vec<(&str, &str)> {
-    problems.listed.iter().map(|problem| (problem.pointer.as_str(), problem.code.as_str())).collect()
+    problems.listed.iter().map(|problem| (problem.pointer.as_str(), problem.code.into_str())).collect()
 }
 
 /// Checks the invariants of every accepted plan.

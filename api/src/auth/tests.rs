@@ -1,5 +1,6 @@
 //! Tests with valid and invalid tokens.
 
+use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::Slot;
 use boxoffice_ledger::time::Timestamp;
 

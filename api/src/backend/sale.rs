@@ -4,9 +4,11 @@ use std::fmt;
 
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
+use strum::{IntoStaticStr, VariantNames};
 
 /// The stage of a sale, as buyers see it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SaleStage {
     /// The coordinator has not opened the sale.
     Published,

@@ -3,6 +3,7 @@
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{PerformerId, VenueId};
 use boxoffice_ledger::money::Currency;
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use super::{Answer, Bound, Context, EventView, Read};
 
@@ -37,7 +38,8 @@ pub struct SearchQuery {
 }
 
 /// A property by which hits are counted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Facet {
     Category,
     City,
@@ -47,7 +49,8 @@ pub enum Facet {
 }
 
 /// Roughly how much of an event is free.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Availability {
     /// A tenth or more.
     Available,
@@ -87,7 +90,8 @@ pub struct Found {
 }
 
 /// The type of object that a suggestion names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SuggestionKind {
     Event,
     Performer,

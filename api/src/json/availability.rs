@@ -4,7 +4,7 @@ use boxoffice_ledger::ids::EventId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{MoneyOut, Named, Text, money, sale_stage};
+use super::{MoneyOut, Named, Text, money};
 use crate::backend::{EventAvailability, SaleStage};
 use crate::bounds::AVAILABILITY_MAX;
 
@@ -23,8 +23,7 @@ pub struct AvailabilityOut {
     #[schemars(extend("const" = "availability"))]
     object: &'static str,
     event: Text<EventId>,
-    #[schemars(with = "Named<SaleStage>")]
-    sale: &'static str,
+    sale: Named<SaleStage>,
     /// `few`: less than a tenth is free. `sold_out`: nothing is free.
     #[schemars(extend("enum" = ["available", "few", "sold_out"]))]
     availability: &'static str,
@@ -37,7 +36,7 @@ impl AvailabilityOut {
         Self {
             object: "availability",
             event: Text(found.event),
-            sale: sale_stage(found.stage),
+            sale: Named(found.stage),
             availability: class(found.available, found.capacity),
             from_price: found.from_price.map(|price| money(price.amount, price.currency)),
         }

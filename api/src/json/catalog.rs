@@ -1,16 +1,15 @@
 //! Answers about events, venues, performers and layouts.
 
-use boxoffice_ledger::command::{Performer, Venue};
+use boxoffice_ledger::command::{Event, EventStatus, Performer, Venue};
 use boxoffice_ledger::ids::{EventId, HoldId, PerformerId, PlanHash, VenueId};
 use boxoffice_ledger::plan::{Plan, SeatKind};
 use boxoffice_ledger::states::SaleState;
 use schemars::{JsonSchema, Schema, json_schema};
 use serde::Serialize;
 use serde_json::{Value, json};
+use strum::{IntoStaticStr, VariantNames};
 
-use super::{
-    EntryOut, ImageOut, LocalTime, MoneyOut, Named, PolicyOut, PublicStatus, Rfc3339, Text, money, public_status, sale_stage, sale_state,
-};
+use super::{EntryOut, ImageOut, LocalTime, MoneyOut, Named, PolicyOut, Rfc3339, Text, money};
 use crate::backend::{EventView, Revision, SaleRound, SaleStage, SaleView};
 use boxoffice_import::Problems;
 
@@ -31,8 +30,7 @@ pub struct EventOut<'a> {
     name: &'a str,
     description: &'a str,
     category: &'a str,
-    #[schemars(with = "Named<PublicStatus>")]
-    status: &'static str,
+    status: Named<PublicStatus>,
     starts_at: Rfc3339,
     time_zone: &'a str,
     /// The start in the local time of the event's city, with the offset from UTC.
@@ -72,6 +70,28 @@ pub struct EventOut<'a> {
     revision: Option<Text<Revision>>,
 }
 
+/// The public status of an event.
+#[derive(Clone, Copy, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+enum PublicStatus {
+    Draft,
+    Published,
+    Cancelled,
+    /// Published, and moved to another start.
+    Postponed,
+}
+
+impl PublicStatus {
+    fn of(event: &Event) -> Self {
+        match event.status {
+            EventStatus::Draft => Self::Draft,
+            EventStatus::Published if event.previous_start.is_some() => Self::Postponed,
+            EventStatus::Published => Self::Published,
+            EventStatus::Cancelled => Self::Cancelled,
+        }
+    }
+}
+
 #[derive(Serialize, JsonSchema)]
 #[serde(untagged, bound = "I: std::fmt::Display, O: Serialize")]
 #[schemars(bound = "Text<I>: JsonSchema, O: JsonSchema", inline)]
@@ -89,8 +109,7 @@ struct PriceOut {
 
 #[derive(Serialize, JsonSchema)]
 struct SaleOut {
-    #[schemars(with = "Named<SaleStage>")]
-    state: &'static str,
+    state: Named<SaleStage>,
     /// Send it with each hold.
     #[serde(skip_serializing_if = "Option::is_none")]
     sale_round: Option<Text<SaleRound>>,
@@ -116,7 +135,7 @@ impl<'a> EventOut<'a> {
             event.performers.iter().map(|&performer| Ref::Id(Text(performer))).collect()
         };
         let sale = view.sale.as_ref().map(|sale: &SaleView| SaleOut {
-            state: sale_stage(sale.stage),
+            state: Named(sale.stage),
             sale_round: sale.round.map(Text),
             queue: sale.has_queue,
             available: sale.available,
@@ -131,7 +150,7 @@ impl<'a> EventOut<'a> {
             name: &event.name,
             description: &event.description,
             category: &event.category,
-            status: public_status(event),
+            status: Named(PublicStatus::of(event)),
             starts_at: Rfc3339(event.starts_at),
             time_zone: &view.venue.time_zone,
             starts_local: LocalTime::new(event.starts_at, &view.venue.time_zone),
@@ -254,15 +273,14 @@ pub struct SaleMovedOut {
     #[schemars(extend("const" = "sale"))]
     object: &'static str,
     event: Text<EventId>,
-    #[schemars(with = "Named<SaleState>")]
-    state: &'static str,
+    state: Named<SaleState>,
     revision: Text<Revision>,
 }
 
 impl SaleMovedOut {
     /// The state of an event's sale since this revision.
     pub fn new(event: EventId, state: SaleState, revision: Revision) -> Self {
-        Self { object: "sale", event: Text(event), state: sale_state(state), revision: Text(revision) }
+        Self { object: "sale", event: Text(event), state: Named(state), revision: Text(revision) }
     }
 }
 
@@ -313,7 +331,7 @@ impl<'a> VenuePlanOut<'a> {
 impl<'a> WarningOut<'a> {
     /// The first warnings.
     pub fn list(problems: &'a Problems) -> Vec<Self> {
-        problems.listed.iter().map(|one| Self { pointer: &one.pointer, code: one.code.as_str(), detail: &one.detail }).collect()
+        problems.listed.iter().map(|one| Self { pointer: &one.pointer, code: one.code.into_str(), detail: &one.detail }).collect()
     }
 }
 
@@ -332,9 +350,7 @@ pub fn layout_bytes(hash: PlanHash, plan: &Plan) -> Vec<u8> {
                         let (name, level, x, y) = (&seat.name, seat.level.0, seat.at.x, seat.at.y);
                         match seat.kind {
                             SeatKind::Standard => json!([name, level, x, y]),
-                            SeatKind::Accessible => json!([name, level, x, y, "accessible"]),
-                            SeatKind::Companion => json!([name, level, x, y, "companion"]),
-                            SeatKind::Restricted => json!([name, level, x, y, "restricted"]),
+                            kind => json!([name, level, x, y, kind.into_str()]),
                         }
                     });
                     json!({"name": row.name, "seats": seats.collect::<Vec<_>>()})

@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::request::LINE;
-use super::{ListOut, Named, Rfc3339, Text, role};
+use super::{ListOut, Named, Rfc3339, Text};
 use crate::backend::{Account, AuditPage, KeyView, MadeKey, NewKey, Opened, Revision, SessionView};
 use crate::password;
 
@@ -127,8 +127,7 @@ pub struct AccountOut<'a> {
     id: Text<UserId>,
     email: &'a str,
     name: &'a str,
-    #[schemars(with = "Named<Role>")]
-    role: &'static str,
+    role: Named<Role>,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
 }
@@ -140,7 +139,7 @@ impl<'a> AccountOut<'a> {
             id: Text(account.user),
             email: &account.email,
             name: &account.name,
-            role: role(account.role),
+            role: Named(account.role),
             revision: revision.map(Text),
         }
     }
@@ -214,8 +213,7 @@ pub struct KeyOut<'a> {
     object: &'static str,
     id: Text<KeyId>,
     name: &'a str,
-    #[schemars(with = "Vec<Named<Scope>>")]
-    scopes: Vec<&'static str>,
+    scopes: Vec<Named<Scope>>,
     /// The secret. It is returned only once, when the key is created.
     #[serde(skip_serializing_if = "Option::is_none")]
     key: Option<&'a str>,
@@ -236,7 +234,7 @@ impl<'a> KeyOut<'a> {
     }
 
     fn new(id: KeyId, new: &'a NewKey) -> Self {
-        let scopes = new.scopes.iter().map(super::scope).collect();
+        let scopes = new.scopes.iter().map(Named).collect();
         let expires_at = new.expires_at.map(Rfc3339);
         Self { object: "key", id: Text(id), name: &new.name, scopes, key: None, created_at: None, expires_at }
     }
@@ -260,8 +258,7 @@ struct AuditEntryOut<'a> {
     number: u64,
     at: Rfc3339,
     actor: Option<Text<UserId>>,
-    #[schemars(with = "Named<AuditAction>")]
-    action: &'static str,
+    action: Named<AuditAction>,
     target: &'a str,
     /// The client's address, if it is known.
     address: Option<&'a str>,
@@ -289,7 +286,7 @@ impl<'a> AuditEntryOut<'a> {
             number: entry.number,
             at: Rfc3339(entry.at),
             actor: entry.actor.map(Text),
-            action: action(entry.action),
+            action: Named(entry.action),
             target: &entry.object,
             address: Some(entry.address.as_str()).filter(|address| !address.is_empty()),
             detail: &entry.detail,
@@ -352,35 +349,6 @@ pub struct EmailChangeOut<'a> {
 impl<'a> EmailChangeOut<'a> {
     pub fn new(email: &'a str) -> Self {
         Self { object: "email_change", email }
-    }
-}
-
-pub(super) fn action(action: AuditAction) -> &'static str {
-    match action {
-        AuditAction::RoleChanged => "role_changed",
-        AuditAction::PasswordChanged => "password_changed",
-        AuditAction::PasswordReset => "password_reset",
-        AuditAction::EmailChanged => "email_changed",
-        AuditAction::SessionsEnded => "sessions_ended",
-        AuditAction::TokenReused => "token_reused",
-        AuditAction::KeyCreated => "key_created",
-        AuditAction::KeyRevoked => "key_revoked",
-        AuditAction::AdminClaimed => "admin_claimed",
-        AuditAction::KeyRotated => "signing_key_rotated",
-        AuditAction::SaleMoved => "sale_moved",
-        AuditAction::SeatsBlocked => "seats_blocked",
-        AuditAction::OrderRefunded => "order_refunded",
-        AuditAction::EventChanged => "event_changed",
-        AuditAction::VenueChanged => "venue_changed",
-        AuditAction::PerformerChanged => "performer_changed",
-        AuditAction::RequestDenied => "request_denied",
-        AuditAction::PromoChanged => "promo_changed",
-        AuditAction::SeatsAllocated => "seats_allocated",
-        AuditAction::PricePolicyChanged => "price_policy_changed",
-        AuditAction::MemberChanged => "member_changed",
-        AuditAction::BackupAsked => "backup_asked",
-        AuditAction::GateChanged => "gate_changed",
-        AuditAction::QueueChanged => "queue_changed",
     }
 }
 

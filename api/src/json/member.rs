@@ -47,17 +47,6 @@ pub struct LeaderBody {
     pub node: u64,
 }
 
-/// Name of a node's state.
-pub fn member_state(state: MemberState) -> &'static str {
-    match state {
-        MemberState::Invited => "invited",
-        MemberState::Joining => "joining",
-        MemberState::Active => "active",
-        MemberState::Draining => "draining",
-        MemberState::Removed => "removed",
-    }
-}
-
 /// A node of the cluster.
 #[derive(Serialize, JsonSchema)]
 pub struct MemberOut<'a> {
@@ -66,8 +55,7 @@ pub struct MemberOut<'a> {
     node: u64,
     peer: &'a str,
     http: &'a str,
-    #[schemars(with = "Named<MemberState>")]
-    state: &'static str,
+    state: Named<MemberState>,
     since: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     expires_at: Option<Rfc3339>,
@@ -91,7 +79,7 @@ impl<'a> MemberOut<'a> {
             node: member.node,
             peer: &member.peer,
             http: &member.http,
-            state: member_state(member.state),
+            state: Named(member.state),
             since: Rfc3339(member.since),
             expires_at: member.expires_at.map(Rfc3339),
             reachable: member.reachable,

@@ -8,14 +8,13 @@ use boxoffice_ledger::states::{AttemptState, RefundState};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{MoneyOut, Named, Rfc3339, Text, attempt_state, money, sale_stage};
+use super::{MoneyOut, Named, Rfc3339, Text, money};
 use crate::backend::{AttemptView, DisputeView, Progress, RefundView, SaleStage, SaleStatus};
 
 /// The state of a payment, and the buyer's next step. These are fields of the hold or order that is paid.
 #[derive(Serialize, JsonSchema)]
 pub struct PaymentOut {
-    #[schemars(with = "Named<AttemptState>")]
-    payment: &'static str,
+    payment: Named<AttemptState>,
     #[serde(skip_serializing_if = "Option::is_none")]
     next_action: Option<NextAction>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -30,7 +29,7 @@ struct NextAction {
 impl PaymentOut {
     pub fn new(progress: &Progress) -> Self {
         Self {
-            payment: attempt_state(progress.state),
+            payment: Named(progress.state),
             next_action: progress.next_action.clone().map(|url| NextAction { url }),
             decline_code: progress.code.clone(),
         }
@@ -43,8 +42,7 @@ pub struct AttemptOut {
     #[schemars(extend("const" = "payment_attempt"))]
     object: &'static str,
     id: Text<AttemptId>,
-    #[schemars(with = "Named<AttemptState>")]
-    state: &'static str,
+    state: Named<AttemptState>,
     begun_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     decided_at: Option<Rfc3339>,
@@ -59,7 +57,7 @@ impl AttemptOut {
         Self {
             object: "payment_attempt",
             id: Text(attempt.attempt),
-            state: attempt_state(attempt.state),
+            state: Named(attempt.state),
             begun_at: Rfc3339(attempt.begun_at),
             decided_at: attempt.decided_at.map(Rfc3339),
             pinned_ms: attempt.decided_at.map(|at| at.as_millis().saturating_sub(attempt.begun_at.as_millis())),
@@ -75,8 +73,7 @@ pub struct RefundOut {
     object: &'static str,
     id: Text<RefundId>,
     order: Text<OrderId>,
-    #[schemars(with = "Named<RefundState>")]
-    state: &'static str,
+    state: Named<RefundState>,
     amount: MoneyOut,
     tickets: Vec<Text<TicketId>>,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -92,7 +89,7 @@ impl RefundOut {
             object: "refund",
             id: Text(refund.refund),
             order: Text(refund.order),
-            state: refund_state(refund.state),
+            state: Named(refund.state),
             amount: money(refund.amount.amount, refund.amount.currency),
             tickets: refund.tickets.iter().copied().map(Text).collect(),
             reason: refund.reason.clone(),
@@ -108,52 +105,23 @@ pub struct DisputeOut {
     #[schemars(extend("const" = "dispute"))]
     object: &'static str,
     id: String,
-    #[schemars(with = "Named<DisputeState>")]
-    state: &'static str,
+    state: Named<DisputeState>,
     amount: MoneyOut,
     opened_at: Rfc3339,
 }
 
 impl DisputeOut {
     pub fn new(dispute: &DisputeView) -> Self {
-        let state = dispute_state(dispute.state);
+        let state = Named(dispute.state);
         let amount = money(dispute.amount.amount, dispute.amount.currency);
         Self { object: "dispute", id: dispute.id.clone(), state, amount, opened_at: Rfc3339(dispute.opened_at) }
-    }
-}
-
-/// Name of a dispute's state.
-pub(super) fn dispute_state(state: DisputeState) -> &'static str {
-    match state {
-        DisputeState::Open => "open",
-        DisputeState::Won => "won",
-        DisputeState::Lost => "lost",
-    }
-}
-
-/// Name of a refund's state.
-pub(super) fn refund_state(state: RefundState) -> &'static str {
-    match state {
-        RefundState::Requested => "requested",
-        RefundState::Done => "done",
-        RefundState::Failed => "failed",
-    }
-}
-
-/// Name of the party that may request refunds.
-pub(super) fn refund_who(who: RefundWho) -> &'static str {
-    match who {
-        RefundWho::Staff => "staff",
-        RefundWho::Buyer => "buyer",
-        RefundWho::Nobody => "nobody",
     }
 }
 
 /// An event's refund policy.
 #[derive(Serialize, JsonSchema)]
 pub struct PolicyOut {
-    #[schemars(with = "Named<RefundWho>")]
-    who: &'static str,
+    who: Named<RefundWho>,
     #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<Rfc3339>,
     keep_bps: u32,
@@ -164,7 +132,7 @@ impl PolicyOut {
     pub fn new(event: &Event) -> Self {
         let SaleTerms { refunds, currency, .. } = &event.terms;
         let keep_fixed = money(refunds.keep_fixed, *currency);
-        Self { who: refund_who(refunds.who), until: event.refunds_until().map(Rfc3339), keep_bps: refunds.keep_bps, keep_fixed }
+        Self { who: Named(refunds.who), until: event.refunds_until().map(Rfc3339), keep_bps: refunds.keep_bps, keep_fixed }
     }
 }
 
@@ -174,18 +142,12 @@ pub struct ProviderOut {
     #[schemars(extend("const" = "payment_provider"))]
     object: &'static str,
     /// `sandbox` moves no money, and accepts test methods such as `pm_test_ok`. With `none`, only free orders can be paid.
-    #[schemars(extend("enum" = ["none", "sandbox", "stripe"]))]
-    name: &'static str,
+    name: Named<ProviderKind>,
 }
 
 impl ProviderOut {
     pub fn new(provider: ProviderKind) -> Self {
-        let name = match provider {
-            ProviderKind::None => "none",
-            ProviderKind::Sandbox => "sandbox",
-            ProviderKind::Stripe => "stripe",
-        };
-        Self { object: "payment_provider", name }
+        Self { object: "payment_provider", name: Named(provider) }
     }
 }
 
@@ -195,8 +157,7 @@ pub struct SaleStatusOut {
     #[schemars(extend("const" = "sale"))]
     object: &'static str,
     event: Text<EventId>,
-    #[schemars(with = "Named<SaleStage>")]
-    state: &'static str,
+    state: Named<SaleStage>,
     available: u32,
     held: u32,
     sold: u32,
@@ -226,7 +187,7 @@ impl SaleStatusOut {
         Self {
             object: "sale",
             event: Text(event),
-            state: sale_stage(sale.stage),
+            state: Named(sale.stage),
             available: sale.available,
             held: sale.held,
             sold: sale.sold,

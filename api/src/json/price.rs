@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::request::AreaRef;
-use super::{Code, MoneyOut, Named, Rfc3339, Text, money, sale_stage};
+use super::{Code, MoneyOut, Named, Rfc3339, Text, money};
 use crate::backend::{PricesView, Revision, SaleStage};
 use crate::check::Check;
 
@@ -119,9 +119,9 @@ impl PricePolicyBody {
             }
         };
         let (tiers, demand) = (self.tiers.is_some(), self.has_demand());
-        if tiers && policy.name() != "tiers" {
+        if tiers && policy.into_str() != "tiers" {
             check.wrong(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
-        } else if demand && policy.name() != "demand" {
+        } else if demand && policy.into_str() != "demand" {
             check.wrong(pointer, "conflict", "curve, bounds and steps are allowed only for the type demand");
         } else if let Some((below, detail)) = policy.fault(price) {
             check.wrong(format!("{pointer}{below}"), "invalid", detail);
@@ -197,7 +197,7 @@ struct CurvePointOut {
 impl PricePolicyOut {
     /// A policy. Amounts are in minor units.
     pub fn new(policy: &Policy) -> Self {
-        let out = Self { kind: policy.name(), ..Self::default() };
+        let out = Self { kind: policy.into_str(), ..Self::default() };
         match policy {
             Policy::Fixed => out,
             Policy::Tiers(tiers) => {
@@ -227,8 +227,7 @@ pub struct PricesOut<'a> {
     #[schemars(extend("const" = "prices"))]
     object: &'static str,
     event: Text<EventId>,
-    #[schemars(with = "Named<SaleStage>")]
-    sale: &'static str,
+    sale: Named<SaleStage>,
     /// Currency of all amounts, including those in policies.
     currency: Text<Code>,
     /// Decimal places of the currency.
@@ -292,23 +291,13 @@ impl<'a> PricesOut<'a> {
             history_from: trail(&level.root),
         });
         let (event, currency, decimals) = (Text(view.event), Text(Code(view.currency)), super::decimals(view.currency));
-        Self { object: "prices", event, sale: sale_stage(view.stage), currency, decimals, levels: levels.collect(), revision: None }
+        Self { object: "prices", event, sale: Named(view.stage), currency, decimals, levels: levels.collect(), revision: None }
     }
 
     /// Adds the revision that wrote the prices.
     pub fn at(mut self, revision: Revision) -> Self {
         self.revision = Some(Text(revision));
         self
-    }
-}
-
-/// Name of the cause of a price change.
-pub fn price_cause(cause: &PriceCause) -> &'static str {
-    match cause {
-        PriceCause::Demand(_) => "demand",
-        PriceCause::TierExhausted { .. } => "tier_exhausted",
-        PriceCause::TierReopened { .. } => "tier_reopened",
-        PriceCause::Policy { .. } => "policy",
     }
 }
 
@@ -324,7 +313,7 @@ pub struct PriceChangeOut {
     decimals: u32,
     from: u64,
     to: u64,
-    #[schemars(extend("enum" = ["demand", "tier_exhausted", "tier_reopened", "policy"]))]
+    #[schemars(with = "Named<PriceCause>")]
     cause: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     inputs: Option<InputsOut>,
@@ -370,7 +359,7 @@ impl PriceChangeOut {
             decimals: super::decimals(currency),
             from: change.from,
             to: change.to,
-            cause: price_cause(&change.cause),
+            cause: change.cause.into_str(),
             inputs: None,
             tier: None,
             taken: None,

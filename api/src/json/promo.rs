@@ -1,6 +1,6 @@
 //! Promo codes, allocations and guests as JSON.
 
-use boxoffice_ledger::promos::{ALLOCATION_BYTES_MAX, Discount, PromoReason};
+use boxoffice_ledger::promos::{ALLOCATION_BYTES_MAX, Discount};
 use boxoffice_ledger::seats::AllocationView;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -204,15 +204,5 @@ pub struct HandOverOut {
 impl HandOverOut {
     pub fn new(tickets: u32) -> Self {
         Self { object: "guest_hand_over", tickets }
-    }
-}
-
-/// Name of the reason for refusing a promo code.
-pub fn promo_reason(reason: PromoReason) -> &'static str {
-    match reason {
-        PromoReason::Unknown => "unknown",
-        PromoReason::Expired => "expired",
-        PromoReason::UsedUp => "used_up",
-        PromoReason::NotForTheseSeats => "not_for_these_seats",
     }
 }

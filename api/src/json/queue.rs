@@ -5,14 +5,14 @@ use std::fmt;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_BYTES_MAX};
 use boxoffice_ledger::merkle::Hash;
-use boxoffice_ledger::queue::{Identity, QueueReason, QueueTerms, drand};
+use boxoffice_ledger::queue::{Identity, QueueTerms, drand};
 use boxoffice_ledger::seats::{Closing, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::request::LINE;
-use super::{Code, Named, Rfc3339, Text, sale_stage};
+use super::{Code, Named, Rfc3339, Text};
 use crate::backend::{DrawView, QueuePlace, QueueProof, QueueStatus, QueueView, SaleRound, SaleStage};
 
 /// The longest name that a partner can use for a person, in bytes.
@@ -122,10 +122,8 @@ impl fmt::Display for Position {
 pub struct QueueOut {
     #[schemars(extend("const" = "queue"))]
     object: &'static str,
-    #[schemars(with = "Named<QueueState>")]
-    state: &'static str,
-    #[schemars(with = "Named<SaleStage>")]
-    sale: &'static str,
+    state: Named<QueueState>,
+    sale: Named<SaleStage>,
     /// People in the join list, including those who joined twice.
     count: u64,
     /// Those who joined early.
@@ -173,8 +171,8 @@ impl QueueOut {
         let (min, max) = queue.prices;
         Self {
             object: "queue",
-            state: queue_state(queue.state),
-            sale: sale_stage(queue.sale),
+            state: Named(queue.state),
+            sale: Named(queue.sale),
             count: queue.count,
             early: queue.early,
             distinct: queue.distinct,
@@ -200,8 +198,7 @@ pub struct QueueDrawOut<'a> {
     object: &'static str,
     event: Text<EventId>,
     closes_at: Rfc3339,
-    #[schemars(with = "Vec<Named<Identity>>")]
-    identities: Vec<&'static str>,
+    identities: Vec<Named<Identity>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     opened_before: Option<Rfc3339>,
     active_max: u32,
@@ -269,7 +266,7 @@ impl<'a> QueueDrawOut<'a> {
             object: "queue_draw",
             event: Text(event),
             closes_at: Rfc3339(*closes_at),
-            identities: identities.iter().map(|&identity| queue_identity(identity)).collect(),
+            identities: identities.iter().copied().map(Named).collect(),
             opened_before: opened_before.map(Rfc3339),
             active_max: *active_max,
             rate_max: *rate_max,
@@ -417,37 +414,5 @@ impl QueueStatusOut {
     pub fn new(event: EventId, status: &QueueStatus, partner_key: Hash) -> Self {
         let QueueStatus { entered, holding, bypasses } = *status;
         Self { object: "queue_status", event: Text(event), entered, holding, bypasses, partner_key: Text(partner_key) }
-    }
-}
-
-/// Name of a queue's state.
-pub fn queue_state(state: QueueState) -> &'static str {
-    match state {
-        QueueState::Joining => "joining",
-        QueueState::Drawing => "drawing",
-        QueueState::Ready => "ready",
-        QueueState::Open => "open",
-        QueueState::Paused => "paused",
-        QueueState::Drained => "drained",
-    }
-}
-
-/// Name of a proof of identity.
-pub fn queue_identity(identity: Identity) -> &'static str {
-    match identity {
-        Identity::Account => "account",
-        Identity::Mail => "mail",
-        Identity::Work => "work",
-        Identity::Partner => "partner",
-    }
-}
-
-/// Name of the reason for refusing a person.
-pub fn queue_reason(reason: QueueReason) -> &'static str {
-    match reason {
-        QueueReason::AdmissionRequired => "admission_required",
-        QueueReason::Paused => "paused",
-        QueueReason::JoinAgain => "join_again",
-        QueueReason::NotYourTurn => "wait",
     }
 }

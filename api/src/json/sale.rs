@@ -10,10 +10,7 @@ use schemars::JsonSchema;
 use serde::ser::SerializeSeq;
 use serde::{Serialize, Serializer};
 
-use super::{
-    AttemptOut, DisputeOut, EventOut, MoneyOut, Named, PaymentOut, PublicSeatState, RefundOut, Rfc3339, Text, hold_state, money,
-    order_state,
-};
+use super::{AttemptOut, DisputeOut, EventOut, MoneyOut, Named, PaymentOut, PublicSeatState, RefundOut, Rfc3339, Text, money};
 use crate::backend::{OrderView, Payment, Progress, Revision, TicketView};
 use crate::layout::{Offer, Place};
 
@@ -79,12 +76,7 @@ impl<'a> SeatOut<'a> {
     pub fn on_map(index: SeatIndex, place: Place<'a>, state: &'static str, price: Option<MoneyOut>) -> Self {
         let mut seat = Self::named(index, Some(place));
         seat.level = Some(place.seat.level.0);
-        seat.kind = match place.seat.kind {
-            SeatKind::Standard => None,
-            SeatKind::Accessible => Some("accessible"),
-            SeatKind::Companion => Some("companion"),
-            SeatKind::Restricted => Some("restricted"),
-        };
+        seat.kind = (place.seat.kind != SeatKind::Standard).then(|| place.seat.kind.into_str());
         seat.state = Some(state);
         seat.price = price;
         seat
@@ -115,8 +107,7 @@ pub struct HoldOut<'a> {
     object: &'static str,
     id: Text<HoldId>,
     user: Text<UserId>,
-    #[schemars(with = "Named<HoldState>")]
-    state: &'static str,
+    state: Named<HoldState>,
     seats: Vec<SeatOut<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     areas: Vec<AreaOut<'a>>,
@@ -149,7 +140,7 @@ impl<'a> HoldOut<'a> {
             object: "hold",
             id: Text(hold.hold),
             user: Text(hold.user),
-            state: hold_state(hold.state),
+            state: Named(hold.state),
             seats: hold.seats.iter().map(|&seat| SeatOut::named(seat, layout.and_then(|layout| layout.place(seat)))).collect(),
             areas: areas.collect(),
             promo: hold.promo.clone(),
@@ -184,8 +175,7 @@ pub struct OrderOut {
     id: Text<OrderId>,
     event: Text<EventId>,
     hold: Text<HoldId>,
-    #[schemars(with = "Named<OrderState>")]
-    state: &'static str,
+    state: Named<OrderState>,
     #[serde(flatten)]
     payment: Option<PaymentOut>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -238,7 +228,7 @@ impl OrderOut {
             id: Text(order.order),
             event: Text(order.event),
             hold: Text(order.hold),
-            state: order_state(order.state),
+            state: Named(order.state),
             payment: order.payment.as_ref().map(PaymentOut::new),
             promo: order.promo.as_ref().map(|(code, _)| code.clone()),
             discount: order.promo.as_ref().map(|&(_, discount)| money(discount, order.currency)),
@@ -261,7 +251,7 @@ impl OrderOut {
             id: Text(paid.order),
             event: Text(event),
             hold: Text(paid.hold),
-            state: "confirmed",
+            state: Named(OrderState::Confirmed),
             payment: None,
             promo: None,
             discount: None,
@@ -284,8 +274,7 @@ pub struct OrderRecordOut {
     object: &'static str,
     id: Text<OrderId>,
     event: Text<EventId>,
-    #[schemars(with = "Named<OrderState>")]
-    state: &'static str,
+    state: Named<OrderState>,
     #[serde(skip_serializing_if = "Option::is_none")]
     discount: Option<MoneyOut>,
     total: MoneyOut,
@@ -299,16 +288,16 @@ impl OrderRecordOut {
     /// An order as the buyer's group stores it.
     pub fn new(order: &OrderRecord) -> Self {
         let state = match (order.state, order.refunded) {
-            (OrderState::AwaitingPayment, 0) => "confirmed", // An older build wrote this record.
-            (OrderState::AwaitingPayment, refunded) if refunded >= order.total => "refunded",
-            (OrderState::AwaitingPayment, _) => "part_refunded",
-            (state, _) => order_state(state),
+            (OrderState::AwaitingPayment, 0) => OrderState::Confirmed, // An older build wrote this record.
+            (OrderState::AwaitingPayment, refunded) if refunded >= order.total => OrderState::Refunded,
+            (OrderState::AwaitingPayment, _) => OrderState::PartRefunded,
+            (state, _) => state,
         };
         Self {
             object: "order",
             id: Text(order.id),
             event: Text(order.event),
-            state,
+            state: Named(state),
             discount: (order.discount > 0).then(|| money(order.discount, order.currency)),
             total: money(order.total, order.currency),
             refunded: money(order.refunded, order.currency),
@@ -325,8 +314,7 @@ pub struct TicketOut<'a> {
     #[schemars(extend("const" = "ticket"))]
     object: &'static str,
     id: Text<TicketId>,
-    #[schemars(with = "Named<TicketState>")]
-    state: &'static str,
+    state: Named<TicketState>,
     pending: bool,
     event: EventRef<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -389,7 +377,7 @@ impl<'a> TicketOut<'a> {
         Self {
             object: "ticket",
             id: Text(ticket.id),
-            state: super::ticket_state(view.state),
+            state: Named(view.state),
             pending: view.pending,
             event,
             event_summary: summary,

@@ -24,15 +24,13 @@ pub struct SearchOut<'a> {
 pub struct FoundOut<'a> {
     #[serde(flatten)]
     event: EventOut<'a>,
-    #[schemars(with = "Named<Availability>")]
-    availability: &'static str,
+    availability: Named<Availability>,
 }
 
 /// Counts of all hits by one property.
 #[derive(Serialize, JsonSchema)]
 pub struct FacetOut<'a> {
-    #[schemars(with = "Named<Facet>")]
-    facet: &'static str,
+    facet: Named<Facet>,
     values: Vec<FacetValueOut<'a>>,
 }
 
@@ -50,8 +48,7 @@ pub struct FacetValueOut<'a> {
 pub struct SuggestionOut<'a> {
     #[schemars(extend("const" = "suggestion"))]
     object: &'static str,
-    #[schemars(with = "Named<SuggestionKind>")]
-    kind: &'static str,
+    kind: Named<SuggestionKind>,
     text: &'a str,
     events: u64,
 }
@@ -59,11 +56,10 @@ pub struct SuggestionOut<'a> {
 impl<'a> SearchOut<'a> {
     /// The result of a search. `expand` selects the references that are included as whole objects.
     pub fn new(found: &'a Found, expand: Expand) -> Self {
-        let event =
-            |hit: &'a FoundEvent| FoundOut { event: EventOut::new(&hit.view, expand), availability: availability(hit.availability) };
+        let event = |hit: &'a FoundEvent| FoundOut { event: EventOut::new(&hit.view, expand), availability: Named(hit.availability) };
         let value = |value: &'a FacetValue| FacetValueOut { value: &value.value, name: value.name.as_deref(), events: value.events };
         let facets =
-            found.facets.iter().map(|(facet, values)| FacetOut { facet: facet_name(*facet), values: values.iter().map(value).collect() });
+            found.facets.iter().map(|(facet, values)| FacetOut { facet: Named(*facet), values: values.iter().map(value).collect() });
         Self {
             object: "list",
             data: found.items.iter().map(event).collect(),
@@ -76,35 +72,6 @@ impl<'a> SearchOut<'a> {
 
 impl<'a> SuggestionOut<'a> {
     pub fn new(suggestion: &'a Suggestion) -> Self {
-        Self { object: "suggestion", kind: suggestion_kind(suggestion.kind), text: &suggestion.text, events: suggestion.events }
-    }
-}
-
-/// Name of an availability.
-pub fn availability(class: Availability) -> &'static str {
-    match class {
-        Availability::Available => "available",
-        Availability::Few => "few",
-        Availability::SoldOut => "sold_out",
-    }
-}
-
-/// Name of a facet.
-pub fn facet_name(facet: Facet) -> &'static str {
-    match facet {
-        Facet::Category => "category",
-        Facet::City => "city",
-        Facet::Venue => "venue",
-        Facet::Month => "month",
-    }
-}
-
-/// Name of a suggestion's type.
-pub fn suggestion_kind(kind: SuggestionKind) -> &'static str {
-    match kind {
-        SuggestionKind::Event => "event",
-        SuggestionKind::Performer => "performer",
-        SuggestionKind::Venue => "venue",
-        SuggestionKind::City => "city",
+        Self { object: "suggestion", kind: Named(suggestion.kind), text: &suggestion.text, events: suggestion.events }
     }
 }

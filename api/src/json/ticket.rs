@@ -75,56 +75,6 @@ pub struct OfflineScanBody {
     pub direction: Option<String>,
 }
 
-/// The direction with this name; the default is `in`.
-pub fn direction_of(name: Option<&str>) -> Option<Direction> {
-    match name {
-        None | Some("in") => Some(Direction::In),
-        Some("out") => Some(Direction::Out),
-        Some(_) => None,
-    }
-}
-
-pub(super) fn direction(direction: Direction) -> &'static str {
-    match direction {
-        Direction::In => "in",
-        Direction::Out => "out",
-    }
-}
-
-/// Name of a ticket's state.
-pub fn ticket_state(state: TicketState) -> &'static str {
-    match state {
-        TicketState::Issued => "issued",
-        TicketState::Offered => "offered",
-        TicketState::CheckedIn => "checked_in",
-        TicketState::CheckedOut => "checked_out",
-        TicketState::Void => "void",
-        TicketState::Transferred => "transferred",
-    }
-}
-
-/// The state with this name, if the list of an event's tickets can be filtered by it.
-pub fn ticket_state_of(name: &str) -> Option<TicketState> {
-    use TicketState::{CheckedIn, CheckedOut, Issued, Offered, Void};
-    [Issued, Offered, CheckedIn, CheckedOut, Void].into_iter().find(|&state| ticket_state(state) == name)
-}
-
-/// Name of the reason for refusing a scan.
-pub fn scan_reason(reason: ScanReason) -> &'static str {
-    match reason {
-        ScanReason::BadCode => "bad_code",
-        ScanReason::WrongEvent => "wrong_event",
-        ScanReason::UnknownTicket => "unknown_ticket",
-        ScanReason::Void => "void",
-        ScanReason::Transferred => "transferred",
-        ScanReason::OutsideDoors => "outside_doors",
-        ScanReason::AlreadyUsed => "already_used",
-        ScanReason::NoReentry => "no_reentry",
-        ScanReason::NotInside => "not_inside",
-        ScanReason::GateRemoved => "gate_removed",
-    }
-}
-
 /// An offer of a ticket.
 #[derive(Serialize, JsonSchema)]
 pub struct TransferOut<'a> {
@@ -152,8 +102,7 @@ pub struct ScanOut<'a> {
     object: &'static str,
     #[schemars(extend("const" = "admitted"))]
     result: &'static str,
-    #[schemars(with = "Named<Direction>")]
-    direction: &'static str,
+    direction: Named<Direction>,
     ticket: Text<TicketId>,
     event: Text<EventId>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -170,7 +119,7 @@ impl<'a> ScanOut<'a> {
         Self {
             object: "scan",
             result: "admitted",
-            direction: direction(scan.direction),
+            direction: Named(scan.direction),
             ticket: Text(scan.ticket.id),
             event: Text(scan.ticket.event),
             seat: SeatOut::of_ticket(&scan.ticket),
@@ -197,8 +146,7 @@ struct UploadedScanOut {
     #[serde(skip_serializing_if = "Option::is_none")]
     ticket: Option<Text<TicketId>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<Named<ScanReason>>")]
-    conflict: Option<&'static str>,
+    conflict: Option<Named<ScanReason>>,
 }
 
 impl UploadedOut {
@@ -208,10 +156,7 @@ impl UploadedOut {
             object: "scan_upload",
             recorded: scans.len(),
             conflicts: scans.iter().filter(|scan| scan.conflict.is_some()).count(),
-            scans: scans
-                .iter()
-                .map(|scan| UploadedScanOut { ticket: scan.ticket.map(Text), conflict: scan.conflict.map(scan_reason) })
-                .collect(),
+            scans: scans.iter().map(|scan| UploadedScanOut { ticket: scan.ticket.map(Text), conflict: scan.conflict.map(Named) }).collect(),
         }
     }
 }
@@ -320,10 +265,8 @@ struct ConflictOut<'a> {
     number: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     ticket: Option<Text<TicketId>>,
-    #[schemars(with = "Named<ScanReason>")]
-    reason: &'static str,
-    #[schemars(with = "Named<Direction>")]
-    direction: &'static str,
+    reason: Named<ScanReason>,
+    direction: Named<Direction>,
     gate: &'a str,
     at: Rfc3339,
     recorded_at: Rfc3339,
@@ -343,8 +286,8 @@ impl<'a> ReportOut<'a> {
         let conflict = |(number, conflict): &(u32, Conflict)| ConflictOut {
             number: *number,
             ticket: conflict.ticket.map(Text),
-            reason: scan_reason(conflict.reason),
-            direction: direction(conflict.direction),
+            reason: Named(conflict.reason),
+            direction: Named(conflict.direction),
             gate: report.gates.get(usize::from(conflict.gate)).map_or("", |gate| &*gate.name),
             at: Rfc3339(conflict.at),
             recorded_at: Rfc3339(conflict.recorded_at),
@@ -368,8 +311,7 @@ pub struct EventTicketOut<'a> {
     #[schemars(extend("const" = "ticket"))]
     object: &'static str,
     id: Text<TicketId>,
-    #[schemars(with = "Named<TicketState>")]
-    state: &'static str,
+    state: Named<TicketState>,
     owner: Text<UserId>,
     #[serde(skip_serializing_if = "Option::is_none")]
     seat: Option<SeatOut<'a>>,
@@ -393,7 +335,7 @@ impl<'a> EventTicketOut<'a> {
         Self {
             object: "ticket",
             id: Text(ticket.id),
-            state: ticket_state(view.state),
+            state: Named(view.state),
             owner: Text(ticket.user),
             seat: SeatOut::of_ticket(ticket),
             area: AreaOut::of_ticket(ticket),

@@ -21,7 +21,6 @@ use tokio::time::{Instant, timeout_at};
 
 use super::map::{Counts, Difference, Map, Repriced};
 use crate::backend::{Answer, Revision, SeatMap};
-use crate::json;
 
 /// Most changes that wait for the next tick. If there are more, the map is loaded again.
 pub const QUEUE_MAX: usize = 100_000;
@@ -73,7 +72,7 @@ impl Item {
                 version: change.version,
                 from: change.from,
                 to: change.to,
-                cause: json::price_cause(&change.cause),
+                cause: change.cause.into_str(),
             })),
             _ => None,
         }

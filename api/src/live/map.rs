@@ -11,7 +11,6 @@ use boxoffice_ledger::states::SaleState;
 
 use super::feed::Item;
 use crate::backend::SeatMap;
-use crate::json;
 use crate::layout::Layout;
 
 /// Number of free, held and sold seats.
@@ -175,7 +174,7 @@ impl Map {
             text.push('}');
         }
         if let Some(sale) = difference.sale {
-            let _ = write!(text, ",\"sale\":\"{}\"", json::sale_state(sale));
+            let _ = write!(text, ",\"sale\":\"{}\"", sale.into_str());
         }
         if !difference.prices.is_empty() {
             write_prices(&mut text, self.currency, &difference.prices);
@@ -191,7 +190,7 @@ impl Map {
              \"currency\":\"{}\",\"prices\":{{",
             self.layout.hash,
             self.states.len(),
-            json::sale_state(self.sale),
+            self.sale.into_str(),
             BASE64.encode(pack(&self.states)),
             self.currency.code(),
         );

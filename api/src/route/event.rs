@@ -148,15 +148,10 @@ fn terms(check: &mut Check, body: &EventBody, currency: Option<Currency>, starts
 
 /// `until_hours_before` counts from the start in this request. The deadline does not move when the event is postponed.
 fn refunds(check: &mut Check, body: &PolicyBody, starts_at: Timestamp) -> RefundPolicy {
-    let who = match body.who.as_str() {
-        "staff" => RefundWho::Staff,
-        "buyer" => RefundWho::Buyer,
-        "nobody" => RefundWho::Nobody,
-        _ => {
-            check.wrong("/refunds/who", "invalid", "must be staff, buyer or nobody");
-            RefundWho::Staff
-        }
-    };
+    let who = body.who.parse().unwrap_or_else(|_| {
+        check.wrong("/refunds/who", "invalid", "must be staff, buyer or nobody");
+        RefundWho::Staff
+    });
     if body.until.is_some() && body.until_hours_before.is_some() {
         check.wrong("/refunds/until", "conflict", "must not be combined with until_hours_before");
     }

@@ -8,6 +8,7 @@ use boxoffice_ledger::accounts::KEY_NAME_BYTES_MAX;
 use boxoffice_ledger::command::{Scope, Scopes};
 use boxoffice_ledger::ids::KeyId;
 use boxoffice_ledger::time::Timestamp;
+use strum::VariantNames;
 
 use super::Outcome;
 use crate::backend::{Freshness, NewKey};
@@ -24,12 +25,9 @@ pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
     let name = check.line("/name", &body.name, KEY_NAME_BYTES_MAX);
     let mut scopes = Vec::new();
     for (place, text) in body.scopes.iter().enumerate() {
-        match Scope::ALL.into_iter().find(|&scope| json::scope(scope) == text) {
-            Some(scope) => scopes.push(scope),
-            None => {
-                let known = Scope::ALL.map(json::scope).join(", ");
-                check.wrong(format!("/scopes/{place}"), "invalid", format!("must be one of {known}"));
-            }
+        match text.parse::<Scope>() {
+            Ok(scope) => scopes.push(scope),
+            Err(_) => check.wrong(format!("/scopes/{place}"), "invalid", format!("must be one of {}", Scope::VARIANTS.join(", "))),
         }
     }
     if body.scopes.is_empty() {

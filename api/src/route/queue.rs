@@ -98,7 +98,7 @@ fn must_accept(draw: &DrawView, identity: Identity, pointer: &'static str) -> Re
     if draw.terms.identities.contains(&identity) {
         return Ok(());
     }
-    let accepted: Vec<&str> = draw.terms.identities.iter().map(|&identity| json::queue_identity(identity)).collect();
+    let accepted: Vec<&str> = draw.terms.identities.iter().map(|&identity| identity.into_str()).collect();
     Err(HttpProblem::field(pointer, "not_accepted", format!("this queue accepts: {}", accepted.join(", "))))
 }
 

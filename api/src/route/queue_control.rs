@@ -43,9 +43,9 @@ fn terms(body: &QueueBody) -> Result<QueueTerms, HttpProblem> {
     let opened_before = body.opened_before.as_ref().map(|text| check.moment("/opened_before", text));
     let mut identities = BTreeSet::new();
     for (at, name) in body.identities.iter().flatten().enumerate() {
-        match ALL.into_iter().find(|&known| json::queue_identity(known) == name) {
-            Some(identity) => drop(identities.insert(identity)),
-            None => check.wrong(format!("/identities/{at}"), "invalid", "must be account, mail, work or partner"),
+        match name.parse() {
+            Ok(identity) => drop(identities.insert(identity)),
+            Err(_) => check.wrong(format!("/identities/{at}"), "invalid", "must be account, mail, work or partner"),
         }
     }
     match &body.identities {
@@ -65,8 +65,6 @@ fn terms(body: &QueueBody) -> Result<QueueTerms, HttpProblem> {
     let (active_max, rate_max, identities) = (body.active_max, body.rate_max, identities.into_iter().collect());
     Ok(QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon })
 }
-
-const ALL: [Identity; 4] = [Identity::Account, Identity::Mail, Identity::Work, Identity::Partner];
 
 /// `POST /event/{id}/queue/pause`
 pub async fn pause(edge: Arc<Edge>, call: Call) -> Outcome {

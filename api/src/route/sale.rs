@@ -51,15 +51,10 @@ pub async fn block(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
     let body: BlockBody = json::parse(&call.body)?;
     let mut check = Check::default();
-    let action = match body.action.as_str() {
-        "block" => BlockAction::Block,
-        "unblock" => BlockAction::Unblock,
-        "kill" => BlockAction::Kill,
-        _ => {
-            check.wrong("/action", "invalid", "must be block, unblock or kill");
-            BlockAction::Block
-        }
-    };
+    let action = body.action.parse().unwrap_or_else(|_| {
+        check.wrong("/action", "invalid", "must be block, unblock or kill");
+        BlockAction::Block
+    });
     let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
     if body.seats.is_empty() || body.seats.len() > BLOCK_SEATS_MAX {
         check.wrong("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats"));

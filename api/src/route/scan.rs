@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use boxoffice_ledger::ids::{EventId, UserId};
-use boxoffice_ledger::tickets::{Direction, GATE_BYTES_MAX, GATE_USERS_MAX};
+use boxoffice_ledger::tickets::{Direction, GATE_BYTES_MAX, GATE_USERS_MAX, TicketState};
 
 use super::{Outcome, linked, tagged};
 use crate::backend::{Freshness, GateInput, OfflineScan, ScanInput};
@@ -41,7 +41,7 @@ pub async fn scan(edge: Arc<Edge>, call: Call) -> Outcome {
 }
 
 fn direction(check: &mut Check, pointer: &str, name: Option<&str>) -> Direction {
-    json::direction_of(name).unwrap_or_else(|| {
+    name.map_or(Ok(Direction::In), str::parse).unwrap_or_else(|_| {
         check.wrong(pointer, "invalid", "must be in or out");
         Direction::In
     })
@@ -129,10 +129,10 @@ pub async fn report(edge: Arc<Edge>, call: Call) -> Outcome {
 pub async fn tickets(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
     let (limit, cursor) = call.page()?;
-    let state = match call.asked("state").map(json::ticket_state_of) {
+    let state = match call.asked("state").map(str::parse) {
         None => None,
-        Some(Some(state)) => Some(state),
-        Some(None) => return Err(HttpProblem::field("?state", "invalid", "must be issued, offered, checked_in, checked_out or void")),
+        Some(Ok(state)) if state != TicketState::Transferred => Some(state),
+        Some(_) => return Err(HttpProblem::field("?state", "invalid", "must be issued, offered, checked_in, checked_out or void")),
     };
     let found = edge.backend.event_tickets(call.fresh(Freshness::Linearizable), call.user()?, event, state, limit, cursor).await?;
     let list = json::list(found.value.items.iter().map(EventTicketOut::new).collect(), found.value.next.clone());

@@ -5,16 +5,14 @@ use std::sync::Arc;
 use boxoffice_ledger::time::Millis;
 
 use super::{Outcome, cacheable, linked, list};
-use crate::backend::{Bound, EventFilter, Facet, Freshness, SearchQuery};
+use crate::backend::{Bound, EventFilter, Freshness, SearchQuery};
 use crate::bounds::{SEARCH_CHARS_MAX, SUGGESTIONS_MAX};
 use crate::call::{Call, number};
 use crate::check::written_day;
 use crate::edge::Edge;
 use crate::error::HttpProblem;
-use crate::json::{self, SearchOut, SuggestionOut, facet_name};
+use crate::json::{self, SearchOut, SuggestionOut};
 
-/// The facets that hits can be counted by.
-pub const FACETS: [Facet; 4] = [Facet::Category, Facet::City, Facet::Venue, Facet::Month];
 /// One calendar day, as the distance between two values of [`Bound::Day`].
 const DAY: Millis = Millis::from_mins(24 * 60);
 /// Default number of suggestions.
@@ -75,10 +73,10 @@ fn filters(call: &Call) -> Result<SearchQuery, HttpProblem> {
         list::filter(call)?;
     let mut facets = Vec::new();
     for name in call.asked("facets").into_iter().flat_map(|names| names.split(',')) {
-        match FACETS.into_iter().find(|facet| facet_name(*facet) == name) {
-            Some(facet) if facets.contains(&facet) => {}
-            Some(facet) => facets.push(facet),
-            None => return Err(HttpProblem::field("?facets", "invalid", "must be a list of category, city, venue and month")),
+        match name.parse() {
+            Ok(facet) if facets.contains(&facet) => {}
+            Ok(facet) => facets.push(facet),
+            Err(_) => return Err(HttpProblem::field("?facets", "invalid", "must be a list of category, city, venue and month")),
         }
     }
     let text = String::new();

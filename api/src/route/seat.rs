@@ -29,8 +29,7 @@ pub struct MapOut<'a> {
     object: &'static str,
     event: Text<EventId>,
     layout: Text<PlanHash>,
-    #[schemars(with = "Named<SaleStage>")]
-    sale: &'static str,
+    sale: Named<SaleStage>,
     /// Send it with each hold.
     #[serde(skip_serializing_if = "Option::is_none")]
     sale_round: Option<Text<SaleRound>>,
@@ -117,7 +116,7 @@ fn out<'a>(map: &'a SeatMap, layout: &Layout, list: Option<ListOut<SeatOut<'a>>>
         object: "seat_map",
         event: Text(map.event),
         layout: Text(map.layout),
-        sale: json::sale_stage(map.stage.0),
+        sale: Named(map.stage.0),
         sale_round: map.round.map(Text),
         seats: layout.seat_count(),
         states: BASE64.encode(&map.states),

@@ -8,9 +8,9 @@ use axum::http::{Method, Response, StatusCode};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
+use strum::VariantNames;
 
 use super::{Outcome, session};
-use crate::auth::{ROLES, role_of};
 use crate::authenticate::{DEVICE_COOKIE, cookie};
 use crate::backend::{Account, Freshness, NewAccount};
 use crate::call::Call;
@@ -78,8 +78,8 @@ pub async fn set_role(edge: Arc<Edge>, call: Call) -> Outcome {
     let user: UserId = call.id("id", "user")?;
     let body: RoleBody = json::parse(&call.body)?;
     // `guest` cannot be assigned: guests are created by `POST /user/guest`, and become customers by the link in their mailbox.
-    let Some(role) = role_of(&body.role).filter(|role| *role != Role::Guest) else {
-        let known = ROLES[1..].iter().copied().map(json::role).collect::<Vec<_>>().join(", ");
+    let Some(role) = body.role.parse().ok().filter(|role| *role != Role::Guest) else {
+        let known = Role::VARIANTS[1..].join(", ");
         return Err(HttpProblem::field("/role", "invalid", format!("must be one of {known}")));
     };
     let done = edge.backend.set_role(call.context(), call.user()?, call.write()?, user, role).await?;

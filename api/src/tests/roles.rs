@@ -99,7 +99,7 @@ async fn every_route_admits_the_expected_roles_only() {
         if least.is_some() {
             assert_eq!((anyone.code(), anyone.header("www-authenticate")), ("unauthenticated", "Bearer"));
         }
-        for role in crate::auth::ROLES {
+        for role in [Role::Guest, Role::Customer, Role::Gate, Role::Coordinator, Role::Operator, Role::Admin] {
             let reply = edge.as_role(role, verb(route), &path(route), "").await;
             let allowed = least.is_none_or(|least| role >= least);
             assert_eq!(reply.code() != "forbidden", allowed, "{} {} as {role:?}", verb(route), route.path);

@@ -24,6 +24,7 @@ use boxoffice_ledger::command::Role;
 use clap::Args;
 use hdrhistogram::Histogram;
 use serde_json::{Value, json};
+use strum::IntoStaticStr;
 use tokio::task::LocalSet;
 
 use super::client::Client;
@@ -43,7 +44,8 @@ const ORDER: [Kind; 10] =
 /// Search terms. Some find the event, some find nothing, some contain a typing error.
 const WORDS: [&str; 6] = ["bench", "bench%20hall", "testville", "benhc", "midnight%20radio", "ben"];
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 enum Kind {
     Page,
     List,
@@ -52,15 +54,6 @@ enum Kind {
 }
 
 impl Kind {
-    fn name(self) -> &'static str {
-        match self {
-            Self::Page => "page",
-            Self::List => "list",
-            Self::Map => "map",
-            Self::Search => "search",
-        }
-    }
-
     fn path(self, event: &str, number: u64) -> String {
         match self {
             Self::Page => format!("/event/{event}"),
@@ -198,7 +191,7 @@ impl Reads {
                 let times = self.times.entry(kind).or_insert_with(|| Histogram::new(3).expect("three digits are legal"));
                 times.saturating_record(u64::try_from(time.as_micros()).unwrap_or(u64::MAX));
             }
-            Err(what) => *self.failed.entry(format!("{}: {what}", kind.name())).or_default() += 1,
+            Err(what) => *self.failed.entry(format!("{}: {what}", kind.into_str())).or_default() += 1,
         }
     }
 
@@ -267,7 +260,7 @@ impl Run {
     fn kinds(&self) -> Vec<(&'static str, &Histogram<u64>)> {
         let (tally, reads) = &self.mix;
         let bookings = [("hold", &tally.hold), ("pay", &tally.pay)];
-        bookings.into_iter().chain(reads.times.iter().map(|(kind, times)| (kind.name(), times))).collect()
+        bookings.into_iter().chain(reads.times.iter().map(|(kind, times)| (kind.into_str(), times))).collect()
     }
 
     fn json(&self) -> Value {

@@ -58,7 +58,7 @@ fn line(books: &ProviderState, intent: &Intent) -> String {
     let (refunded, pending) = books.refunded(&intent.id);
     let value = json!({
         "id": intent.id,
-        "status": intent.status.name(),
+        "status": intent.status.into_str(),
         "currency": intent.currency,
         "amount": intent.amount,
         "authorized": intent.authorized,

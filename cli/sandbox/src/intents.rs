@@ -154,7 +154,7 @@ fn known_method(token: &str) -> Result<&'static methods::Method, ApiError> {
 }
 
 fn unexpected(draft: &Draft<'_>, intent: &Intent, verb: &str) -> ApiError {
-    let message = format!("You cannot {verb} this PaymentIntent because it has a status of {}.", intent.status.name());
+    let message = format!("You cannot {verb} this PaymentIntent because it has a status of {}.", intent.status.into_str());
     let object = objects::intent(draft.books, draft.site, intent, true);
     ApiError::invalid("payment_intent_unexpected_state", &message).with("payment_intent", object)
 }

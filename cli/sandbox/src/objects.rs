@@ -38,7 +38,7 @@ pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge:
         "metadata": intent.metadata,
         "next_action": next_action,
         "payment_method": intent.method,
-        "status": intent.status.name(),
+        "status": intent.status.into_str(),
     })
 }
 

@@ -27,7 +27,7 @@ pub async fn answer(provider: &Provider, call: &Call, id: &str) -> Reply {
 
 fn show(intent: &Intent) -> Reply {
     if intent.status != Status::RequiresAction {
-        return html(200, &format!("<p>Nothing to do: the payment has the status {}.</p>", intent.status.name()));
+        return html(200, &format!("<p>Nothing to do: the payment has the status {}.</p>", intent.status.into_str()));
     }
     let object = json!({"currency": intent.currency, "amount": intent.amount});
     let total = match (stripe::read_amount(&object, &object["amount"]), Currency::parse(&intent.currency.to_ascii_uppercase())) {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use strum::IntoStaticStr;
 
 use super::faults::Faults;
 use super::methods::Quirk;
@@ -27,8 +28,9 @@ pub enum Record {
 }
 
 /// The status of an intent, with Stripe's names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Status {
     /// No method, or the last one was declined.
     RequiresPaymentMethod,
@@ -43,21 +45,6 @@ pub enum Status {
     /// Captured.
     Succeeded,
     Canceled,
-}
-
-impl Status {
-    /// Its name in the API.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::RequiresPaymentMethod => "requires_payment_method",
-            Self::RequiresConfirmation => "requires_confirmation",
-            Self::RequiresAction => "requires_action",
-            Self::Processing => "processing",
-            Self::RequiresCapture => "requires_capture",
-            Self::Succeeded => "succeeded",
-            Self::Canceled => "canceled",
-        }
-    }
 }
 
 /// A payment intent. Amounts are in minor units.

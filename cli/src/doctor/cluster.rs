@@ -280,7 +280,7 @@ mod tests {
     }
 
     fn words(findings: &[Finding]) -> Vec<String> {
-        findings.iter().map(|found| format!("{} {} {}", found.verdict.word(), found.check, found.detail)).collect()
+        findings.iter().map(|found| format!("{} {} {}", found.verdict.into_str(), found.check, found.detail)).collect()
     }
 
     #[test]

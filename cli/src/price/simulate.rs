@@ -29,8 +29,8 @@ pub fn run(args: &SimulateArgs) -> anyhow::Result<ExitCode> {
     let price = args.price.unwrap_or(level.price);
     let simulation = simulate(&policy, price, level.capacity, course, STEPS_MAX);
     match args.output {
-        Output::Json | Output::Jsonl => print_json(&level.name, policy.name(), &simulation),
-        Output::Table => print_table(&level.name, policy.name(), &simulation),
+        Output::Json | Output::Jsonl => print_json(&level.name, policy.into_str(), &simulation),
+        Output::Table => print_table(&level.name, policy.into_str(), &simulation),
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -8,7 +8,7 @@ use super::CatalogLedger;
 use crate::audit::{Audit, AuditAction};
 use crate::backups::BackupCommand;
 use crate::change::Change;
-use crate::command::{Audited, CatalogCommand, EventStatus};
+use crate::command::{Audited, CatalogCommand};
 use crate::ids::{BackupId, EventId, PerformerId, VenueId, text};
 use crate::members::MemberCommand;
 use crate::outcome::{Answer, CatalogOutcome};
@@ -38,11 +38,7 @@ fn deed(command: &CatalogCommand, id: u128) -> Option<(AuditAction, String, Stri
         CatalogCommand::PutVenue { venue, .. } => (AuditAction::VenueChanged, text(VenueId(id)), venue.name.clone()),
         CatalogCommand::PutPerformer { performer, .. } => (AuditAction::PerformerChanged, text(PerformerId(id)), performer.name.clone()),
         CatalogCommand::PutEvent { event, .. } => {
-            let status = match event.status {
-                EventStatus::Draft => "draft",
-                EventStatus::Published => "published",
-                EventStatus::Cancelled => "cancelled",
-            };
+            let status = event.status.into_str();
             (AuditAction::EventChanged, text(EventId(id)), format!("{status}, {}", event.name))
         }
         CatalogCommand::Member(command) => (AuditAction::MemberChanged, format!("n{id}"), member_deed(command)?),

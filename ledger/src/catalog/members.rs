@@ -136,7 +136,7 @@ impl CatalogLedger {
                 _ => state != MemberState::Removed,
             };
             if !fits {
-                return Err(wrong(format!("node {node} is {}", name(state))));
+                return Err(wrong(format!("node {node} is {}", state.into_str())));
             }
             if state == MemberState::Active && ledger.members.active().count() == 1 {
                 return Err(wrong(format!("node {node} is the last active node")));
@@ -151,17 +151,6 @@ impl CatalogLedger {
         let new = Member { state, since: self.now.at, invitation: None, version, ..(**old).clone() };
         self.members.put(new);
         CatalogOutcome::Stored { id: node.into(), version }
-    }
-}
-
-/// The text form of a state.
-pub(super) fn name(state: MemberState) -> &'static str {
-    match state {
-        MemberState::Invited => "invited",
-        MemberState::Joining => "joining",
-        MemberState::Active => "active",
-        MemberState::Draining => "draining",
-        MemberState::Removed => "removed",
     }
 }
 

@@ -7,10 +7,12 @@ use super::{RefundWho, SaleTerms};
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
+use strum::IntoStaticStr;
 
 /// The public state of an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum EventStatus {
     /// Visible only to its coordinator and to operators.
     #[n(0)]

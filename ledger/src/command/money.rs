@@ -9,10 +9,12 @@ use crate::orders::Actor;
 use crate::orders::DisputeState;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 /// Whether staff, or also buyers, may refund tickets. Orders of a cancelled event are always refunded.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RefundWho {
     #[default]
     #[n(0)]

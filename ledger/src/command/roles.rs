@@ -1,10 +1,12 @@
 //! Roles of accounts and scopes of API keys.
 
 use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 /// The role of an account. Each role includes the permissions of the roles before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Role {
     /// Book and keep tickets for one e-mail address, without a password, until the address's owner claims them.
     #[n(0)]
@@ -27,7 +29,8 @@ pub enum Role {
 }
 
 /// A permission of an API key. A key never exceeds the role of its owner.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantNames, EnumString)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Scope {
     /// Hold and pay seats.
     Book,

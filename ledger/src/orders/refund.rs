@@ -9,6 +9,7 @@ use crate::money::Currency;
 use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 /// On whose behalf a command acts on a hold, an order or a ticket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -57,8 +58,9 @@ pub struct Refund {
 }
 
 /// The state of a dispute.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum DisputeState {
     #[n(0)]
     Open,

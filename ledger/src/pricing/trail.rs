@@ -6,10 +6,12 @@ use alloc::string::String;
 use super::{Inputs, Policy};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 /// Why a price changed, with the inputs of the calculation.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
 #[cbor(flat)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum PriceCause {
     /// A step of a price that follows demand.
     #[n(0)]
@@ -131,7 +133,7 @@ impl Trail {
                 let to = policy.opening(change.from, *taken);
                 return Ok((to, policy.bounds(to)));
             }
-            _ => return Err(format!("version {} does not match the policy \"{}\"", change.version, policy.name())),
+            _ => return Err(format!("version {} does not match the policy \"{}\"", change.version, policy.into_str())),
         };
         Ok((to, policy.bounds(change.from)))
     }

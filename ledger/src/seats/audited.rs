@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::SeatLedger;
 use crate::audit::{Audit, AuditAction};
 use crate::change::Change;
-use crate::command::{Audited, BlockAction, MoneyCommand, QueueCommand, SaleAction, SeatCommand};
+use crate::command::{Audited, MoneyCommand, QueueCommand, SeatCommand};
 use crate::ids::text;
 use crate::money::Money;
 use crate::orders::order_of;
@@ -38,23 +38,9 @@ impl SeatLedger {
 /// Action, object and details of a command for the audit trail. There is no action for commands that are not recorded.
 fn deed(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditAction>, String, String) {
     match command {
-        SeatCommand::SetSale { event, action, .. } => {
-            let word = match action {
-                SaleAction::Open => "open",
-                SaleAction::Pause => "pause",
-                SaleAction::Resume => "resume",
-                SaleAction::Close => "close",
-                SaleAction::Cancel => "cancel",
-            };
-            (Some(AuditAction::SaleMoved), text(*event), word.into())
-        }
+        SeatCommand::SetSale { event, action, .. } => (Some(AuditAction::SaleMoved), text(*event), action.into_str().into()),
         SeatCommand::Block { event, seats, action, reason, .. } => {
-            let word = match action {
-                BlockAction::Block => "block",
-                BlockAction::Unblock => "unblock",
-                BlockAction::Kill => "kill",
-            };
-            (Some(AuditAction::SeatsBlocked), text(*event), format!("{word} {} seats: {reason}", seats.len()))
+            (Some(AuditAction::SeatsBlocked), text(*event), format!("{} {} seats: {reason}", action.into_str(), seats.len()))
         }
         SeatCommand::Void { tickets, reason, .. } => {
             let order = tickets.first().map(|&ticket| text(order_of(ticket).0)).unwrap_or_default();
@@ -72,7 +58,7 @@ fn deed(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditAction>, S
             |detail| (Some(AuditAction::SeatsAllocated), text(*event), detail),
         ),
         SeatCommand::SetPolicy { event, level, policy, reason, .. } => {
-            (Some(AuditAction::PricePolicyChanged), text(*event), format!("level {}: {}: {reason}", level.0, policy.name()))
+            (Some(AuditAction::PricePolicyChanged), text(*event), format!("level {}: {}: {reason}", level.0, policy.into_str()))
         }
         SeatCommand::Queue(QueueCommand::Create { event, .. }) => (Some(AuditAction::QueueChanged), text(*event), "create".into()),
         SeatCommand::Queue(QueueCommand::Draw { event, beacon, .. }) => {

@@ -27,6 +27,7 @@ use crate::queue::{
 };
 use crate::time::{Millis, Now, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 const QUEUE: u32 = 170;
 const ENTRY: u32 = 171;
@@ -125,7 +126,8 @@ pub struct QueueEntry {
 }
 
 /// The stage of a queue.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum QueueState {
     /// Anyone who joins now takes part in the draw.
     Joining,

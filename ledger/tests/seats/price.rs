@@ -68,11 +68,11 @@ pub fn level(text: &str) -> LevelIndex {
 
 /// A level's price, its bounds, and its taken places.
 pub fn view(view: &PriceView) -> String {
-    let tier = if view.policy.name() == "tiers" { format!(" tier={}", view.tier) } else { String::new() };
+    let tier = if view.policy.into_str() == "tiers" { format!(" tier={}", view.tier) } else { String::new() };
     let (low, high) = view.bounds;
     format!(
         "{} {} version={} bounds={low}-{high}{tier} taken={} free={}",
-        view.policy.name(),
+        view.policy.into_str(),
         view.price,
         view.version,
         view.taken,
@@ -93,7 +93,7 @@ pub fn change(change: &PriceChange) -> String {
         }
         PriceCause::TierExhausted { tier, taken } => format!("exhausted tier={tier} taken={taken}"),
         PriceCause::TierReopened { tier, taken } => format!("reopened tier={tier} taken={taken}"),
-        PriceCause::Policy { policy, taken, reason } => format!("{} taken={taken} {reason}", policy.name()),
+        PriceCause::Policy { policy, taken, reason } => format!("{} taken={taken} {reason}", policy.into_str()),
     };
     format!("{} {}: {}->{} {why}", change.version, render::time(change.at), change.from, change.to)
 }

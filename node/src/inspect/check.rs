@@ -205,13 +205,9 @@ pub fn of_seats(ledger: &SeatLedger) -> Vec<Finding> {
     vec![records(ledger), tickets(ledger), money(ledger)]
 }
 
+/// The name of a group's kind, if the group is known.
 pub fn kind_name(kind: Option<GroupKind>) -> &'static str {
-    match kind {
-        Some(GroupKind::Catalog) => "catalog",
-        Some(GroupKind::Events) => "events",
-        Some(GroupKind::Users) => "users",
-        None => "unknown",
-    }
+    kind.map_or("unknown", Into::into)
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use image::codecs::png::PngEncoder;
 use image::imageops::FilterType;
 use image::metadata::Orientation;
 use image::{DynamicImage, ImageDecoder, ImageError, ImageFormat, ImageReader, Limits};
+use strum::IntoStaticStr;
 
 /// Maximum number of pixels of an upload.
 const PIXELS_MAX: u64 = 40_000_000;
@@ -42,7 +43,8 @@ pub struct Picture {
 }
 
 /// Why an upload is refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Fault {
     /// It is not a JPEG, PNG or WebP.
     #[error("the content is not a JPEG, PNG or WebP image")]
@@ -51,22 +53,11 @@ pub enum Fault {
     TooManyPixels,
     /// It cannot be decoded.
     #[error("the image is damaged")]
+    #[strum(serialize = "damaged_image")]
     Damaged,
     /// The re-encoded image is too large to store.
     #[error("the image has more than {KEPT_BYTES_MAX} bytes after re-encoding")]
     TooLarge,
-}
-
-impl Fault {
-    /// The error code that clients get.
-    pub fn code(self) -> &'static str {
-        match self {
-            Self::NotAnImage => "not_an_image",
-            Self::TooManyPixels => "too_many_pixels",
-            Self::Damaged => "damaged_image",
-            Self::TooLarge => "too_large",
-        }
-    }
 }
 
 impl From<ImageError> for Fault {

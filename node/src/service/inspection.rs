@@ -35,7 +35,7 @@ impl Inspection for Service {
             GroupKind::Events => self.check_seats(cx, group).await?,
             GroupKind::Users => self.check_accounts(cx, group).await?,
         };
-        Ok(GroupCheck { node: self.node.0, group: group.0, kind: check::kind_name(Some(kind)), index, at, digest, findings })
+        Ok(GroupCheck { node: self.node.0, group: group.0, kind: kind.into_str(), index, at, digest, findings })
     }
 
     async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> Answer<LogPage> {

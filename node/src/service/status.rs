@@ -4,7 +4,6 @@ use boxoffice_api::backend::{Answer, Diagnostics, Failure, GroupView, Measure, N
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
-use boxoffice_raft::status::Role;
 
 use super::Service;
 use crate::inspect::check::kind_name;
@@ -22,7 +21,7 @@ impl Diagnostics for Service {
         let groups = status.groups.iter().map(|group| GroupView {
             group: group.group.0,
             kind: kind_name(self.counts.kind(group.group)),
-            role: role_name(group.role),
+            role: group.role.into_str(),
             leader: group.leader.map(|node| node.0),
             term: group.term,
             applied: group.applied_index,
@@ -53,16 +52,6 @@ impl Diagnostics for Service {
 
     fn ready(&self) -> Result<(), String> {
         self.ready()
-    }
-}
-
-fn role_name(role: Role) -> &'static str {
-    match role {
-        Role::Leader => "leader",
-        Role::Follower => "follower",
-        Role::Candidate => "candidate",
-        Role::Learner => "learner",
-        Role::Stopped => "stopped",
     }
 }
 

@@ -175,7 +175,7 @@ impl Operation {
             id: told["operationId"].as_str().unwrap_or_default().to_owned(),
             method: method.to_uppercase(),
             path: path.to_owned(),
-            role: role.map(role_of),
+            role: role.map(|name| name.parse().expect("the name of a role")),
             parameters: list.map(|parameter| resolve(document, parameter).clone()).collect(),
             body: told["requestBody"]["content"]["application/json"].get("schema").cloned(),
             example: told["requestBody"]["content"]["application/json"]["example"].clone(),
@@ -218,18 +218,6 @@ pub fn resolve<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
     match value["$ref"].as_str() {
         Some(target) => document.pointer(target.trim_start_matches('#')).unwrap_or_else(|| panic!("{target} leads nowhere")),
         None => value,
-    }
-}
-
-fn role_of(name: &str) -> Role {
-    match name {
-        "guest" => Role::Guest,
-        "customer" => Role::Customer,
-        "gate" => Role::Gate,
-        "coordinator" => Role::Coordinator,
-        "operator" => Role::Operator,
-        "admin" => Role::Admin,
-        other => panic!("no role {other}"),
     }
 }
 

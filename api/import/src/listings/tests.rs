@@ -9,7 +9,7 @@ use crate::demo;
 
 fn codes(found: &Listings) -> BTreeMap<&'static str, usize> {
     let mut counts = BTreeMap::new();
-    found.skipped.iter().for_each(|skip| *counts.entry(skip.code.as_str()).or_default() += 1);
+    found.skipped.iter().for_each(|skip| *counts.entry(skip.code.into_str()).or_default() += 1);
     counts
 }
 

@@ -248,7 +248,7 @@ impl Buyer {
         }
         crowd.put_back(sender);
         if answer.is_none() {
-            crowd.tally.wrong(format!("{method} {}: no definite response", kind.map_or("release", Kind::name)));
+            crowd.tally.wrong(format!("{method} {}: no definite response", kind.map_or("release", Into::into)));
         }
         answer
     }

@@ -104,7 +104,7 @@ impl Outcome {
             let ms = |us: u64| us as f64 / 1000.0;
             let (p50, p99, max) = (ms(figures.p50_us), ms(figures.p99_us), ms(figures.max_us));
             let times = format!("{}, p50 {p50:.1} ms, p99 {p99:.1} ms, max {max:.0} ms", grouped(figures.count));
-            facts.push((format!("requests to {}", kind.name()), times));
+            facts.push((format!("requests to {}", kind.into_str()), times));
         }
         let join = format!("{:.1} us of CPU on all nodes, {:.1} bytes of log on each", self.join_cpu_us, self.join_log_bytes);
         facts.extend([
@@ -136,7 +136,7 @@ impl Outcome {
     pub fn json(&self) -> Value {
         let figures = Kind::ALL.into_iter().zip(self.figures).map(|(kind, figures)| {
             let Figures { count, p50_us, p99_us, max_us } = figures;
-            (kind.name().to_owned(), json!({"count": count, "p50_us": p50_us, "p99_us": p99_us, "max_us": max_us}))
+            (kind.into_str().to_owned(), json!({"count": count, "p50_us": p50_us, "p99_us": p99_us, "max_us": max_us}))
         });
         json!({
             "object": "rush",
@@ -205,7 +205,7 @@ impl Outcome {
                 "Seats and people",
                 vec![("seats sold", over_time(&|second| second.sold.into())), ("people inside", over_time(&|second| second.inside.into()))],
             ),
-            plot("Latency, p99 in each second, in ms", Kind::ALL.map(|kind| (kind.name(), p99(kind))).to_vec()),
+            plot("Latency, p99 in each second, in ms", Kind::ALL.map(|kind| (kind.into_str(), p99(kind))).to_vec()),
             plot("CPU cores used by all nodes", vec![("cores", over_time(&|second| second.cores))]),
         ]
     }

@@ -58,7 +58,7 @@ impl Screen {
             let ms = |us: u64| us as f64 / 1000.0;
             lines.push(format!(
                 "  {:<6}{count:>12}{rate:>12}/s   p50 {:>7.1} ms   p99 {:>7.1} ms",
-                kind.name(),
+                kind.into_str(),
                 ms(figures.p50_us),
                 ms(figures.p99_us)
             ));

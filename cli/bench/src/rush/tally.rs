@@ -6,9 +6,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hdrhistogram::Histogram;
+use strum::IntoStaticStr;
 
 /// The requests that are measured.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Kind {
     Join,
     Poll,
@@ -23,16 +25,6 @@ pub const KINDS: usize = Kind::ALL.len();
 impl Kind {
     /// In the order in which a person sends them.
     pub const ALL: [Self; 5] = [Self::Join, Self::Poll, Self::Enter, Self::Hold, Self::Pay];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Join => "join",
-            Self::Poll => "poll",
-            Self::Enter => "enter",
-            Self::Hold => "hold",
-            Self::Pay => "pay",
-        }
-    }
 }
 
 /// How many requests of one kind were answered, and how long that took, in microseconds.
