@@ -3,6 +3,7 @@
 use boxoffice_ledger::change::{Change, EventChange, TicketChange};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::states::{HoldState, OrderState, RefundState, SeatState};
+use strum::VariantNames;
 
 /// Every type of change.
 pub const KINDS: [&str; 35] = [
@@ -45,6 +46,10 @@ pub const KINDS: [&str; 35] = [
 
 /// Represents [`KINDS`] in schemas.
 pub struct Kind;
+
+impl VariantNames for Kind {
+    const VARIANTS: &'static [&'static str] = &KINDS;
+}
 
 /// The type of a change. `None` for internal changes.
 pub fn kind(change: &Change) -> Option<&'static str> {

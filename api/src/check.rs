@@ -8,6 +8,7 @@ use boxoffice_ledger::time::Timestamp;
 
 use crate::backend::{Bound, Problem};
 use crate::error::HttpProblem;
+use crate::wire::Rfc3339;
 
 /// Problems found so far.
 #[derive(Default)]
@@ -120,8 +121,7 @@ impl Check {
 
 /// Parses an RFC 3339 time with its offset from UTC.
 pub fn moment(text: &str) -> Option<Timestamp> {
-    let at: jiff::Timestamp = text.parse().ok()?;
-    u64::try_from(at.as_microsecond()).ok().map(Timestamp)
+    Rfc3339::parse(text).map(|at| at.0)
 }
 
 /// Parses an RFC 3339 time, or a day such as `2026-07-19`.

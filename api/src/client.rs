@@ -18,16 +18,11 @@ use bytes::Bytes;
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 
-pub use crate::json::{check_value, entry_value};
 pub use import::{IMPORT_BATCH, ImportTerms};
-pub use nodes::{Member, Membership};
 pub use prices::{LevelPrice, Prices, read_moment, read_policy};
 pub use queue::{OwnPlace, PublishedQueue, QueueAudit, QueueClosing, QueueDraw, QueueDrawResult, QueueEntry, QueueRecord};
 pub use stream::Events;
-pub use types::{
-    Digest, Event, Finding, Group, GroupCheck, Hold, List, Money, Node, Order, Paid, Sale, Seat, SeatMap, SectionCount, Session, Ticket,
-    User, WaitlistEntry,
-};
+pub use types::{Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, Ticket, User, WaitlistEntry};
 
 /// Most tries of one call, over all endpoints.
 const TRIES: usize = 8;

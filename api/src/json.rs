@@ -2,18 +2,15 @@
 //! serialised.
 
 mod availability;
-mod backup;
 mod catalog;
 mod entry;
 mod identity;
 mod import;
-mod inspection;
 mod linked;
 mod local;
 mod media;
 mod member;
 mod money;
-mod named;
 mod node;
 mod price;
 mod promo;
@@ -27,38 +24,33 @@ mod waitlist;
 mod webhook;
 
 use std::cell::Cell;
-use std::fmt;
 
 use axum::body::Body;
 use axum::http::{HeaderValue, Response, StatusCode, header};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::states::SeatState;
-use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use schemars::JsonSchema;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 use serde_json::{Value, json};
+use strum::VariantNames;
 
 use crate::backend::{Read, Written};
 use crate::headers;
 use crate::layout::Offer;
 
+pub use crate::wire::{MoneyOut, Named, Rfc3339, Text, money};
 pub use availability::*;
-pub use backup::*;
 pub use catalog::*;
 pub use entry::*;
 pub use identity::*;
 pub use import::*;
-pub use inspection::{GroupCheckOut, LogOut};
-#[cfg(feature = "client")]
-pub use inspection::{check_value, entry_value};
 pub use linked::*;
 pub use local::*;
 pub use media::*;
 pub use member::*;
 pub use money::*;
-pub use named::*;
 pub use node::*;
 pub use price::*;
 pub use promo::*;
@@ -70,63 +62,6 @@ pub use ticket::*;
 pub use total::*;
 pub use waitlist::*;
 pub use webhook::*;
-
-/// Serialises a value as its text form.
-pub struct Text<T>(pub T);
-
-impl<T: fmt::Display> Serialize for Text<T> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&self.0)
-    }
-}
-
-/// A time in RFC 3339, in UTC.
-#[derive(Clone, Copy)]
-pub struct Rfc3339(pub Timestamp);
-
-impl fmt::Display for Rfc3339 {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let micros = i64::try_from(self.0.0).unwrap_or(i64::MAX);
-        match jiff::Timestamp::from_microsecond(micros) {
-            Ok(at) => at.fmt(f),
-            Err(_) => f.write_str("9999-12-31T23:59:59Z"),
-        }
-    }
-}
-
-impl Serialize for Rfc3339 {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
-/// An amount with its currency.
-#[derive(Serialize, JsonSchema)]
-pub struct MoneyOut {
-    /// Amount in minor units.
-    pub amount: u64,
-    /// ISO 4217 code.
-    pub currency: Text<Code>,
-    /// Decimal places of the currency. 2 means that the amount is in hundredths.
-    pub decimals: u32,
-}
-
-/// A currency's code.
-pub struct Code(Currency);
-
-impl fmt::Display for Code {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.0.code())
-    }
-}
-
-pub fn money(amount: u64, currency: Currency) -> MoneyOut {
-    MoneyOut { amount, currency: Text(Code(currency)), decimals: decimals(currency) }
-}
-
-fn decimals(currency: Currency) -> u32 {
-    currency.decimals().unwrap_or(2)
-}
 
 /// An amount with its currency, as a JSON value.
 pub fn money_value(amount: u64, currency: Currency) -> Value {
@@ -256,3 +191,10 @@ pub fn seat_state(state: SeatState) -> &'static str {
 
 /// Names of the four states that the public sees, by their two bits.
 pub const STATE_NAMES: [&str; 4] = ["available", "held", "sold", "blocked"];
+
+/// The four public states of a seat.
+pub struct PublicSeatState;
+
+impl VariantNames for PublicSeatState {
+    const VARIANTS: &'static [&'static str] = &STATE_NAMES;
+}

@@ -27,6 +27,7 @@ pub mod live;
 pub mod openapi;
 pub mod pass;
 pub mod server;
+pub mod wire;
 
 mod api_key;
 mod audit_denials;

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Finding, GroupCheck};
-use boxoffice_api::client::{Client, ClientError, Node};
+use boxoffice_api::backend::{Finding, GroupCheck, NodeView};
+use boxoffice_api::client::{Client, ClientError};
 use boxoffice_raft::data_dir::{DataDir, Until};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -81,14 +81,14 @@ fn of_directory(dir: &std::path::Path, config: Option<&PathBuf>) -> anyhow::Resu
     eprintln!("note: groups are not compared with each other, because one node's files lack the records in transit between them");
     let mut report = Report { cluster: dir.cluster().0.clone(), ..Report::default() };
     for found in check::all(&machines, counts, dir.node().0, Cut::Ragged) {
-        report.take(&found);
+        report.take(found);
     }
     Ok(report)
 }
 
 async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     let mut report = Report::default();
-    let mut nodes: Vec<(Client, Node)> = Vec::new();
+    let mut nodes: Vec<(Client, NodeView)> = Vec::new();
     let mut last_error = None;
     for (endpoint, client) in connection.each()? {
         match client.status().await {
@@ -112,7 +112,7 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     let groups: Vec<u32> = nodes.first().map_or_else(Vec::new, |(_, node)| node.groups.iter().map(|group| group.group).collect());
     for group in &groups {
         match replicas(&nodes, *group).await {
-            Ok(looked) => report.add("replicas", REPLICAS, looked),
+            Ok(looked) => report.add(looked),
             Err(why) => report.unchecked.push(format!("the replicas of group {group}: {why}")),
         }
     }
@@ -120,7 +120,7 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
         for group in &groups {
             eprintln!("node {}: group {group} of {}", node.node, groups.len());
             match within(GROUP_MAX, client.check_group(*group)).await {
-                Ok(found) => report.take_answer(&found),
+                Ok(found) => report.take(found),
                 Err(ClientError::Unavailable(why)) => {
                     report.unchecked.push(format!("group {group} and later on node {}: {why}", node.node));
                     break;
@@ -137,11 +137,9 @@ async fn within<T>(max: Duration, call: impl Future<Output = Result<T, ClientErr
     timeout(max, call).await.unwrap_or_else(|_| Err(ClientError::Unavailable(format!("no response within {} s", max.as_secs()))))
 }
 
-const REPLICAS: &str = "all replicas of a group have the same digest at the same index";
-
 /// Compares the digests of a group on all nodes, at the last index that all have applied. Returns the reason when that is not possible.
-async fn replicas(nodes: &[(Client, Node)], group: u32) -> Result<CheckSummary, String> {
-    let mut looked = CheckSummary::default();
+async fn replicas(nodes: &[(Client, NodeView)], group: u32) -> Result<Finding, String> {
+    let mut looked = Finding::new("replicas", "all replicas of a group have the same digest at the same index");
     for number in 1..=TRIES {
         let mut index = u64::MAX;
         for (client, _) in nodes {
@@ -170,84 +168,45 @@ async fn replicas(nodes: &[(Client, Node)], group: u32) -> Result<CheckSummary, 
     Ok(looked)
 }
 
-/// The number of checks, and the violations they found.
-#[derive(Default)]
-struct CheckSummary {
-    checked: u64,
-    violated: u64,
-    violations: Vec<String>,
-}
-
-impl CheckSummary {
-    fn look(&mut self, wrong: Option<String>) {
-        self.checked += 1;
-        self.violated += u64::from(wrong.is_some());
-        self.violations.extend(wrong);
-    }
-}
-
 /// The results over all groups and nodes, one line per invariant.
 #[derive(Default)]
 struct Report {
     cluster: String,
     nodes: Vec<u64>,
     groups: Vec<u32>,
-    lines: Vec<(String, String, CheckSummary)>,
+    findings: Vec<Finding>,
     /// What could not be checked, and why.
     unchecked: Vec<String>,
 }
 
 impl Report {
-    fn add(&mut self, invariant: &str, text: &str, looked: CheckSummary) {
-        let place = self.lines.iter().position(|line| (line.0.as_str(), line.1.as_str()) == (invariant, text));
-        let place = place.unwrap_or_else(|| {
-            self.lines.push((invariant.to_owned(), text.to_owned(), CheckSummary::default()));
-            self.lines.len() - 1
-        });
-        let line = &mut self.lines[place].2;
-        line.checked += looked.checked;
-        line.violated += looked.violated;
-        line.violations.extend(looked.violations);
+    fn add(&mut self, found: Finding) {
+        let Some(line) = self.findings.iter_mut().find(|line| line.invariant == found.invariant && line.text == found.text) else {
+            return self.findings.push(found);
+        };
+        line.checked += found.checked;
+        line.violated += found.violated;
+        line.violations.extend(found.violations);
     }
 
-    fn seen(&mut self, node: u64, group: u32) -> impl Fn(&String) -> String + use<> {
+    fn take(&mut self, GroupCheck { node, group, findings, .. }: GroupCheck) {
         if !self.nodes.contains(&node) {
             self.nodes.push(node);
         }
         if !self.groups.contains(&group) {
             self.groups.push(group);
         }
-        move |violation| format!("node {node}, group {group}: {violation}")
-    }
-
-    fn take(&mut self, found: &GroupCheck) {
-        let place = self.seen(found.node, found.group);
-        for Finding { invariant, text, checked, violated, violations } in &found.findings {
-            self.add(
-                invariant,
-                text,
-                CheckSummary { checked: *checked, violated: *violated, violations: violations.iter().map(&place).collect() },
-            );
-        }
-    }
-
-    fn take_answer(&mut self, found: &boxoffice_api::client::GroupCheck) {
-        let place = self.seen(found.node, found.group);
-        for finding in &found.findings {
-            let violations = finding.violations.iter().map(&place).collect();
-            self.add(&finding.invariant, &finding.text, CheckSummary { checked: finding.checked, violated: finding.violated, violations });
+        for finding in findings {
+            let violations = finding.violations.iter().map(|violation| format!("node {node}, group {group}: {violation}")).collect();
+            self.add(Finding { violations, ..finding });
         }
     }
 
     fn is_clean(&self) -> bool {
-        self.lines.iter().all(|line| line.2.violated == 0)
+        self.findings.iter().all(|line| line.violated == 0)
     }
 
     fn json(&self) -> Value {
-        let findings = self.lines.iter().map(|(invariant, text, looked)| {
-            let CheckSummary { checked, violated, violations } = looked;
-            json!({"invariant": invariant, "text": text, "checked": checked, "violated": violated, "violations": violations})
-        });
         json!({
             "object": "ledger_check",
             "cluster": self.cluster,
@@ -255,17 +214,15 @@ impl Report {
             "groups": self.groups,
             "clean": self.is_clean(),
             "unchecked": self.unchecked,
-            "findings": findings.collect::<Vec<_>>(),
+            "findings": self.findings,
         })
     }
 
     fn print(&self) {
-        let row = |(invariant, text, looked): &(String, String, CheckSummary)| {
-            vec![invariant.clone(), looked.checked.to_string(), looked.violated.to_string(), text.clone()]
-        };
-        let rows: Vec<Vec<String>> = self.lines.iter().map(row).collect();
+        let row = |line: &Finding| vec![line.invariant.clone(), line.checked.to_string(), line.violated.to_string(), line.text.clone()];
+        let rows: Vec<Vec<String>> = self.findings.iter().map(row).collect();
         print!("{}", table(&["invariant", "checked", "violated", "rule"], &rows));
-        for violation in self.lines.iter().flat_map(|line| &line.2.violations) {
+        for violation in self.findings.iter().flat_map(|line| &line.violations) {
             println!("violated: {violation}");
         }
         for unchecked in &self.unchecked {

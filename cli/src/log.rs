@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use boxoffice_api::client::entry_value;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_raft::data_dir::DataDir;
 use clap::{Args, Subcommand};
@@ -83,7 +82,7 @@ fn of_directory(args: &ShowArgs, dir: &std::path::Path, lines: &mut Lines) -> an
         let page = dir.entries(group, next, PAGE)?;
         let Some(last) = page.last().map(|last| last.index) else { return Ok(()) };
         for entry in page.into_iter().take_while(|entry| entry.index <= to) {
-            lines.take(entry_value(&describe::entry(kind, entry)));
+            lines.take(serde_json::to_value(describe::entry(kind, entry))?);
         }
         if last >= to {
             return Ok(());

@@ -3,65 +3,117 @@
 use async_trait::async_trait;
 use boxoffice_ledger::backups::{BackupNote, Recovery};
 use boxoffice_ledger::ids::{BackupId, Request};
-use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use super::{Answer, Caller, Context, Read, Written};
+use crate::wire::{Rfc3339, Text, object};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum BackupView {
-    /// Requested, but not complete yet.
-    Asked(BackupId),
-    /// In progress on this node.
-    Running(BackupRun),
-    /// Finished, successfully or not.
-    Ended(BackupNote),
+/// A full backup.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "backup")]
+#[schemars(rename = "Backup", transform = object("backup"))]
+pub struct BackupView {
+    pub id: Text<BackupId>,
+    #[schemars(extend("enum" = ["asked", "running", "done", "failed"]))]
+    pub state: &'static str,
+    /// While the backup is in progress, on the node that makes it: the number of groups whose state is stored.
+    pub groups_done: Option<u32>,
+    pub groups: Option<u32>,
+    /// Size of the stored backup. While the backup is in progress: bytes of state read so far.
+    pub bytes: Option<u64>,
+    pub began_at: Option<Rfc3339>,
+    pub ended_at: Option<Rfc3339>,
+    /// The node that made the backup.
+    pub node: Option<u64>,
+    /// The backup contains everything up to this time.
+    pub until: Option<Rfc3339>,
+    /// Why the backup failed.
+    pub failure: Option<String>,
 }
 
-/// A backup in progress on the node that answers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct BackupRun {
-    pub backup: BackupId,
-    /// Number of groups whose state is stored.
-    pub groups_done: u32,
-    /// Number of all groups.
-    pub groups: u32,
-    /// Bytes of state that have been read so far.
-    pub bytes: u64,
+impl BackupView {
+    /// A backup that is requested, but not complete yet.
+    pub fn asked(backup: BackupId) -> Self {
+        let (began_at, ended_at, until) = (None, None, None);
+        let (groups_done, groups, bytes, node, failure) = (None, None, None, None, None);
+        Self { id: Text(backup), state: "asked", groups_done, groups, bytes, began_at, ended_at, node, until, failure }
+    }
+
+    /// A backup in progress on this node.
+    pub fn running(backup: BackupId, groups_done: u32, groups: u32, bytes: u64) -> Self {
+        Self { state: "running", groups_done: Some(groups_done), groups: Some(groups), bytes: Some(bytes), ..Self::asked(backup) }
+    }
+
+    /// A backup that has finished, successfully or not.
+    pub fn ended(note: BackupNote) -> Self {
+        let is_good = note.failure.is_empty();
+        Self {
+            state: if is_good { "done" } else { "failed" },
+            began_at: Some(Rfc3339(note.began_at)),
+            ended_at: Some(Rfc3339(note.ended_at)),
+            node: Some(note.node),
+            bytes: is_good.then_some(note.bytes),
+            until: is_good.then_some(Rfc3339(note.until)),
+            failure: (!is_good).then_some(note.failure),
+            ..Self::asked(note.backup)
+        }
+    }
 }
 
 /// The state of the cluster's backups.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "backup_status")]
+#[schemars(rename = "BackupStatus", transform = object("backup_status"))]
 pub struct BackupStatus {
     /// Whether scheduled backups are enabled.
     pub enabled: bool,
-    /// Location of the backups, for people.
     pub target: String,
-    /// Whether that is the disk with the node's own data, which would be lost together with the backups.
-    pub is_own_disk: bool,
-    /// Whether they are encrypted.
-    pub is_encrypted: bool,
-    /// Hours between two full backups.
+    /// Whether the target is on the disk with the node's own data, which would be lost together with the backups.
+    pub on_own_disk: bool,
+    pub encrypted: bool,
     pub every_hours: u32,
-    /// Interval in which new log entries are added to the latest backup, in seconds.
     pub ship_seconds: u32,
-    /// Number of full backups that are kept.
     pub keep: u32,
     /// A requested backup that is not complete yet.
-    pub asked: Option<BackupId>,
+    pub asked: Option<Text<BackupId>>,
     /// The backup in progress on this node.
-    pub running: Option<BackupRun>,
+    pub running: Option<BackupView>,
     /// The last successful backup.
-    pub last: Option<BackupNote>,
+    pub last: Option<BackupView>,
     /// The last backup, if it failed.
-    pub failed: Option<BackupNote>,
-    /// When the next full backup is due.
-    pub next_at: Option<Timestamp>,
-    /// On the node that makes the backups: all entries with a timestamp up to this one are stored.
-    pub shipped_until: Option<Timestamp>,
-    /// On the node that makes the backups: why recent entries could not be added.
+    pub failed: Option<BackupView>,
+    pub next_at: Option<Rfc3339>,
+    /// On the node that makes the backups: everything up to this time is stored.
+    pub shipped_until: Option<Rfc3339>,
+    /// On the node that makes the backups: why recent changes could not be added.
     pub failure: Option<String>,
-    /// The restore from which this cluster started.
-    pub recovery: Option<Recovery>,
+    pub recovery: Option<RecoveryView>,
+}
+
+/// The restore from which this cluster started.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Recovery")]
+pub struct RecoveryView {
+    pub backup: Text<BackupId>,
+    /// The life of the cluster that started with the restore. It is part of every revision.
+    pub incarnation: u64,
+    /// Changes after this time were not restored.
+    pub cut_at: Rfc3339,
+    #[schemars(extend("enum" = ["reconciling", "open"]))]
+    pub state: &'static str,
+    /// Number of payments that were checked with the provider.
+    pub asked: u64,
+    /// Number of payments that were refunded, because the restored state does not contain their orders.
+    pub returned: u64,
+}
+
+impl RecoveryView {
+    pub fn new(recovery: Recovery) -> Self {
+        let Recovery { backup, incarnation, cut_at, is_open, asked, returned } = recovery;
+        let state = if is_open { "open" } else { "reconciling" };
+        Self { backup: Text(backup), incarnation, cut_at: Rfc3339(cut_at), state, asked, returned }
+    }
 }
 
 /// Backups, for operators.

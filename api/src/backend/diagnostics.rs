@@ -1,10 +1,31 @@
 //! Diagnostics of a node, for operators and probes.
 
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
 use super::{Answer, Measure, NodeView};
+use crate::wire::object;
+
+/// The digest of a group's state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "digest")]
+#[schemars(rename = "Digest", transform = object("digest"))]
+pub struct Digest {
+    pub group: u32,
+    pub index: u64,
+    #[schemars(pattern(r"^[0-9a-f]{32}$"))]
+    pub digest: String,
+}
+
+impl Digest {
+    pub fn new(group: u32, index: u64, digest: u128) -> Self {
+        Self { group, index, digest: format!("{digest:032x}") }
+    }
+}
 
 pub trait Diagnostics: Send + Sync + 'static {
     /// The digest of this node's replica of a group at an index (`None` = the newest), if the node still has it.
-    fn digest(&self, group: u32, index: Option<u64>) -> Answer<(u64, u128)>;
+    fn digest(&self, group: u32, index: Option<u64>) -> Answer<Digest>;
     /// The state of this node, for operators.
     fn status(&self) -> NodeView;
     /// The measurements of this node.

@@ -3,11 +3,14 @@
 use async_trait::async_trait;
 use boxoffice_ledger::accounts::KeyEpoch;
 use boxoffice_ledger::audit::AuditEntry;
-use boxoffice_ledger::command::{Role, Scopes};
+use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
 use boxoffice_ledger::time::{Millis, Timestamp};
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use super::{Account, Answer, Caller, Context, NewAccount, Read, Written};
+use crate::wire::{Named, Rfc3339, Text, object};
 
 /// The content of an access token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,18 +55,19 @@ pub struct Opened {
     pub device: Option<String>,
 }
 
-/// A session as its owner sees it.
-#[derive(Clone, Debug)]
+/// A session in the list of its owner.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "session")]
+#[schemars(rename = "SessionEntry", transform = object("session"))]
 pub struct SessionView {
-    pub id: SessionId,
-    /// When the user logged in.
-    pub opened_at: Timestamp,
-    /// When it last got an access token.
-    pub used_at: Timestamp,
-    /// When it expires, unless it is used before.
-    pub expires_at: Timestamp,
-    /// The client that logged in.
-    pub visitor: Visitor,
+    pub id: Text<SessionId>,
+    pub created_at: Rfc3339,
+    pub last_used_at: Rfc3339,
+    pub expires_at: Rfc3339,
+    pub address: String,
+    pub agent: String,
+    // Whether this session sent the request.
+    pub current: bool,
 }
 
 /// The input for a new API key.
@@ -75,23 +79,28 @@ pub struct NewKey {
     pub expires_at: Option<Timestamp>,
 }
 
-/// A new API key.
-#[derive(Clone, Debug)]
-pub struct MadeKey {
-    pub id: KeyId,
-    /// The key that the program sends; a secret, returned only once.
-    pub text: String,
-    /// Its name, scopes and expiry.
-    pub new: NewKey,
+/// An API key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "key")]
+#[schemars(rename = "Key", transform = object("key"))]
+pub struct KeyView {
+    pub id: Text<KeyId>,
+    pub name: String,
+    pub scopes: Vec<Named<Scope>>,
+    /// The secret. It is returned only once, when the key is created.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub created_at: Option<Rfc3339>,
+    pub expires_at: Option<Rfc3339>,
 }
 
-/// An API key as its owner sees it.
-#[derive(Clone, Debug)]
-pub struct KeyView {
-    pub id: KeyId,
-    pub created_at: Timestamp,
-    /// Its name, scopes and expiry.
-    pub new: NewKey,
+impl KeyView {
+    /// A key without its secret and its time of creation.
+    pub fn new(id: KeyId, NewKey { name, scopes, expires_at }: NewKey) -> Self {
+        let scopes = scopes.iter().map(Named).collect();
+        Self { id: Text(id), name, scopes, key: None, created_at: None, expires_at: expires_at.map(Rfc3339) }
+    }
 }
 
 /// The audit trails of a group.
@@ -169,7 +178,7 @@ pub trait Identity: Send + Sync + 'static {
     async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> Answer<Account>;
 
     /// Creates an API key for the caller.
-    async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<MadeKey>>;
+    async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<KeyView>>;
     async fn keys(&self, cx: Context, user: UserId) -> Answer<Read<Vec<KeyView>>>;
     /// Revokes an API key of the caller.
     async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> Answer<Written<()>>;

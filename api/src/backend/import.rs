@@ -4,6 +4,8 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use super::{Answer, Caller, Context, Problem, Written};
 
@@ -52,7 +54,7 @@ pub enum ImportOutcome {
 }
 
 /// Number of created and of existing objects.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct ImportTally {
     pub created: usize,
     pub reused: usize,

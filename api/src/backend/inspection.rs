@@ -2,30 +2,33 @@
 
 use async_trait::async_trait;
 use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::{Answer, Context};
+use crate::wire::{Rfc3339, object};
 
 /// Most violations that are listed for one invariant. Further ones are only counted.
 pub const VIOLATIONS_MAX: usize = 20;
 
 /// The result of checking one invariant.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Finding {
-    pub invariant: &'static str,
+    pub invariant: String,
     /// The invariant in words.
-    pub text: &'static str,
-    /// Number of checked objects: records, tickets, orders.
+    pub text: String,
+    /// Number of checked records.
     pub checked: u64,
     /// Number of violations.
     pub violated: u64,
-    /// Descriptions of the first [`VIOLATIONS_MAX`] violations.
+    /// Descriptions of the first violations.
     pub violations: Vec<String>,
 }
 
 impl Finding {
     /// A finding without any checked objects.
-    pub fn new(invariant: &'static str, text: &'static str) -> Self {
-        Self { invariant, text, checked: 0, violated: 0, violations: Vec::new() }
+    pub fn new(invariant: &str, text: &str) -> Self {
+        Self { invariant: invariant.into(), text: text.into(), checked: 0, violated: 0, violations: Vec::new() }
     }
 
     /// Counts a checked object. `wrong` describes the violation, if there is one.
@@ -41,61 +44,86 @@ impl Finding {
 }
 
 /// The result of checking a node's replica of a group.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "group_check")]
+#[schemars(rename = "GroupCheck", transform = object("group_check"))]
 pub struct GroupCheck {
     pub node: u64,
     pub group: u32,
-    /// "catalog", "events", "users".
-    pub kind: &'static str,
+    #[schemars(extend("enum" = ["catalog", "events", "users"]))]
+    pub kind: String,
     /// The replica had applied this entry, or a later one.
     pub index: u64,
-    /// The replica's time.
-    pub at: Timestamp,
-    /// The replica's digest.
-    pub digest: u128,
-    /// One finding for each invariant.
+    pub at: Rfc3339,
+    #[schemars(pattern(r"^[0-9a-f]{32}$"))]
+    pub digest: String,
+    /// Whether there are no violations.
+    pub clean: bool,
     pub findings: Vec<Finding>,
 }
 
-/// A command of an entry: its name, and the ids of the objects that it concerns. Secrets and personal data are left out.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CommandView {
-    /// Its name, such as `hold` or `session_open`.
-    pub name: String,
-    /// Names and values, such as ids and numbers.
-    pub about: Vec<(&'static str, String)>,
+impl GroupCheck {
+    pub fn new(node: u64, group: u32, kind: &str, index: u64, at: Timestamp, digest: u128, findings: Vec<Finding>) -> Self {
+        let clean = findings.iter().all(|finding| finding.violated == 0);
+        Self { node, group, kind: kind.into(), index, at: Rfc3339(at), digest: format!("{digest:032x}"), clean, findings }
+    }
 }
 
-/// The content of an entry.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum EntryContent {
-    /// The first entry of a leader.
-    Blank,
-    /// A membership change: the sets of voters, and all nodes.
-    Membership(Vec<Vec<u64>>, Vec<u64>),
-    /// Commands with one timestamp.
-    Batch(Timestamp, Vec<CommandView>),
+/// A command: its name, and the ids of the objects that it concerns.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Command")]
+pub struct CommandView {
+    pub name: String,
+    pub about: Vec<About>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct About {
+    pub name: &'static str,
+    pub value: String,
 }
 
 /// An entry of a group's log.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "entry")]
+#[schemars(rename = "Entry2", transform = object("entry"))]
 pub struct EntryView {
     pub index: u64,
-    /// Term of the leader that created the entry.
     pub term: u64,
-    /// Node number of that leader.
+    /// The node that created the entry as leader.
     pub leader: u64,
-    pub content: EntryContent,
+    #[schemars(extend("enum" = ["blank", "membership", "batch"]))]
+    pub kind: &'static str,
+    /// Timestamp from the leader.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub commands: Option<Vec<CommandView>>,
+    /// The sets of voters. There are two during a membership change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub voters: Option<Vec<Vec<u64>>>,
+    /// All nodes of the group, with and without a vote.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub nodes: Option<Vec<u64>>,
 }
 
 /// A page of a group's log.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "list")]
+#[schemars(rename = "Log", transform = object("list"))]
 pub struct LogPage {
     /// Index of the first entry that the node still has.
     pub first: u64,
     /// Index of the last entry that the node has applied.
     pub applied: u64,
-    pub entries: Vec<EntryView>,
+    pub data: Vec<EntryView>,
+    pub has_more: bool,
+}
+
+impl LogPage {
+    pub fn new(first: u64, applied: u64, data: Vec<EntryView>) -> Self {
+        Self { first, applied, has_more: data.last().is_some_and(|last| last.index < applied), data }
+    }
 }
 
 /// Inspection of one node, for operators.

@@ -8,15 +8,17 @@ use boxoffice_ledger::plan::Plan;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::{SaleRound, SaleStage};
 
-/// Seat counts of one section or area.
-#[derive(Clone, Debug, PartialEq, Eq)]
+// Seat counts of one section or area. Pinned seats count as held.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Count")]
 pub struct SectionCount {
-    pub name: String,
+    pub section: String,
     pub available: u32,
-    /// Held or pinned.
     pub held: u32,
     pub sold: u32,
     pub capacity: u32,

@@ -1,37 +1,52 @@
 //! Payments, refunds and disputes, as values for the [`Backend`](super::Backend) trait.
 
-use boxoffice_ledger::ids::{AttemptId, OrderId, RefundId, TicketId};
-use boxoffice_ledger::money::Money;
+use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, TicketId};
 use boxoffice_ledger::orders::DisputeState;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::states::{AttemptState, RefundState};
-use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::Serialize;
 
-use super::SaleView;
+use super::SaleStage;
+use crate::wire::{MoneyOut, Named, Rfc3339, Text, object};
 
-/// The progress of the payment for a hold or an order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The state of a payment, and the buyer's next step. These are fields of the hold or order that is paid.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Payment")]
 pub struct Progress {
-    /// State of its last attempt.
-    pub state: AttemptState,
-    /// URL that the buyer has to open (3-D Secure), as long as that is necessary.
-    pub next_action: Option<String>,
-    /// The provider's code, if the attempt failed.
-    pub code: Option<String>,
+    pub payment: Named<AttemptState>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next_action: Option<NextAction>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decline_code: Option<String>,
+}
+
+// A page that the buyer has to open (3-D Secure).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct NextAction {
+    pub url: String,
+}
+
+impl Progress {
+    pub fn new(state: AttemptState, url: Option<String>, decline_code: Option<String>) -> Self {
+        Self { payment: Named(state), next_action: url.map(|url| NextAction { url }), decline_code }
+    }
 }
 
 /// A payment attempt as staff see it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "payment_attempt")]
+#[schemars(rename = "Attempt", transform = object("payment_attempt"))]
 pub struct AttemptView {
-    /// Its id. The provider knows it by the same id.
-    pub attempt: AttemptId,
-    pub state: AttemptState,
-    /// When the seats were pinned for it.
-    pub begun_at: Timestamp,
-    /// When the seats were sold or unpinned; `None` = not yet.
-    pub decided_at: Option<Timestamp>,
-    /// The provider's code, if the attempt failed.
-    pub code: Option<String>,
+    pub id: Text<AttemptId>,
+    pub state: Named<AttemptState>,
+    pub begun_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decided_at: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pinned_ms: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decline_code: Option<String>,
 }
 
 /// A hold with the progress of its payment.
@@ -56,52 +71,56 @@ pub struct RefundInput {
     pub staff: bool,
 }
 
-/// A refund as buyers and staff see it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// A refund.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "refund")]
+#[schemars(rename = "Refund", transform = object("refund"))]
 pub struct RefundView {
-    pub refund: RefundId,
-    pub order: OrderId,
-    pub amount: Money,
-    /// The tickets that it made void.
-    pub tickets: Vec<TicketId>,
+    pub id: Text<RefundId>,
+    pub order: Text<OrderId>,
+    pub state: Named<RefundState>,
+    pub amount: MoneyOut,
+    pub tickets: Vec<Text<TicketId>>,
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub reason: String,
-    pub state: RefundState,
-    /// When it was requested.
-    pub requested_at: Timestamp,
-    /// The provider's code, if the refund failed.
-    pub code: Option<String>,
+    pub requested_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure_code: Option<String>,
 }
 
-/// A dispute as staff see it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// A dispute.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "dispute")]
+#[schemars(rename = "Dispute", transform = object("dispute"))]
 pub struct DisputeView {
-    /// The provider's id.
     pub id: String,
-    pub state: DisputeState,
-    /// The disputed amount.
-    pub amount: Money,
-    /// When the cluster learned of it.
-    pub opened_at: Timestamp,
+    pub state: Named<DisputeState>,
+    pub amount: MoneyOut,
+    pub opened_at: Rfc3339,
 }
 
 /// The state of an event's sale, for its coordinator.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "sale")]
+#[schemars(rename = "SaleStatus", transform = object("sale"))]
 pub struct SaleStatus {
-    /// The public part.
-    pub sale: SaleView,
-    /// Progress of the refunds for a cancelled event; `None` for other events.
+    pub event: Text<EventId>,
+    pub state: Named<SaleStage>,
+    pub available: u32,
+    pub held: u32,
+    pub sold: u32,
+    pub capacity: u32,
+    /// Progress of the refunds for a cancelled event.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub refunds: Option<RefundCounts>,
 }
 
-/// The orders of a cancelled event, by the state of their refunds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+// The orders of a cancelled event, by the state of their refunds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct RefundCounts {
-    /// All orders.
     pub orders: u64,
-    /// Nothing is left to refund.
     pub done: u64,
-    /// In progress.
     pub pending: u64,
-    /// The provider refused permanently. Staff must act.
+    // The provider refused permanently. Staff must act.
     pub failed: u64,
 }

@@ -4,71 +4,80 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::members::MemberState;
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Millis;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::{Answer, Caller, Context, Read, Written};
+use crate::wire::{Named, Rfc3339, object};
 
 /// The state of a node.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "node")]
+#[schemars(rename = "Node", transform = object("node"))]
 pub struct NodeView {
     pub node: u64,
-    /// The cluster's name.
     pub cluster: String,
     pub groups: Vec<GroupView>,
-    /// fdatasync calls of the log since start.
+    // The next three count from the start of the process.
     pub log_fsyncs: u64,
-    /// Bytes written to the log since start (frames only).
     pub log_bytes: u64,
-    /// CPU time of the process since start, user and system, in microseconds.
     pub cpu_us: u64,
     /// Resident memory of the process, in bytes.
     pub memory_bytes: u64,
-    /// The catalog index that the search index reflects.
+    // The catalog index that the search index reflects.
     pub search_index: Option<u64>,
-    pub version: &'static str,
-    /// The feature level of the cluster, as applied on this node.
-    pub level: u32,
-    /// The newest feature level that this build knows.
-    pub level_supported: u32,
+    // The backend leaves this 0, and the API server sets it.
+    pub live_sockets: usize,
+    pub version: String,
+    /// The feature level of the cluster. It rises when the last node runs a newer version.
+    pub feature_level: u32,
+    /// The newest feature level that this node's version supports.
+    pub feature_level_supported: u32,
     /// Whether its disk has free space.
     pub writable: bool,
-    /// Why the cluster no longer accepts this node, if that is so.
+    /// Why the cluster no longer accepts this node: it was removed, or its data directory is an old copy or was lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub expelled: Option<String>,
 }
 
-/// The state of a group on a node.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Group")]
 pub struct GroupView {
     pub group: u32,
-    /// "catalog", "events", "users".
-    pub kind: &'static str,
-    /// "leader", "follower", "learner", "candidate", "stopped".
-    pub role: &'static str,
-    /// The leader's node number, if one is known.
+    #[schemars(extend("enum" = ["catalog", "events", "users"]))]
+    pub kind: String,
+    #[schemars(extend("enum" = ["leader", "follower", "learner", "candidate", "stopped"]))]
+    pub role: String,
     pub leader: Option<u64>,
     pub term: u64,
-    /// Index of the last applied entry.
     pub applied: u64,
-    /// Index of the last entry in the log.
     pub last: u64,
-    /// How far the group's time is ahead of the cluster's, in milliseconds; 0 in normal operation.
+    /// How far the group's time is ahead of the cluster's, in milliseconds, because clocks were ahead. `boxoffice cluster reset-time`
+    /// corrects it. Left out if 0.
+    #[serde(default, skip_serializing_if = "is_zero")]
     pub ahead_ms: u64,
 }
 
-/// A member of the cluster, as this node knows it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// Whether a number is 0 and is left out.
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands over references")]
+fn is_zero(number: &u64) -> bool {
+    *number == 0
+}
+
+/// A node of the cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "member")]
+#[schemars(rename = "Member", transform = object("member"))]
 pub struct MemberView {
     pub node: u64,
-    /// Address for other nodes, `host:port`.
     pub peer: String,
-    /// Address for clients.
     pub http: String,
-    pub state: MemberState,
-    /// Since when it has been in this state.
-    pub since: Timestamp,
-    /// When its invitation expires, if it has not joined yet.
-    pub expires_at: Option<Timestamp>,
-    /// Whether this node has heard from it recently.
+    pub state: Named<MemberState>,
+    pub since: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<Rfc3339>,
+    /// Whether the answering node has heard from this node recently.
     pub reachable: bool,
     /// Number of groups that it leads.
     pub leads: u32,
@@ -77,34 +86,43 @@ pub struct MemberView {
     /// Number of groups in which it is a learner.
     pub learns: u32,
     /// Progress of an unfinished change of its membership. Only the leader of the catalog knows this.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
 }
 
 /// An invitation for a new node.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "invitation")]
+#[schemars(rename = "Invitation", transform = object("invitation"))]
 pub struct Invited {
     pub node: u64,
-    /// The token for joining, which works once.
+    /// The token works once. It is returned only in this response.
     pub token: String,
-    pub expires_at: Timestamp,
+    pub expires_at: Rfc3339,
 }
 
 /// The information about the cluster that a new node needs.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "membership")]
+#[schemars(rename = "Membership", transform = object("membership"))]
 pub struct Joined {
-    /// The cluster's name.
     pub cluster: String,
-    /// Number of the new node.
     pub node: u64,
-    /// Number of event groups and of user groups.
-    pub groups: (u32, u32),
-    /// Revision of the list of members.
+    pub event_groups: u32,
+    pub user_groups: u32,
+    /// Increases with every change to the list of nodes.
     pub revision: u64,
-    /// The members, including the new node: number, and address for other nodes.
-    pub members: Vec<(u64, String)>,
+    pub members: Vec<Address>,
     /// Node numbers that are never used again.
     pub removed: Vec<u64>,
-    pub level: Level,
+    /// The feature level that the node's version must support.
+    pub level: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Address {
+    pub node: u64,
+    pub peer: String,
 }
 
 /// Membership of the cluster.

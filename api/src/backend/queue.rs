@@ -12,9 +12,12 @@ use boxoffice_ledger::seats::{Closing, Draw, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::future::{BoxFuture, FutureExt};
+use schemars::JsonSchema;
+use serde::Serialize;
 use tokio::sync::oneshot;
 
 use super::{Answer, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, Written};
+use crate::wire::{Text, object};
 
 /// What everyone may know about a queue at this moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,14 +96,17 @@ impl Future for Joining<'_> {
     }
 }
 
-/// The proof that the join list has a person at a number.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The proof that a person has a number in the join list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "queue_proof")]
+#[schemars(rename = "QueueProof", transform = object("queue_proof"))]
 pub struct QueueProof {
-    pub person: PersonId,
-    /// The number of people in the list that the proof is about.
+    pub person: Text<PersonId>,
+    pub number: u64,
+    /// The number of people in the list.
     pub count: u64,
-    /// Hashes from the bottom to the root.
-    pub path: Vec<Hash>,
+    /// Hashes from the bottom to the root, as in RFC 9162.
+    pub path: Vec<Text<Hash>>,
 }
 
 /// What staff see of a queue.

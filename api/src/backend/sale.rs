@@ -6,6 +6,8 @@ use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use strum::{IntoStaticStr, VariantNames};
 
+use crate::wire::TextForm;
+
 /// The stage of a sale, as buyers see it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case", const_into_str)]
@@ -68,6 +70,12 @@ impl SaleRound {
         let (incarnation, number) = text.split_once('.')?;
         let parse = |part: &str| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit());
         Some(Self { incarnation: parse(incarnation)?, number: parse(number)? })
+    }
+}
+
+impl TextForm for SaleRound {
+    fn pattern() -> String {
+        "^[0-9]{1,19}[.][0-9]{1,19}$".into()
     }
 }
 

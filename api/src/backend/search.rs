@@ -3,9 +3,12 @@
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{PerformerId, VenueId};
 use boxoffice_ledger::money::Currency;
+use schemars::JsonSchema;
+use serde::Serialize;
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use super::{Answer, Bound, Context, EventView, Read};
+use crate::wire::{Named, object};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SearchQuery {
@@ -67,14 +70,21 @@ pub struct FoundEvent {
     pub availability: Availability,
 }
 
-/// A value of a facet.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// Counts of all hits by one property.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Facet")]
+pub struct FacetCounts {
+    pub facet: Named<Facet>,
+    pub values: Vec<FacetValue>,
+}
+
+/// Number of hits with a value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct FacetValue {
-    /// The value. For a venue, its id.
+    // For a venue, its id. `name` is then its name.
     pub value: String,
-    /// Name of the venue.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// Number of hits with this value.
     pub events: u64,
 }
 
@@ -86,7 +96,7 @@ pub struct Found {
     /// Cursor of the next page, if there is one.
     pub next: Option<String>,
     /// The requested facets, in the same order, with the most frequent values first.
-    pub facets: Vec<(Facet, Vec<FacetValue>)>,
+    pub facets: Vec<FacetCounts>,
 }
 
 /// The type of object that a suggestion names.
@@ -100,11 +110,12 @@ pub enum SuggestionKind {
 }
 
 /// A completion of the typed text.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "suggestion")]
+#[schemars(rename = "Suggestion", transform = object("suggestion"))]
 pub struct Suggestion {
-    pub kind: SuggestionKind,
+    pub kind: Named<SuggestionKind>,
     pub text: String,
-    /// Number of events with this name.
     pub events: u64,
 }
 

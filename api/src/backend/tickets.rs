@@ -7,6 +7,10 @@ use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::seats::{Conflict, DeadCode, Gate};
 use boxoffice_ledger::tickets::{Direction, LastScan, ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::wire::{Named, Text};
 
 /// Whether an event is over, that is, whether its doors have closed for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,13 +104,14 @@ pub struct OfflineScan {
     pub direction: Direction,
 }
 
-/// The result of an uploaded scan.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+// The result of an uploaded scan. With a `conflict`, it should have been refused, and is recorded all the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "UploadedScan")]
 pub struct Uploaded {
-    /// The ticket, if the code was valid.
-    pub ticket: Option<TicketId>,
-    /// Why the scan should have been refused. It is recorded all the same.
-    pub conflict: Option<ScanReason>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<Text<TicketId>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub conflict: Option<Named<ScanReason>>,
 }
 
 /// A key that signs ticket codes.

@@ -1,4 +1,4 @@
-//! Plain values for the [`Backend`](super::Backend) trait, without JSON and HTTP.
+//! Values that several traits of the [`Backend`](super::Backend) share.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -17,6 +17,7 @@ use boxoffice_ledger::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::time::Timestamp;
 
 use super::{AttemptView, DisputeView, HoldView, Progress, RefundView, SaleView};
+use crate::wire::TextForm;
 
 /// The account that a request acts for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +39,12 @@ impl fmt::Display for Revision {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.group, self.index)?;
         if self.incarnation == 0 { Ok(()) } else { write!(f, ":{}", self.incarnation) }
+    }
+}
+
+impl TextForm for Revision {
+    fn pattern() -> String {
+        "^[0-9]+:[0-9]+(:[0-9]+)?$".into()
     }
 }
 

@@ -7,8 +7,11 @@ use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::ids::{EventId, Request, WebhookId};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_ledger::webhooks::{Webhook, WebhookDelivery};
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use super::{Answer, Caller, Context, Read, Written};
+use crate::wire::{Text, object};
 
 /// The input for a new webhook.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,23 +59,36 @@ pub enum Replay {
     After(ChangeId),
 }
 
-/// The result of a replay or a test.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Replayed {
-    /// The message was sent.
-    Sent {
-        /// Id of the message.
-        message: String,
-        /// HTTP status; 0 = no answer.
-        status: u16,
-        /// Describes the error; empty = the message was accepted.
-        error: String,
-    },
-    /// The changes will be sent.
-    Scheduled {
-        /// The position after which they start.
-        after: ChangeId,
-    },
+/// The result of a test or a replay.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "replay")]
+#[schemars(rename = "Replayed", transform = object("replay"))]
+pub struct Replayed {
+    /// Whether the message was accepted. Missing if messages will be sent later.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delivered: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status: Option<u16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+    /// The position after which everything is sent again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after: Option<Text<ChangeId>>,
+}
+
+impl Replayed {
+    /// A message was sent. `status` is 0 without a response, and `error` is empty if the message was accepted.
+    pub fn sent(message: String, status: u16, error: String) -> Self {
+        let (status, error) = ((status > 0).then_some(status), (!error.is_empty()).then_some(error));
+        Self { delivered: Some(error.is_none()), message: Some(message), status, error, after: None }
+    }
+
+    /// The changes after this position will be sent.
+    pub fn scheduled(after: ChangeId) -> Self {
+        Self { after: Some(Text(after)), ..Self::default() }
+    }
 }
 
 /// Webhooks of the caller. Operators have access to all webhooks. Others are not found.

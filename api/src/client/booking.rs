@@ -5,8 +5,9 @@ use std::time::Duration;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::types::{Digest, Event, Hold, List, Node, Order, Paid, SeatMap, Session, Ticket, User, WaitlistEntry};
+use super::types::{Event, Hold, List, Order, Paid, SeatMap, Session, Ticket, User, WaitlistEntry};
 use super::{Client, ClientError};
+use crate::backend::{Digest, NodeView};
 
 /// How long a node may take to return its status.
 const STATUS_MAX: Duration = Duration::from_secs(5);
@@ -168,7 +169,7 @@ impl Client {
 
     /// The state of a node. For operators. The client should have only the endpoint of that node. A node that hangs accepts connections but
     /// does not answer. It counts as unavailable after 5 s.
-    pub async fn status(&self) -> Result<Node, ClientError> {
+    pub async fn status(&self) -> Result<NodeView, ClientError> {
         let answer = tokio::time::timeout(STATUS_MAX, self.get("/status")).await;
         typed(answer.unwrap_or_else(|_| Err(ClientError::Unavailable("no response within 5 s".into())))?)
     }

@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use super::booking::typed;
-use super::types::GroupCheck;
 use super::{Client, ClientError, read};
+use crate::backend::GroupCheck;
 
 impl Client {
     /// Checks the node's replica of a group.

@@ -5,6 +5,7 @@ use boxoffice_ledger::time::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::booking::typed;
 use super::{Client, ClientError};
 use crate::check::{Check, moment};
 use crate::json::PricePolicyBody;
@@ -231,10 +232,6 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
     };
     let noted = PriceChange { version: change.version, at: at(&change.at)?, from: change.from, to: change.to, cause };
     Ok((change.level, noted))
-}
-
-fn typed<T: serde::de::DeserializeOwned>(value: Value) -> Result<T, ClientError> {
-    serde_json::from_value(value).map_err(|error| ClientError::Answer(error.to_string()))
 }
 
 #[cfg(test)]

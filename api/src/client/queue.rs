@@ -20,7 +20,7 @@ use tokio::time::sleep;
 use super::booking::percent;
 use super::types::List;
 use super::{Client, ClientError};
-use crate::check::moment;
+use crate::wire::Rfc3339;
 pub use verify::{OwnPlace, QueueAudit};
 
 /// How long a part of a long download is requested again after a failure.
@@ -230,6 +230,5 @@ fn position<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
 }
 
 fn time<'de, D: Deserializer<'de>>(from: D) -> Result<Timestamp, D::Error> {
-    let text = String::deserialize(from)?;
-    moment(&text).ok_or_else(|| D::Error::custom(format!("{text} is not an RFC 3339 time")))
+    Rfc3339::deserialize(from).map(|at| at.0)
 }

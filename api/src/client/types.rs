@@ -2,6 +2,8 @@
 
 use serde::Deserialize;
 
+use crate::backend::SectionCount;
+
 /// An amount.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 pub struct Money {
@@ -89,16 +91,6 @@ impl SeatMap {
     }
 }
 
-/// Seat counts of a section or area.
-#[derive(Clone, Debug, Deserialize)]
-pub struct SectionCount {
-    pub section: String,
-    pub available: u32,
-    pub held: u32,
-    pub sold: u32,
-    pub capacity: u32,
-}
-
 /// A seat by index and label.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Seat {
@@ -166,75 +158,4 @@ pub struct Ticket {
     pub seat: Option<Seat>,
     pub price: Money,
     pub issued_at: String,
-}
-
-/// The digest of a replica at an index.
-#[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
-pub struct Digest {
-    pub group: u32,
-    pub index: u64,
-    /// 32 hexadecimal digits.
-    pub digest: String,
-}
-
-/// The state of a node.
-#[derive(Clone, Debug, Deserialize)]
-pub struct Node {
-    pub node: u64,
-    /// The cluster's name.
-    pub cluster: String,
-    pub groups: Vec<Group>,
-    /// fdatasync calls of the log since start.
-    pub log_fsyncs: u64,
-    /// Bytes written to the log since start.
-    pub log_bytes: u64,
-    /// CPU time since start, in microseconds.
-    pub cpu_us: u64,
-    /// Resident memory of the process, in bytes.
-    pub memory_bytes: u64,
-    /// The catalog index that the search index reflects.
-    pub search_index: Option<u64>,
-    pub version: String,
-    /// The feature level of the cluster.
-    pub feature_level: u32,
-    /// The newest feature level that this node's build knows.
-    pub feature_level_supported: u32,
-}
-
-/// The state of a group on a node.
-#[derive(Clone, Debug, Deserialize)]
-pub struct Group {
-    pub group: u32,
-    pub kind: String,
-    pub role: String,
-    pub leader: Option<u64>,
-    pub term: u64,
-    pub applied: u64,
-    pub last: u64,
-}
-
-/// The result of checking a node's replica of a group.
-#[derive(Clone, Debug, Deserialize)]
-pub struct GroupCheck {
-    pub node: u64,
-    pub group: u32,
-    pub kind: String,
-    pub index: u64,
-    pub digest: String,
-    pub clean: bool,
-    pub findings: Vec<Finding>,
-}
-
-/// The result of checking one invariant.
-#[derive(Clone, Debug, Deserialize)]
-pub struct Finding {
-    pub invariant: String,
-    /// The invariant in words.
-    pub text: String,
-    /// Number of checked records.
-    pub checked: u64,
-    /// Number of violations.
-    pub violated: u64,
-    /// Descriptions of the first violations.
-    pub violations: Vec<String>,
 }

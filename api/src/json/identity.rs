@@ -3,14 +3,14 @@
 use boxoffice_ledger::accounts::KEY_NAME_BYTES_MAX;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
 use boxoffice_ledger::command::{Role, Scope};
-use boxoffice_ledger::ids::{KeyId, SessionId, UserId};
+use boxoffice_ledger::ids::{SessionId, UserId};
 use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::request::LINE;
 use super::{ListOut, Named, Rfc3339, Text};
-use crate::backend::{Account, AuditPage, KeyView, MadeKey, NewKey, Opened, Revision, SessionView};
+use crate::backend::{Account, AuditPage, Opened, Revision};
 use crate::password;
 
 /// Body of `POST /user`.
@@ -173,70 +173,6 @@ impl<'a> SessionOut<'a> {
     pub fn with_refresh(mut self, opened: &'a Opened) -> Self {
         self.refresh_token = Some(&opened.refresh_token);
         self
-    }
-}
-
-/// A session in the list of its owner.
-#[derive(Serialize, JsonSchema)]
-pub struct SessionEntryOut<'a> {
-    #[schemars(extend("const" = "session"))]
-    object: &'static str,
-    id: Text<SessionId>,
-    created_at: Rfc3339,
-    last_used_at: Rfc3339,
-    expires_at: Rfc3339,
-    address: &'a str,
-    agent: &'a str,
-    current: bool,
-}
-
-impl<'a> SessionEntryOut<'a> {
-    /// A session. `current` is the session that sent the request.
-    pub fn new(session: &'a SessionView, current: Option<SessionId>) -> Self {
-        Self {
-            object: "session",
-            id: Text(session.id),
-            created_at: Rfc3339(session.opened_at),
-            last_used_at: Rfc3339(session.used_at),
-            expires_at: Rfc3339(session.expires_at),
-            address: &session.visitor.address,
-            agent: &session.visitor.agent,
-            current: current == Some(session.id),
-        }
-    }
-}
-
-/// An API key.
-#[derive(Serialize, JsonSchema)]
-pub struct KeyOut<'a> {
-    #[schemars(extend("const" = "key"))]
-    object: &'static str,
-    id: Text<KeyId>,
-    name: &'a str,
-    scopes: Vec<Named<Scope>>,
-    /// The secret. It is returned only once, when the key is created.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    key: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    created_at: Option<Rfc3339>,
-    expires_at: Option<Rfc3339>,
-}
-
-impl<'a> KeyOut<'a> {
-    /// An API key in the list of its owner.
-    pub fn listed(key: &'a KeyView) -> Self {
-        Self { created_at: Some(Rfc3339(key.created_at)), ..Self::new(key.id, &key.new) }
-    }
-
-    /// A new API key with its secret.
-    pub fn made(made: &'a MadeKey) -> Self {
-        Self { key: Some(&made.text), ..Self::new(made.id, &made.new) }
-    }
-
-    fn new(id: KeyId, new: &'a NewKey) -> Self {
-        let scopes = new.scopes.iter().map(Named).collect();
-        let expires_at = new.expires_at.map(Rfc3339);
-        Self { object: "key", id: Text(id), name: &new.name, scopes, key: None, created_at: None, expires_at }
     }
 }
 

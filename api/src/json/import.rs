@@ -76,16 +76,9 @@ pub struct ImportOut<'a> {
     created: usize,
     existing: usize,
     refused: usize,
-    venues: ImportTallyOut,
-    performers: ImportTallyOut,
+    venues: ImportTally,
+    performers: ImportTally,
     data: Vec<ImportEventOut<'a>>,
-}
-
-/// Number of created and of existing objects.
-#[derive(Serialize, JsonSchema)]
-pub struct ImportTallyOut {
-    created: usize,
-    reused: usize,
 }
 
 /// The result for one event.
@@ -112,14 +105,13 @@ impl<'a> ImportOut<'a> {
     /// The results for these keys.
     pub fn new(keys: &'a [String], outcomes: &'a [ImportOutcome], venues: ImportTally, performers: ImportTally) -> Self {
         let count = |test: fn(&ImportOutcome) -> bool| outcomes.iter().filter(|outcome| test(outcome)).count();
-        let tally = |tally: ImportTally| ImportTallyOut { created: tally.created, reused: tally.reused };
         Self {
             object: "import",
             created: count(|outcome| matches!(outcome, ImportOutcome::Created(_))),
             existing: count(|outcome| matches!(outcome, ImportOutcome::Existing(_))),
             refused: count(|outcome| matches!(outcome, ImportOutcome::Refused(_))),
-            venues: tally(venues),
-            performers: tally(performers),
+            venues,
+            performers,
             data: keys.iter().zip(outcomes).map(|(key, outcome)| event(key, outcome)).collect(),
         }
     }

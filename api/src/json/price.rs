@@ -12,9 +12,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::request::AreaRef;
-use super::{Code, MoneyOut, Named, Rfc3339, Text, money};
+use super::{MoneyOut, Named, Rfc3339, Text, money};
 use crate::backend::{PricesView, Revision, SaleStage};
 use crate::check::Check;
+use crate::wire::{Code, decimals};
 
 /// Default for how strongly a price follows demand, in basis points.
 const GAIN: u32 = 5_000;
@@ -290,7 +291,7 @@ impl<'a> PricesOut<'a> {
             next_step_at: level.next_step_at.map(Rfc3339),
             history_from: trail(&level.root),
         });
-        let (event, currency, decimals) = (Text(view.event), Text(Code(view.currency)), super::decimals(view.currency));
+        let (event, currency, decimals) = (Text(view.event), Text(Code(view.currency)), decimals(view.currency));
         Self { object: "prices", event, sale: Named(view.stage), currency, decimals, levels: levels.collect(), revision: None }
     }
 
@@ -356,7 +357,7 @@ impl PriceChangeOut {
             version: change.version,
             at: Rfc3339(change.at),
             currency: Text(Code(currency)),
-            decimals: super::decimals(currency),
+            decimals: decimals(currency),
             from: change.from,
             to: change.to,
             cause: change.cause.into_str(),
@@ -424,7 +425,7 @@ impl PricePreviewOut {
             object: "price_preview",
             level: level.0,
             currency: Text(Code(currency)),
-            decimals: super::decimals(currency),
+            decimals: decimals(currency),
             policy: PricePolicyOut::new(policy),
             prices: prices.collect(),
             revenue: money(simulation.revenue, currency),

@@ -12,8 +12,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::request::LINE;
-use super::{Code, Named, Rfc3339, Text};
-use crate::backend::{DrawView, QueuePlace, QueueProof, QueueStatus, QueueView, SaleRound, SaleStage};
+use super::{Named, Rfc3339, Text};
+use crate::backend::{DrawView, QueuePlace, QueueStatus, QueueView, SaleRound, SaleStage};
+use crate::wire::{Code, TextForm, decimals};
 
 /// The longest name that a partner can use for a person, in bytes.
 pub const PARTNER_NAME_BYTES_MAX: usize = 200;
@@ -111,6 +112,12 @@ pub struct PartnerBody {
 /// A position in a queue, or its threshold.
 pub struct Position(pub u64);
 
+impl TextForm for Position {
+    fn pattern() -> String {
+        "^[0-9a-f]{16}$".into()
+    }
+}
+
 impl fmt::Display for Position {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:016x}", self.0)
@@ -180,7 +187,7 @@ impl QueueOut {
             beacon_late: queue.beacon_late,
             per_minute: queue.per_minute,
             free: queue.free,
-            price: RangeOut { min, max, currency: Text(Code(queue.currency)), decimals: super::decimals(queue.currency) },
+            price: RangeOut { min, max, currency: Text(Code(queue.currency)), decimals: decimals(queue.currency) },
             sale_round: queue.round.map(Text),
             incarnation: queue.incarnation,
             kept: queue.kept,
@@ -349,26 +356,6 @@ pub struct QueueSessionOut {
 impl QueueSessionOut {
     pub fn new(pass: String, until: Timestamp) -> Self {
         Self { object: "queue_session", pass, until: Rfc3339(until) }
-    }
-}
-
-/// The proof that a person has a number in the join list.
-#[derive(Serialize, JsonSchema)]
-pub struct QueueProofOut {
-    #[schemars(extend("const" = "queue_proof"))]
-    object: &'static str,
-    person: Text<PersonId>,
-    number: u64,
-    /// The number of people in the list.
-    count: u64,
-    /// Hashes from the bottom to the root, as in RFC 9162.
-    path: Vec<Text<Hash>>,
-}
-
-impl QueueProofOut {
-    pub fn new(number: u64, proof: QueueProof) -> Self {
-        let path = proof.path.into_iter().map(Text).collect();
-        Self { object: "queue_proof", person: Text(proof.person), number, count: proof.count, path }
     }
 }
 

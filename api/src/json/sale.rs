@@ -10,8 +10,8 @@ use schemars::JsonSchema;
 use serde::ser::SerializeSeq;
 use serde::{Serialize, Serializer};
 
-use super::{AttemptOut, DisputeOut, EventOut, MoneyOut, Named, PaymentOut, PublicSeatState, RefundOut, Rfc3339, Text, money};
-use crate::backend::{OrderView, Payment, Progress, Revision, TicketView};
+use super::{EventOut, MoneyOut, Named, PublicSeatState, Rfc3339, Text, money};
+use crate::backend::{AttemptView, DisputeView, OrderView, Payment, Progress, RefundView, Revision, TicketView};
 use crate::layout::{Offer, Place};
 
 /// A seat by index and, if the layout is known, by label.
@@ -120,7 +120,7 @@ pub struct HoldOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     order: Option<Text<OrderId>>,
     #[serde(flatten)]
-    payment: Option<PaymentOut>,
+    payment: Option<Progress>,
     #[serde(skip_serializing_if = "Option::is_none")]
     event: Option<Text<EventId>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -156,7 +156,7 @@ impl<'a> HoldOut<'a> {
 
     /// Adds the state of its payment.
     pub fn paying(mut self, payment: Option<&Progress>) -> Self {
-        self.payment = payment.map(PaymentOut::new);
+        self.payment = payment.cloned();
         self
     }
 
@@ -177,7 +177,7 @@ pub struct OrderOut {
     hold: Text<HoldId>,
     state: Named<OrderState>,
     #[serde(flatten)]
-    payment: Option<PaymentOut>,
+    payment: Option<Progress>,
     #[serde(skip_serializing_if = "Option::is_none")]
     promo: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -189,11 +189,11 @@ pub struct OrderOut {
     #[schemars(with = "Vec<Text<TicketId>>")]
     tickets: Tickets,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    refunds: Vec<RefundOut>,
+    refunds: Vec<RefundView>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    disputes: Vec<DisputeOut>,
+    disputes: Vec<DisputeView>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    attempts: Vec<AttemptOut>,
+    attempts: Vec<AttemptView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
 }
@@ -229,16 +229,16 @@ impl OrderOut {
             event: Text(order.event),
             hold: Text(order.hold),
             state: Named(order.state),
-            payment: order.payment.as_ref().map(PaymentOut::new),
+            payment: order.payment.clone(),
             promo: order.promo.as_ref().map(|(code, _)| code.clone()),
             discount: order.promo.as_ref().map(|&(_, discount)| money(discount, order.currency)),
             total: money(order.total, order.currency),
             refunded: money(order.refunded, order.currency),
             receipt: order.receipt,
             tickets: Tickets::Listed(order.tickets.clone()),
-            refunds: order.refunds.iter().map(RefundOut::new).collect(),
-            disputes: order.disputes.iter().map(DisputeOut::new).collect(),
-            attempts: order.attempts.iter().map(AttemptOut::new).collect(),
+            refunds: order.refunds.clone(),
+            disputes: order.disputes.clone(),
+            attempts: order.attempts.clone(),
             revision: None,
         }
     }

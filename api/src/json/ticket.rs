@@ -138,15 +138,7 @@ pub struct UploadedOut {
     object: &'static str,
     recorded: usize,
     conflicts: usize,
-    scans: Vec<UploadedScanOut>,
-}
-
-#[derive(Serialize, JsonSchema)]
-struct UploadedScanOut {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ticket: Option<Text<TicketId>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    conflict: Option<Named<ScanReason>>,
+    scans: Vec<Uploaded>,
 }
 
 impl UploadedOut {
@@ -156,7 +148,7 @@ impl UploadedOut {
             object: "scan_upload",
             recorded: scans.len(),
             conflicts: scans.iter().filter(|scan| scan.conflict.is_some()).count(),
-            scans: scans.iter().map(|scan| UploadedScanOut { ticket: scan.ticket.map(Text), conflict: scan.conflict.map(Named) }).collect(),
+            scans: scans.to_vec(),
         }
     }
 }

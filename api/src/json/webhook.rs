@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Named, Rfc3339, Text};
-use crate::backend::{DeliveryView, Replayed, WebhookView};
+use crate::backend::{DeliveryView, WebhookView};
 use crate::changes::Kind;
 
 /// Body of `POST /webhook`.
@@ -122,41 +122,6 @@ impl<'a> DeliveryOut<'a> {
             status: Some(sent.status).filter(|status| *status > 0),
             error: Some(sent.error.as_str()).filter(|error| !error.is_empty()),
             next_try_at: view.next_try.map(Rfc3339),
-        }
-    }
-}
-
-/// The result of a test or a replay.
-#[derive(Serialize, JsonSchema)]
-pub struct ReplayedOut<'a> {
-    #[schemars(extend("const" = "replay"))]
-    object: &'static str,
-    /// Whether the message was accepted. Missing if messages will be sent later.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    delivered: Option<bool>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    status: Option<u16>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    error: Option<&'a str>,
-    /// The position after which everything is sent again.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    after: Option<Text<ChangeId>>,
-}
-
-impl<'a> ReplayedOut<'a> {
-    pub fn new(replayed: &'a Replayed) -> Self {
-        let none = Self { object: "replay", delivered: None, message: None, status: None, error: None, after: None };
-        match replayed {
-            Replayed::Sent { message, status, error } => Self {
-                delivered: Some(error.is_empty()),
-                message: Some(message),
-                status: Some(*status).filter(|status| *status > 0),
-                error: Some(error.as_str()).filter(|error| !error.is_empty()),
-                ..none
-            },
-            Replayed::Scheduled { after } => Self { after: Some(Text(*after)), ..none },
         }
     }
 }

@@ -8,8 +8,9 @@ use crate::bounds::{CHANGES_MAX, ENTRIES_MAX, SEARCH_CHARS_MAX, SUGGESTIONS_MAX}
 use crate::changes::KINDS;
 use crate::endpoint::{Key, Route};
 use crate::error::Code;
-use crate::json::{STATE_NAMES, TextForm};
+use crate::json::STATE_NAMES;
 use crate::route::list::SORTS;
+use crate::wire::TextForm;
 use boxoffice_ledger::ids::{
     BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PlanHash, SessionId, TicketId, UserId, VenueId, WebhookId,
 };

@@ -7,11 +7,11 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::time::Millis;
 
 use super::Outcome;
-use crate::backend::{Freshness, Measure, Trail};
+use crate::backend::{Freshness, Measure, NodeView, Trail};
 use crate::call::{self, Call};
 use crate::edge::Edge;
 use crate::error::{Code, HttpProblem};
-use crate::json::{self, AccountOut, AuditOut, ClaimBody, ClaimOut, DigestOut, HealthOut, KeySetOut, NodeOut, ReadyOut, SigningKeyOut};
+use crate::json::{self, AccountOut, AuditOut, ClaimBody, ClaimOut, HealthOut, KeySetOut, ReadyOut, SigningKeyOut};
 use crate::metrics::CONTENT_TYPE;
 use crate::route::user::{new_account, request_of};
 
@@ -75,14 +75,13 @@ pub async fn digest(edge: Arc<Edge>, call: Call) -> Outcome {
         None => None,
         Some(text) => Some(call::number(text).ok_or_else(|| HttpProblem::field("?index", "invalid", "must be a log index"))?),
     };
-    let (index, digest) = edge.backend.digest(group, index)?;
-    Ok(json::answer(StatusCode::OK, &DigestOut::new(group, index, digest)))
+    Ok(json::answer(StatusCode::OK, &edge.backend.digest(group, index)?))
 }
 
 /// `GET /status`
 pub async fn status(edge: Arc<Edge>, _call: Call) -> Outcome {
-    let node = edge.backend.status();
-    Ok(json::answer(StatusCode::OK, &NodeOut::new(&node, edge.limits.sockets_open())))
+    let node = NodeView { live_sockets: edge.limits.sockets_open(), ..edge.backend.status() };
+    Ok(json::answer(StatusCode::OK, &node))
 }
 
 /// `GET /metrics`: for operators, and for callers from a network in `metrics_readers`.

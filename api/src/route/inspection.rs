@@ -9,7 +9,7 @@ use crate::bounds::ENTRIES_MAX;
 use crate::call::{self, Call};
 use crate::edge::Edge;
 use crate::error::HttpProblem;
-use crate::json::{self, GroupCheckOut, LogOut};
+use crate::json;
 
 /// Default number of entries per page.
 const ENTRIES: usize = 100;
@@ -21,7 +21,7 @@ fn group(call: &Call) -> Result<u32, HttpProblem> {
 /// `GET /check/{group}`
 pub async fn check(edge: Arc<Edge>, call: Call) -> Outcome {
     let found = edge.backend.check_group(call.context(), group(&call)?).await?;
-    Ok(json::answer(StatusCode::OK, &GroupCheckOut::new(&found)))
+    Ok(json::answer(StatusCode::OK, &found))
 }
 
 /// `GET /log/{group}`
@@ -37,5 +37,5 @@ pub async fn log(edge: Arc<Edge>, call: Call) -> Outcome {
         Some(_) => return Err(HttpProblem::field("?limit", "out_of_range", format!("must be a number from 1 to {ENTRIES_MAX}"))),
     };
     let page = edge.backend.log_page(call.context(), group(&call)?, from, limit).await?;
-    Ok(json::answer(StatusCode::OK, &LogOut::new(&page)))
+    Ok(json::answer(StatusCode::OK, &page))
 }

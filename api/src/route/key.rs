@@ -16,7 +16,7 @@ use crate::call::Call;
 use crate::check::Check;
 use crate::edge::Edge;
 use crate::headers;
-use crate::json::{self, KeyBody, KeyOut};
+use crate::json::{self, KeyBody};
 
 /// `POST /key`
 pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
@@ -40,7 +40,7 @@ pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
     check.done()?;
     let new = NewKey { name, scopes: scopes.into_iter().collect::<Scopes>(), expires_at };
     let done = edge.backend.create_key(call.context(), call.user()?, call.write()?, new).await?;
-    let mut response = json::written(StatusCode::CREATED, &done, &KeyOut::made(&done.value));
+    let mut response = json::written(StatusCode::CREATED, &done, &done.value);
     headers::set_location(&mut response, "/key");
     Ok(response)
 }
@@ -48,7 +48,7 @@ pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
 /// `GET /key`
 pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
     let found = edge.backend.keys(call.fresh(Freshness::Linearizable), call.user()?.user).await?;
-    Ok(json::read(&found, &json::list(found.value.iter().map(KeyOut::listed).collect(), None)))
+    Ok(json::read(&found, &json::list(found.value.iter().collect(), None)))
 }
 
 /// `DELETE /key/{id}`

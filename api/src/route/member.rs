@@ -12,16 +12,13 @@ use crate::call::{self, Call};
 use crate::check::Check;
 use crate::edge::Edge;
 use crate::error::HttpProblem;
-use crate::json::{
-    self, ADDRESS_BYTES_MAX, InvitationOut, InviteBody, JoinBody, LeaderBody, LeaderOut, MemberOut, MembershipOut, TTL_DEFAULT_S,
-    TTL_MAX_S, TimeResetOut,
-};
+use crate::json::{self, ADDRESS_BYTES_MAX, InviteBody, JoinBody, LeaderBody, LeaderOut, TTL_DEFAULT_S, TTL_MAX_S, TimeResetOut};
 use crate::route::user::request_of;
 
 /// `GET /cluster/member`
 pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
     let found = edge.backend.members(call.fresh(Freshness::Local)).await?;
-    Ok(json::read(&found, &json::list(found.value.iter().map(MemberOut::new).collect(), None)))
+    Ok(json::read(&found, &json::list(found.value.iter().collect(), None)))
 }
 
 /// `POST /cluster/member`
@@ -44,7 +41,7 @@ pub async fn invite(edge: Arc<Edge>, call: Call) -> Outcome {
     check.done()?;
     let ttl = Millis(ttl_s * 1000);
     let done = edge.backend.invite_member(call.context(), call.user()?, call.write()?, peer, http, ttl).await?;
-    Ok(json::written(StatusCode::CREATED, &done, &InvitationOut::new(&done.value)))
+    Ok(json::written(StatusCode::CREATED, &done, &done.value))
 }
 
 /// Whether an address is printable ASCII without spaces, which every part of the cluster can parse.
@@ -57,7 +54,7 @@ pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
     let body: JoinBody = json::parse(&call.body)?;
     let request = request_of(&edge, &call, body.token.as_bytes())?;
     let done = edge.backend.join_cluster(call.context(), request, body.node, Level(body.level), &body.token).await?;
-    Ok(json::written(StatusCode::OK, &done, &MembershipOut::new(&done.value)))
+    Ok(json::written(StatusCode::OK, &done, &done.value))
 }
 
 /// `POST /cluster/member/{id}/drain`
@@ -72,7 +69,7 @@ pub async fn undrain(edge: Arc<Edge>, call: Call) -> Outcome {
 
 async fn change(edge: Arc<Edge>, call: Call, drain: bool) -> Outcome {
     let done = edge.backend.drain_member(call.context(), call.user()?, call.write()?, node(&call)?, drain).await?;
-    Ok(json::written(StatusCode::OK, &done, &MemberOut::new(&done.value)))
+    Ok(json::written(StatusCode::OK, &done, &done.value))
 }
 
 /// `DELETE /cluster/member/{id}`

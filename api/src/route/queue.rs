@@ -17,7 +17,7 @@ use crate::edge::Edge;
 use crate::error::{Code, HttpProblem};
 use crate::json::{
     self, PARTNER_NAME_BYTES_MAX, QueueCodeOut, QueueDrawOut, QueueEntryOut, QueueOut, QueuePassBody, QueuePassOut, QueuePlaceOut,
-    QueueProofOut, QueueSessionOut,
+    QueueSessionOut,
 };
 use crate::pass::{Pass, Subject, Work};
 use crate::route::user;
@@ -258,7 +258,7 @@ pub async fn proof(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
     let number = call::number(call.param("number")).ok_or_else(|| HttpProblem::not_found("number"))?;
     let proof = edge.backend.queue_proof(call.context(), event, number).await?;
-    let mut response = json::answer(StatusCode::OK, &QueueProofOut::new(number, proof));
+    let mut response = json::answer(StatusCode::OK, &proof);
     cacheable(&mut response);
     Ok(response)
 }

@@ -13,7 +13,7 @@ use crate::bounds::REFUND_TICKETS_MAX;
 use crate::call::Call;
 use crate::check::Check;
 use crate::edge::Edge;
-use crate::json::{self, CancelBody, RefundBody, RefundOut, SaleStatusOut, TicketRefundBody};
+use crate::json::{self, CancelBody, RefundBody, TicketRefundBody};
 
 /// `POST /order/{id}/refund`
 pub async fn of_order(edge: Arc<Edge>, call: Call) -> Outcome {
@@ -64,12 +64,12 @@ pub async fn of_ticket(edge: Arc<Edge>, call: Call) -> Outcome {
 
 async fn ask(edge: &Edge, call: &Call, order: OrderId, input: RefundInput) -> Outcome {
     let done = edge.backend.refund(call.context(), call.user()?, call.write()?, order, input).await?;
-    Ok(json::written(StatusCode::CREATED, &done, &RefundOut::new(&done.value)))
+    Ok(json::written(StatusCode::CREATED, &done, &done.value))
 }
 
 /// `GET /event/{id}/sale`
 pub async fn sale(edge: Arc<Edge>, call: Call) -> Outcome {
     let event: EventId = call.id("id", "event")?;
     let found = edge.backend.sale_status(call.fresh(Freshness::Local), call.user()?, event).await?;
-    Ok(json::read(&found, &SaleStatusOut::new(event, &found.value)))
+    Ok(json::read(&found, &found.value))
 }

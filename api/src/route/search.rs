@@ -11,7 +11,7 @@ use crate::call::{Call, number};
 use crate::check::written_day;
 use crate::edge::Edge;
 use crate::error::HttpProblem;
-use crate::json::{self, SearchOut, SuggestionOut};
+use crate::json::{self, SearchOut};
 
 /// One calendar day, as the distance between two values of [`Bound::Day`].
 const DAY: Millis = Millis::from_mins(24 * 60);
@@ -42,7 +42,7 @@ pub async fn suggest(edge: Arc<Edge>, call: Call) -> Outcome {
         Some(_) => return Err(HttpProblem::field("?limit", "out_of_range", format!("must be a number from 1 to {SUGGESTIONS_MAX}"))),
     };
     let found = edge.backend.suggest(call.fresh(Freshness::Local), typed, limit).await?;
-    let list = json::list(found.value.iter().map(SuggestionOut::new).collect(), None);
+    let list = json::list(found.value.iter().collect(), None);
     let mut response = json::read(&found, &list);
     cacheable(&mut response);
     Ok(response)

@@ -35,20 +35,11 @@ pub struct MapOut<'a> {
     sale_round: Option<Text<SaleRound>>,
     seats: u32,
     states: String,
-    counts: Vec<CountOut<'a>>,
+    counts: &'a [SectionCount],
     prices: Vec<LevelOut<'a>>,
     /// Seats as objects, when the query asks for them.
     #[serde(skip_serializing_if = "Option::is_none")]
     list: Option<ListOut<SeatOut<'a>>>,
-}
-
-#[derive(Serialize, JsonSchema)]
-struct CountOut<'a> {
-    section: &'a str,
-    available: u32,
-    held: u32,
-    sold: u32,
-    capacity: u32,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -120,17 +111,10 @@ fn out<'a>(map: &'a SeatMap, layout: &Layout, list: Option<ListOut<SeatOut<'a>>>
         sale_round: map.round.map(Text),
         seats: layout.seat_count(),
         states: BASE64.encode(&map.states),
-        counts: counts(map),
+        counts: &map.counts,
         prices: prices(map),
         list,
     }
-}
-
-fn counts(map: &SeatMap) -> Vec<CountOut<'_>> {
-    fn line(count: &SectionCount) -> CountOut<'_> {
-        CountOut { section: &count.name, available: count.available, held: count.held, sold: count.sold, capacity: count.capacity }
-    }
-    map.counts.iter().map(line).collect()
 }
 
 fn prices(map: &SeatMap) -> Vec<LevelOut<'_>> {

@@ -15,7 +15,7 @@ use crate::call::{self, Call};
 use crate::check::email;
 use crate::edge::Edge;
 use crate::error::{Code, HttpProblem};
-use crate::json::{self, LoginBody, RefreshBody, SessionEntryOut, SessionOut};
+use crate::json::{self, LoginBody, RefreshBody, SessionOut};
 use crate::refusal::bad_credentials;
 use crate::{headers, password};
 
@@ -52,9 +52,7 @@ pub async fn refresh(edge: Arc<Edge>, call: Call) -> Outcome {
 /// `GET /session`
 pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
     let found = edge.backend.sessions(call.fresh(Freshness::Linearizable), call.user()?.user).await?;
-    let current = call.grant.and_then(|grant| grant.session);
-    let data = found.value.iter().map(|session| SessionEntryOut::new(session, current)).collect();
-    Ok(json::read(&found, &json::list(data, None)))
+    Ok(json::read(&found, &json::list(found.value.iter().collect(), None)))
 }
 
 /// `DELETE /session/{id}`

@@ -15,7 +15,7 @@ use crate::check::Check;
 use crate::edge::Edge;
 use crate::error::HttpProblem;
 use crate::headers;
-use crate::json::{self, DeliveryOut, ReplayBody, ReplayedOut, WebhookBody, WebhookOut, WebhookPatchBody};
+use crate::json::{self, DeliveryOut, ReplayBody, WebhookBody, WebhookOut, WebhookPatchBody};
 
 /// `POST /webhook`
 pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
@@ -94,7 +94,7 @@ pub async fn rotate(edge: Arc<Edge>, call: Call) -> Outcome {
 /// `POST /webhook/{id}/test`
 pub async fn test(edge: Arc<Edge>, call: Call) -> Outcome {
     let sent = edge.backend.test_webhook(call.context(), call.user()?, id(&call)?).await?;
-    Ok(json::answer(StatusCode::OK, &ReplayedOut::new(&sent)))
+    Ok(json::answer(StatusCode::OK, &sent))
 }
 
 /// `POST /webhook/{id}/replay`
@@ -110,7 +110,7 @@ pub async fn replay(edge: Arc<Edge>, call: Call) -> Outcome {
         _ => return Err(HttpProblem::field("/after", "invalid", "either after or change is required, but not both")),
     };
     let done = edge.backend.replay_webhook(call.context(), call.user()?, call.write()?, id, replay).await?;
-    Ok(json::answer(StatusCode::OK, &ReplayedOut::new(&done)))
+    Ok(json::answer(StatusCode::OK, &done))
 }
 
 /// `GET /webhook/{id}/delivery`

@@ -33,6 +33,7 @@ use parking_lot::Mutex;
 
 use crate::backend::*;
 use crate::live::Hub;
+use crate::wire::{Named, Rfc3339, Text};
 
 /// The group of all objects.
 pub const GROUP: u32 = 3;
@@ -337,13 +338,21 @@ impl Fake {
 
 /// A captured payment attempt.
 fn captured() -> AttemptView {
-    let (begun_at, decided_at) = (Timestamp(1_000_000), Some(Timestamp(1_750_000)));
-    AttemptView { attempt: AttemptId(7), state: AttemptState::Captured, begun_at, decided_at, code: None }
+    let (begun_at, decided_at) = (Rfc3339(Timestamp(1_000_000)), Some(Rfc3339(Timestamp(1_750_000))));
+    AttemptView {
+        id: Text(AttemptId(7)),
+        state: Named(AttemptState::Captured),
+        begun_at,
+        decided_at,
+        pinned_ms: Some(750),
+        decline_code: None,
+    }
 }
 
 /// The status of the only node.
 fn node_view() -> NodeView {
-    let group = GroupView { group: GROUP, kind: "events", role: "leader", leader: Some(1), term: 2, applied: 100, last: 100, ahead_ms: 0 };
+    let (kind, role) = ("events".into(), "leader".into());
+    let group = GroupView { group: GROUP, kind, role, leader: Some(1), term: 2, applied: 100, last: 100, ahead_ms: 0 };
     let (log_fsyncs, log_bytes, cpu_us, memory_bytes) = (5, 6, 7, 9);
     NodeView {
         node: 1,
@@ -354,9 +363,10 @@ fn node_view() -> NodeView {
         cpu_us,
         memory_bytes,
         search_index: Some(8),
-        version: "0.0.0",
-        level: 1,
-        level_supported: 1,
+        live_sockets: 0,
+        version: "0.0.0".into(),
+        feature_level: 1,
+        feature_level_supported: 1,
         writable: true,
         expelled: None,
     }

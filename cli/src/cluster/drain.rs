@@ -42,7 +42,7 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
     let (client, node) = (args.connection.client()?, args.node);
     let now = member(&client, node).await?;
     let (wanted, verb) = if args.undo { ("active", "undrain") } else { ("draining", "drain") };
-    if now.state != wanted {
+    if now.state.0.into_str() != wanted {
         let what = format!("{verb} n{node}, which leads {} groups and votes in {}", now.leads, now.votes);
         if !args.consent.given(&what)? {
             return Ok(ExitCode::SUCCESS);

@@ -4,7 +4,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
-use boxoffice_api::client::{Client, Membership};
+use boxoffice_api::backend::Joined;
+use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::level::Level;
@@ -94,7 +95,7 @@ fn token(args: &JoinArgs) -> anyhow::Result<String> {
 }
 
 /// Writes the address book with the other members into the data directory.
-fn prepare(config: &Config, joined: &Membership) -> anyhow::Result<()> {
+fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
     let own = (&config.cluster, config.node.0);
     ensure!(
         (&ClusterId(joined.cluster.clone()), joined.node) == own,

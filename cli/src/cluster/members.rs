@@ -17,8 +17,8 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
         .await?
         .into_iter()
         .map(|member| {
-            let since = member.expires_at.map_or(member.since, |end| format!("until {end}"));
-            vec![member.node.to_string(), member.state, member.peer, member.http, since]
+            let since = member.expires_at.map_or(member.since.to_string(), |end| format!("until {end}"));
+            vec![member.node.to_string(), member.state.0.into_str().into(), member.peer, member.http, since]
         })
         .collect();
     print!("{}", table(&["node", "state", "peer", "http", "since"], &rows));

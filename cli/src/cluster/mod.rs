@@ -15,7 +15,8 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
-use boxoffice_api::client::{Client, Member};
+use boxoffice_api::backend::MemberView;
+use boxoffice_api::client::Client;
 use clap::{Args, Subcommand};
 
 use super::connection::Connection;
@@ -103,13 +104,13 @@ pub fn run(command: ClusterCommand) -> anyhow::Result<ExitCode> {
 }
 
 /// The member with this number.
-async fn member(client: &Client, node: u64) -> anyhow::Result<Member> {
+async fn member(client: &Client, node: u64) -> anyhow::Result<MemberView> {
     let members = client.members().await?;
     members.into_iter().find(|member| member.node == node).with_context(|| format!("there is no node {node}"))
 }
 
 /// Waits until `is_settled` is true for a node. Prints the number of its groups to stderr whenever it changes.
-async fn settle(client: &Client, node: u64, timeout: Duration, is_settled: impl Fn(&Member) -> bool) -> anyhow::Result<Member> {
+async fn settle(client: &Client, node: u64, timeout: Duration, is_settled: impl Fn(&MemberView) -> bool) -> anyhow::Result<MemberView> {
     let (begun, mut told) = (Instant::now(), String::new());
     loop {
         let now = member(client, node).await?;

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use boxoffice_api::client::{Client, Member};
+use boxoffice_api::backend::MemberView;
+use boxoffice_api::client::Client;
+use boxoffice_ledger::members::MemberState;
 use clap::Args;
 use serde_json::json;
 
@@ -40,7 +42,7 @@ pub struct RemoveArgs {
 pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     let (client, node) = (args.connection.client()?, args.node);
     let now = member(&client, node).await?;
-    if now.state != "removed" {
+    if now.state.0 != MemberState::Removed {
         let health = if now.reachable { "reachable" } else { "unreachable" };
         let what = format!("permanently remove n{node} ({}, {health}); its number and its data cannot be used again", now.peer);
         if !args.consent.given(&what)? {
@@ -60,9 +62,10 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// A client for all nodes but the removed one.
-async fn without(args: &RemoveArgs, client: &Client, gone: &Member) -> anyhow::Result<Client> {
+async fn without(args: &RemoveArgs, client: &Client, gone: &MemberView) -> anyhow::Result<Client> {
     let members = client.members().await?;
-    let others = members.iter().filter(|member| ["active", "draining"].contains(&member.state.as_str())).map(|member| &member.http);
+    let others =
+        members.iter().filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining)).map(|member| &member.http);
     let is_gone = |url: &String| url.trim_end_matches('/') == gone.http.trim_end_matches('/');
     let target = args.connection.target()?;
     let mut urls: Vec<String> = target.endpoints.iter().chain(others).filter(|url| !is_gone(url)).cloned().collect();

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use boxoffice_api::client::{Client, Member};
+use boxoffice_api::backend::MemberView;
+use boxoffice_api::client::Client;
+use boxoffice_ledger::members::MemberState;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
@@ -21,7 +23,8 @@ const TIMEOUT: Duration = Duration::from_secs(3);
 pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let token = args.connection.target()?.token;
     let members = args.connection.client()?.members().await?;
-    let members: Vec<Member> = members.into_iter().filter(|member| !["removed", "invited"].contains(&member.state.as_str())).collect();
+    let members: Vec<MemberView> =
+        members.into_iter().filter(|member| !matches!(member.state.0, MemberState::Removed | MemberState::Invited)).collect();
     let asked = members.iter().map(|member| ask(&member.http, token.clone()));
     let answers: Vec<Option<Value>> = futures::future::join_all(asked).await;
     // Every node has the backup status, because it is replicated. The command works without it, too.
@@ -79,7 +82,7 @@ fn groups<'a>(answer: &'a Value, field: &'a str) -> impl Iterator<Item = (u64, u
     groups.filter_map(move |group| Some((group["group"].as_u64()?, group[field].as_u64()?)))
 }
 
-fn line(member: &Member, answer: Option<&Value>, newest: &BTreeMap<u64, u64>) -> Value {
+fn line(member: &MemberView, answer: Option<&Value>, newest: &BTreeMap<u64, u64>) -> Value {
     let mut line =
         json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "answers": answer.is_some()});
     let Some(answer) = answer else { return line };
@@ -123,12 +126,14 @@ fn row(line: &Value) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use boxoffice_api::wire::{Named, Rfc3339};
+
     use super::*;
 
-    fn node(node: u64) -> Member {
+    fn node(node: u64) -> MemberView {
         let (peer, http) = (format!("box{node}:7580"), format!("http://box{node}:7480"));
-        let (state, since) = ("active".to_owned(), "2031-01-01T00:00:00Z".to_owned());
-        Member { node, peer, http, state, since, expires_at: None, reachable: true, leads: 0, votes: 0, learns: 0, note: None }
+        let (state, since) = (Named(MemberState::Active), Rfc3339::parse("2031-01-01T00:00:00Z").expect("a time"));
+        MemberView { node, peer, http, state, since, expires_at: None, reachable: true, leads: 0, votes: 0, learns: 0, note: None }
     }
 
     #[test]

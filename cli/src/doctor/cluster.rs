@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use boxoffice_api::client::{Client, ClientError};
+use boxoffice_ledger::members::MemberState;
 use futures::future::join_all;
 use serde_json::Value;
 use tokio::time::timeout;
@@ -46,7 +47,7 @@ pub async fn look(connection: &Connection, payments_max: Option<u32>) -> anyhow:
         Ok(Err(error)) => return Ok(vec![unreachable("the cluster", &error.to_string())]),
         Err(_) => return Ok(vec![unreachable("the cluster", "no response in time")]),
     };
-    let members = members.into_iter().filter(|member| member.state == "active");
+    let members = members.into_iter().filter(|member| member.state.0 == MemberState::Active);
     let asked = members.map(async |member| {
         let name = format!("n{}", member.node);
         match Client::new(vec![member.http.clone()], target.token.clone()) {

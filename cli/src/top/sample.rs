@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use boxoffice_api::client::{Client, ClientError, Node};
+use boxoffice_api::backend::NodeView;
+use boxoffice_api::client::{Client, ClientError};
 
 pub struct Sample {
     /// When the node was asked.
     pub at: Instant,
-    pub node: Node,
+    pub node: NodeView,
     /// Values by name and labels, without the prefix `boxoffice_`.
     metrics: BTreeMap<String, f64>,
 }

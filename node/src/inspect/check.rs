@@ -17,7 +17,6 @@ use boxoffice_ledger::orders::order_of;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::tickets::TicketRecord;
-use boxoffice_ledger::time::Timestamp;
 
 use super::machines::Machines;
 
@@ -173,14 +172,8 @@ pub enum Cut {
 pub fn all(machines: &Machines, counts: GroupCounts, node: u64, cut: Cut) -> Vec<GroupCheck> {
     let seats = |event: EventId| machines.events.get(&counts.of_event_slot(event.slot().number())).map(|stood| &stood.machine);
     let accounts = |user: UserId| machines.users.get(&counts.of_user_slot(user.slot().number())).map(|stood| &stood.machine);
-    let one = |group: GroupId, index: u64, at: Timestamp, digest: u128, findings: Vec<Finding>| GroupCheck {
-        node,
-        group: group.0,
-        kind: kind_name(counts.kind(group)),
-        index,
-        at,
-        digest,
-        findings,
+    let one = |group: GroupId, index, at, digest, findings| {
+        GroupCheck::new(node, group.0, kind_name(counts.kind(group)), index, at, digest, findings)
     };
     let whole = |finding: &dyn Fn() -> Finding| (cut == Cut::Whole).then(finding);
     let stood = &machines.catalog;

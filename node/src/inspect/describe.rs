@@ -3,7 +3,8 @@
 
 use std::fmt::{self, Write as _};
 
-use boxoffice_api::backend::{CommandView, EntryContent, EntryView};
+use boxoffice_api::backend::{About, CommandView, EntryView};
+use boxoffice_api::wire::Rfc3339;
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -17,19 +18,20 @@ use boxoffice_raft::entries::{Content, LogEntry};
 use bytes::Bytes;
 
 /// Names and values.
-type About = Vec<(&'static str, String)>;
+type Pairs = Vec<(&'static str, String)>;
 
 /// Describes an entry of a group of this kind.
 pub fn entry(kind: GroupKind, entry: LogEntry) -> EntryView {
     let LogEntry { index, term, node, content } = entry;
-    let content = match content {
-        Content::Blank => EntryContent::Blank,
-        Content::Membership { voters, nodes } => EntryContent::Membership(voters, nodes),
+    let blank = EntryView { index, term, leader: node, kind: "blank", ..EntryView::default() };
+    match content {
+        Content::Blank => blank,
+        Content::Membership { voters, nodes } => EntryView { kind: "membership", voters: Some(voters), nodes: Some(nodes), ..blank },
         Content::Batch { stamp, commands } => {
-            EntryContent::Batch(Timestamp(stamp.at_us), commands.iter().map(|bytes| command(kind, bytes)).collect())
+            let commands = Some(commands.iter().map(|bytes| command(kind, bytes)).collect());
+            EntryView { kind: "batch", at: Some(Rfc3339(Timestamp(stamp.at_us))), commands, ..blank }
         }
-    };
-    EntryView { index, term, leader: node, content }
+    }
 }
 
 fn command(kind: GroupKind, bytes: &Bytes) -> CommandView {
@@ -38,7 +40,7 @@ fn command(kind: GroupKind, bytes: &Bytes) -> CommandView {
         GroupKind::Events => SeatLedger::decode_command(bytes).map(|command| of_seats(&command)),
         GroupKind::Users => AccountLedger::decode_command(bytes).map(|command| of_accounts(&command)),
     };
-    decoded.unwrap_or_else(|error| CommandView { name: "unreadable".into(), about: vec![("reason", error.to_string())] })
+    decoded.unwrap_or_else(|error| view("unreadable".into(), vec![("reason", error.to_string())]))
 }
 
 fn of_catalog(command: &CatalogCommand) -> CommandView {
@@ -60,7 +62,7 @@ fn of_catalog(command: &CatalogCommand) -> CommandView {
     named(command, about)
 }
 
-fn of_webhook(command: &WebhookCommand) -> About {
+fn of_webhook(command: &WebhookCommand) -> Pairs {
     let webhook = match command {
         WebhookCommand::Put { webhook, .. } => webhook.id,
         WebhookCommand::Rotate { webhook, .. }
@@ -118,7 +120,7 @@ fn of_seats(command: &SeatCommand) -> CommandView {
     named(command, about)
 }
 
-fn of_money(command: &MoneyCommand) -> About {
+fn of_money(command: &MoneyCommand) -> Pairs {
     let (event, mut about) = match command {
         MoneyCommand::Note { event, order, attempt, .. }
         | MoneyCommand::GiveUp { event, order, attempt }
@@ -139,7 +141,7 @@ fn of_money(command: &MoneyCommand) -> About {
     about
 }
 
-fn of_queue(command: &QueueCommand) -> About {
+fn of_queue(command: &QueueCommand) -> Pairs {
     let mut about = vec![("event", command.event().to_string())];
     match command {
         QueueCommand::Join { people, .. } => about.push(("people", people.len().to_string())),
@@ -152,7 +154,7 @@ fn of_queue(command: &QueueCommand) -> About {
     about
 }
 
-fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> About {
+fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pairs {
     let mut about = vec![("event", event.to_string())];
     match action {
         TicketAction::SetGate { gate, .. } => about.push(("gate", gate.clone())),
@@ -215,16 +217,20 @@ fn joined(ids: &[impl fmt::Display]) -> String {
 /// Describes an audited command, with its caller.
 fn asked<C>(audited: &Audited<C>, of: impl Fn(&C) -> CommandView) -> CommandView {
     let mut view = of(&audited.command);
-    view.about.push(("asked_by", audited.actor.to_string()));
+    view.about.push(About { name: "asked_by", value: audited.actor.to_string() });
     view
 }
 
-fn named(command: &impl fmt::Debug, about: About) -> CommandView {
-    CommandView { name: variant(command), about }
+fn named(command: &impl fmt::Debug, about: Pairs) -> CommandView {
+    view(variant(command), about)
 }
 
-fn nested(kind: &str, command: &impl fmt::Debug, about: About) -> CommandView {
-    CommandView { name: format!("{kind}_{}", variant(command)), about }
+fn nested(kind: &str, command: &impl fmt::Debug, about: Pairs) -> CommandView {
+    view(format!("{kind}_{}", variant(command)), about)
+}
+
+fn view(name: String, about: Pairs) -> CommandView {
+    CommandView { name, about: about.into_iter().map(|(name, value)| About { name, value }).collect() }
 }
 
 /// The name of an enum's variant in snake case. Only the first word of the `Debug` output is used, and none of its values.
@@ -260,7 +266,7 @@ mod tests {
     const REQUEST: Request = Request { id: RequestId(1), fingerprint: 2 };
 
     fn text(view: &CommandView) -> String {
-        let about: Vec<String> = view.about.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        let about: Vec<String> = view.about.iter().map(|About { name, value }| format!("{name}={value}")).collect();
         format!("{} {}", view.name, about.join(" ")).trim_end().to_owned()
     }
 
@@ -291,7 +297,7 @@ mod tests {
         };
         let asked = SeatCommand::Audited(asked);
         assert_eq!(of_seats(&asked).name, "refund_next");
-        assert_eq!(of_seats(&asked).about.last(), Some(&("asked_by", user.to_string())));
+        assert_eq!(of_seats(&asked).about.last(), Some(&About { name: "asked_by", value: user.to_string() }));
         assert_eq!(view::<SeatLedger>(GroupKind::Events, &SeatCommand::Pulse), "pulse");
         assert_eq!(view::<CatalogLedger>(GroupKind::Catalog, &CatalogCommand::Provisioned { event }), format!("provisioned event={event}"));
         assert!(text(&super::command(GroupKind::Users, &Bytes::from_static(b"?"))).starts_with("unreadable reason="));

@@ -6,8 +6,9 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, BackupRun, BackupStatus, BackupView, Backups, Caller, Context, Failure, Measure, Read, Sample, Written,
+    Answer, BackupStatus, BackupView, Backups, Caller, Context, Failure, Measure, Read, RecoveryView, Sample, Written,
 };
+use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::backups::BackupCommand;
@@ -77,22 +78,23 @@ impl Backups for Service {
             self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
         let (config, now) = (&self.backups.config, self.backups.standing.now());
         let every_us = u64::from(config.every_hours) * 3_600_000_000;
+        let last_at = backup_status.last.as_ref().map(|last| last.began_at);
         let value = BackupStatus {
             enabled: config.enabled,
             target: self.backups.target(),
-            is_own_disk: self.backups.is_own_disk(),
-            is_encrypted: config.key_file.is_some(),
+            on_own_disk: self.backups.is_own_disk(),
+            encrypted: config.key_file.is_some(),
             every_hours: config.every_hours,
             ship_seconds: config.ship_seconds,
             keep: config.keep,
-            next_at: backup_status.last.as_ref().filter(|_| config.enabled).map(|last| Timestamp(last.began_at.0.saturating_add(every_us))),
-            asked: backup_status.asked,
+            next_at: last_at.filter(|_| config.enabled).map(|at| Rfc3339(Timestamp(at.0.saturating_add(every_us)))),
+            asked: backup_status.asked.map(Text),
             running: now.running.map(run_of),
-            last: backup_status.last,
-            failed: backup_status.failed,
-            shipped_until: now.chain.map(|_| Timestamp(now.until_us)),
+            last: backup_status.last.map(BackupView::ended),
+            failed: backup_status.failed.map(BackupView::ended),
+            shipped_until: now.chain.map(|_| Rfc3339(Timestamp(now.until_us))),
             failure: now.failure,
-            recovery: backup_status.recovery,
+            recovery: backup_status.recovery.map(RecoveryView::new),
         };
         Ok(Read { value, revision, age_ms })
     }
@@ -101,9 +103,9 @@ impl Backups for Service {
         let Read { value: backup_status, revision, age_ms } =
             self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
         let running = self.backups.standing.now().running.filter(|running| running.backup == backup).map(run_of);
-        let ended = || backup_status.last.into_iter().chain(backup_status.failed).find(|note| note.backup == backup).map(BackupView::Ended);
-        let was_asked = || backup_status.asked.filter(|id| *id == backup).map(BackupView::Asked);
-        let value = running.map(BackupView::Running).or_else(was_asked).or_else(ended).ok_or(Failure::NotFound("backup"))?;
+        let ended = || backup_status.last.into_iter().chain(backup_status.failed).find(|note| note.backup == backup).map(BackupView::ended);
+        let was_asked = || backup_status.asked.filter(|id| *id == backup).map(BackupView::asked);
+        let value = running.or_else(was_asked).or_else(ended).ok_or(Failure::NotFound("backup"))?;
         Ok(Read { value, revision, age_ms })
     }
 }
@@ -113,9 +115,8 @@ pub fn fresh_id(now_ms: u64) -> BackupId {
     BackupId::new(now_ms, Slot::new(0), new_id::entropy())
 }
 
-fn run_of(running: Running) -> BackupRun {
-    let Running { backup, groups_done, groups, bytes } = running;
-    BackupRun { backup, groups_done, groups, bytes }
+fn run_of(running: Running) -> BackupView {
+    BackupView::running(running.backup, running.groups_done, running.groups, running.bytes)
 }
 
 impl Service {

@@ -221,7 +221,7 @@ impl Service {
         let counts = names
             .zip(counts)
             .map(|(name, count)| SectionCount {
-                name: name.clone(),
+                section: name.clone(),
                 available: count.available,
                 held: count.held,
                 sold: count.sold,

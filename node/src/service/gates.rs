@@ -8,6 +8,7 @@ use boxoffice_api::backend::{
     Answer, Caller, Context, EventTicket, Failure, GateInput, GateView, Gates, OfflineScan, Page, Read, Revision, ScanInput, ScanReport,
     ScanView, TicketKey, Uploaded, Written,
 };
+use boxoffice_api::wire::{Named, Text};
 use boxoffice_ledger::command::{Event, SeatCommand};
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::outcome::SeatOutcome;
@@ -89,7 +90,7 @@ impl Gates for Service {
                 let newer = last.is_none_or(|(revision, _)| revision.index < done.revision.index);
                 let revision = if newer { done.revision } else { last.map_or(done.revision, |(revision, _)| revision) };
                 last = Some((revision, last.is_none_or(|(_, replayed)| replayed) && done.replayed));
-                uploaded.push(Uploaded { ticket: scanned.ticket, conflict: scanned.conflict });
+                uploaded.push(Uploaded { ticket: scanned.ticket.map(Text), conflict: scanned.conflict.map(Named) });
             }
         }
         let (revision, replayed) = last.ok_or(Failure::Unknown)?;

@@ -106,7 +106,7 @@ impl Identity for Service {
         self.change_email(cx, caller, token).await
     }
 
-    async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<MadeKey>> {
+    async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<KeyView>> {
         self.create_key(cx, caller, request, new).await
     }
 

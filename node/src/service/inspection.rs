@@ -35,7 +35,7 @@ impl Inspection for Service {
             GroupKind::Events => self.check_seats(cx, group).await?,
             GroupKind::Users => self.check_accounts(cx, group).await?,
         };
-        Ok(GroupCheck { node: self.node.0, group: group.0, kind: kind.into_str(), index, at, digest, findings })
+        Ok(GroupCheck::new(self.node.0, group.0, kind.into_str(), index, at, digest, findings))
     }
 
     async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> Answer<LogPage> {
@@ -44,7 +44,7 @@ impl Inspection for Service {
         let read = move || {
             let (first, applied) = (handle.first_index(), handle.applied());
             let entries = handle.entries(from, limit)?.into_iter().map(|entry| describe::entry(kind, entry));
-            Ok::<_, boxoffice_raft::entries::EntriesError>(LogPage { first, applied, entries: entries.collect() })
+            Ok::<_, boxoffice_raft::entries::EntriesError>(LogPage::new(first, applied, entries.collect()))
         };
         let page = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(AGAIN_MS))?;
         page.map_err(|error| {

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision, Written,
+    Address, Answer, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision, Written,
 };
+use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -47,7 +48,7 @@ impl Membership for Service {
         let invitation = self.catalog.read().members().get(node).and_then(|member| member.invitation.clone());
         // When the request is repeated after the node has joined, the invitation no longer exists.
         let expires_at = invitation.map_or(Timestamp(0), |invitation| invitation.expires_at);
-        Ok(applied.written(Invited { node, token, expires_at }))
+        Ok(applied.written(Invited { node, token, expires_at: Rfc3339(expires_at) }))
     }
 
     async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> Answer<Written<Joined>> {
@@ -69,11 +70,12 @@ impl Membership for Service {
         Ok(applied.written(Joined {
             cluster: self.cluster.0.clone(),
             node,
-            groups: (self.counts.events, self.counts.users),
+            event_groups: self.counts.events,
+            user_groups: self.counts.users,
             revision: book.revision,
-            members: book.members.into_iter().map(|(member, address)| (member.0, address)).collect(),
+            members: book.members.into_iter().map(|(member, peer)| Address { node: member.0, peer }).collect(),
             removed: book.removed.into_iter().map(|member| member.0).collect(),
-            level: Level(book.level),
+            level: book.level,
         }))
     }
 
@@ -143,9 +145,9 @@ impl Service {
             node: member.node,
             peer: member.peer.clone(),
             http: member.http.clone(),
-            state: member.state,
-            since: member.since,
-            expires_at: member.invitation.as_ref().map(|invitation| invitation.expires_at),
+            state: wire::Named(member.state),
+            since: Rfc3339(member.since),
+            expires_at: member.invitation.as_ref().map(|invitation| Rfc3339(invitation.expires_at)),
             reachable: node == self.node || status.reachable.contains(&node),
             leads: count(&|group| group.leader == Some(node) && group.role != GroupRole::Stopped),
             votes,

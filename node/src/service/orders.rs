@@ -3,11 +3,12 @@
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     Answer, AttemptView, Caller, Context, DisputeView, Failure, OrderView, Orders, Progress, Read, RefundCounts, RefundInput, RefundView,
-    SaleStage, SaleStatus, Written,
+    SaleStage, SaleStatus, SaleView, Written,
 };
+use boxoffice_api::wire::{Named, Rfc3339, Text, money};
 use boxoffice_ledger::command::{Event, MoneyCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
-use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::orders::{Attempt, Order, Refund};
 use boxoffice_ledger::outcome::SeatOutcome;
@@ -76,7 +77,8 @@ impl Orders for Service {
             let progress = ledger.event(event)?.refund_progress();
             let counts = RefundCounts { orders: progress.orders, done: progress.done, pending: progress.pending, failed: progress.failed };
             let refunds = (sale.stage == SaleStage::Cancelled).then_some(counts);
-            Some(SaleStatus { sale, refunds })
+            let SaleView { available, held, sold, capacity, .. } = sale;
+            Some(SaleStatus { event: Text(event), state: Named(sale.stage), available, held, sold, capacity, refunds })
         };
         self.find(cx, seats, look).await?.ok_or(Failure::NotFound("event"))
     }
@@ -133,42 +135,42 @@ impl Service {
 
 /// The state of an order's payment; `None` for free orders, and before the first attempt.
 pub(super) fn progress(order: &Order) -> Option<Progress> {
-    order.attempts.last().map(|last| Progress {
-        state: last.state,
-        next_action: last.action.as_deref().map(ToOwned::to_owned),
-        code: matches!(last.state, AttemptState::Failed | AttemptState::CaptureFailed).then(|| last.code.to_string()),
-    })
+    let last = order.attempts.last()?;
+    let code = matches!(last.state, AttemptState::Failed | AttemptState::CaptureFailed).then(|| last.code.to_string());
+    Some(Progress::new(last.state, last.action.as_deref().map(ToOwned::to_owned), code))
 }
 
 fn attempt_view(attempt: &Attempt) -> AttemptView {
+    let decided_at = Some(attempt.decided_at).filter(|at| at.0 != 0);
     AttemptView {
-        attempt: attempt.id,
-        state: attempt.state,
-        begun_at: attempt.begun_at,
-        decided_at: Some(attempt.decided_at).filter(|at| at.0 != 0),
-        code: Some(attempt.code.to_string()).filter(|code| !code.is_empty()),
+        id: Text(attempt.id),
+        state: Named(attempt.state),
+        begun_at: Rfc3339(attempt.begun_at),
+        decided_at: decided_at.map(Rfc3339),
+        pinned_ms: decided_at.map(|at| at.as_millis().saturating_sub(attempt.begun_at.as_millis())),
+        decline_code: Some(attempt.code.to_string()).filter(|code| !code.is_empty()),
     }
 }
 
 fn refund_view(order: OrderId, refund: &Refund, currency: Currency) -> RefundView {
     RefundView {
-        refund: refund.id,
-        order,
-        amount: Money { amount: refund.amount, currency },
-        tickets: refund.tickets.iter().map(|&ordinal| TicketId::of_order(order, ordinal)).collect(),
+        id: Text(refund.id),
+        order: Text(order),
+        amount: money(refund.amount, currency),
+        tickets: refund.tickets.iter().map(|&ordinal| Text(TicketId::of_order(order, ordinal))).collect(),
         reason: refund.reason.to_string(),
-        state: refund.state,
-        requested_at: refund.requested_at,
-        code: (!refund.code.is_empty()).then(|| refund.code.to_string()),
+        state: Named(refund.state),
+        requested_at: Rfc3339(refund.requested_at),
+        failure_code: (!refund.code.is_empty()).then(|| refund.code.to_string()),
     }
 }
 
 fn disputes(order: &Order, currency: Currency) -> Vec<DisputeView> {
     let view = |dispute: &boxoffice_ledger::orders::Dispute| DisputeView {
         id: dispute.id.to_string(),
-        state: dispute.state,
-        amount: Money { amount: dispute.amount, currency },
-        opened_at: dispute.opened_at,
+        state: Named(dispute.state),
+        amount: money(dispute.amount, currency),
+        opened_at: Rfc3339(dispute.opened_at),
     };
     order.disputes.iter().map(view).collect()
 }

@@ -40,7 +40,7 @@ impl ActivePayment {
     }
 
     fn pending(&self, state: AttemptState, next_action: Option<String>, revision: Revision) -> Written<Payment> {
-        let payment = Some(Progress { state, next_action, code: None });
+        let payment = Some(Progress::new(state, next_action, None));
         self.written(Payment::Pending(HoldView { hold: self.info.clone(), payment }), revision)
     }
 }
@@ -235,7 +235,7 @@ impl Service {
                 self.authorize(begun, method).await
             }
             AttemptState::Unknown | AttemptState::RequiresAction | AttemptState::Cancelling => {
-                let action = progress(&order).and_then(|progress| progress.next_action);
+                let action = progress(&order).and_then(|progress| progress.next_action).map(|action| action.url);
                 Ok(begun.pending(found.state, action, revision))
             }
         }

@@ -11,6 +11,7 @@ use boxoffice_api::backend::{
     Answer, Caller, Context, DrawView, Failure, Freshness, Joining, Measure, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues,
     Read, Revision, SaleRound, SaleStage, Sample, Written,
 };
+use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, Request, UserId};
@@ -148,7 +149,7 @@ impl Queues for Service {
             return Err(Failure::NotFound("number"));
         }
         let (person, path) = self.read_for_client(cx, move |lists| lists.proof(event, &tree, number, count)).await?;
-        Ok(QueueProof { person, count, path })
+        Ok(QueueProof { person: Text(person), number, count, path: path.into_iter().map(Text).collect() })
     }
 
     async fn queue_entries(&self, cx: Context, event: EventId, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<QueueEntry>>> {

@@ -4,9 +4,10 @@ use std::time::Instant;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Availability, Bound, Context, Facet, FacetValue, Failure, Found, FoundEvent, Freshness, Read, Revision, SaleStage, Search,
-    SearchQuery, Suggestion, SuggestionKind,
+    Answer, Availability, Bound, Context, Facet, FacetCounts, FacetValue, Failure, Found, FoundEvent, Freshness, Read, Revision, SaleStage,
+    Search, SearchQuery, Suggestion, SuggestionKind,
 };
+use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::{EventId, VenueId};
@@ -40,12 +41,12 @@ impl Search for Service {
         let (index, typed, now) = (self.search.index.clone(), typed.to_owned(), self.clock());
         let (found, _) = blocking(move || index.suggest(&typed, limit, now.0)).await?;
         let suggestion = |one: search::Suggestion| Suggestion {
-            kind: match one.kind {
+            kind: Named(match one.kind {
                 search::Kind::Event => SuggestionKind::Event,
                 search::Kind::Performer => SuggestionKind::Performer,
                 search::Kind::Venue => SuggestionKind::Venue,
                 search::Kind::City => SuggestionKind::City,
-            },
+            }),
             text: one.text,
             events: one.events,
         };
@@ -90,7 +91,7 @@ impl Service {
         Some(FoundEvent { view, availability })
     }
 
-    fn facet(&self, counts: search::FacetCounts) -> (Facet, Vec<FacetValue>) {
+    fn facet(&self, counts: search::FacetCounts) -> FacetCounts {
         let facet = match counts.facet {
             search::Facet::Category => Facet::Category,
             search::Facet::City => Facet::City,
@@ -103,7 +104,7 @@ impl Service {
             let name = self.catalog.read().venue(venue).map(|venue| venue.name.clone());
             FacetValue { value: venue.to_string(), name, events }
         };
-        (facet, counts.values.into_iter().map(value).collect())
+        FacetCounts { facet: Named(facet), values: counts.values.into_iter().map(value).collect() }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The state of this node, for operators and load balancers.
 
-use boxoffice_api::backend::{Answer, Diagnostics, Failure, GroupView, Measure, NodeView};
+use boxoffice_api::backend::{Answer, Diagnostics, Digest, Failure, GroupView, Measure, NodeView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
@@ -9,19 +9,19 @@ use super::Service;
 use crate::inspect::check::kind_name;
 
 impl Diagnostics for Service {
-    fn digest(&self, group: u32, index: Option<u64>) -> Answer<(u64, u128)> {
+    fn digest(&self, group: u32, index: Option<u64>) -> Answer<Digest> {
         let handle = self.groups.get(&GroupId(group)).ok_or(Failure::NotFound("group"))?;
         let index = index.unwrap_or_else(|| handle.applied());
         let digest = handle.digest_at(index).ok_or(Failure::NotFound("digest"))?;
-        Ok((index, digest))
+        Ok(Digest::new(group, index, digest))
     }
 
     fn status(&self) -> NodeView {
         let status = self.raft.status();
         let groups = status.groups.iter().map(|group| GroupView {
             group: group.group.0,
-            kind: kind_name(self.counts.kind(group.group)),
-            role: group.role.into_str(),
+            kind: kind_name(self.counts.kind(group.group)).into(),
+            role: group.role.into_str().into(),
             leader: group.leader.map(|node| node.0),
             term: group.term,
             applied: group.applied_index,
@@ -38,9 +38,10 @@ impl Diagnostics for Service {
             cpu_us: used.cpu_us,
             memory_bytes: used.resident_bytes,
             search_index: self.search.reflects(),
-            version: env!("CARGO_PKG_VERSION"),
-            level: self.level(CATALOG).0,
-            level_supported: Level::newest().0,
+            live_sockets: 0,
+            version: env!("CARGO_PKG_VERSION").into(),
+            feature_level: self.level(CATALOG).0,
+            feature_level_supported: Level::newest().0,
             writable: status.writable,
             expelled: status.expelled,
         }

@@ -109,7 +109,7 @@ impl WebhookAdmin for Service {
         let name = format!("msg_{:032x}", new_id::entropy());
         let body = test_message(&name, self.clock());
         let sent = self.call_by(cx, &webhook, &name, body).await;
-        Ok(Replayed::Sent { message: name, status: sent.status, error: sent.error })
+        Ok(Replayed::sent(name, sent.status, sent.error))
     }
 
     async fn replay_webhook(&self, cx: Context, caller: Caller, request: Request, id: WebhookId, replay: Replay) -> Answer<Replayed> {
@@ -119,7 +119,7 @@ impl WebhookAdmin for Service {
             Replay::After(after) => {
                 self.first_after(cx, &webhook, after).await?;
                 self.webhook_write(cx, WebhookCommand::Seek { request, webhook: id, after }).await?;
-                Ok(Replayed::Scheduled { after })
+                Ok(Replayed::scheduled(after))
             }
         }
     }
@@ -230,7 +230,7 @@ impl Service {
         let found = self.first_after(cx, webhook, before).await?.filter(|view| view.id == change).ok_or(Failure::NotFound("change"))?;
         let (name, body) = (change.to_string(), message(&found));
         let sent = self.call_by(cx, webhook, &name, body).await;
-        Ok(Replayed::Sent { message: name, status: sent.status, error: sent.error })
+        Ok(Replayed::sent(name, sent.status, sent.error))
     }
 }
 

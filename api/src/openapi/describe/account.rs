@@ -2,10 +2,11 @@
 
 use serde_json::json;
 
+use crate::backend::KeyView;
 use crate::error::Code::{BadCredentials, EmailTaken, LinkOver, NotFound, VersionMismatch, WrongState};
 use crate::json::{
-    AccountOut, EmailBody, EmailChangeOut, EmailConfirmBody, KeyBody, KeyOut, ListOut, PasswordBody, PasswordResetOut, RegisterBody,
-    ResetBody, ResetConfirmBody, RoleBody, SessionOut,
+    AccountOut, EmailBody, EmailChangeOut, EmailConfirmBody, KeyBody, ListOut, PasswordBody, PasswordResetOut, RegisterBody, ResetBody,
+    ResetConfirmBody, RoleBody, SessionOut,
 };
 use crate::openapi::operation::{Operation, delete, get, post};
 use crate::openapi::schemas::{answer, body};
@@ -84,12 +85,12 @@ fn keys() -> Vec<Operation> {
         post("/key", "createKey", "Create an API key")
             .says("The key is returned only in this response. The cluster stores its hash.")
             .takes(body::<KeyBody>, json!({"name": "Gate 7", "scopes": ["scan"], "expires_at": "2031-01-01T00:00:00Z"}))
-            .gives(201, "The API key.", answer::<KeyOut>)
+            .gives(201, "The API key.", answer::<KeyView>)
             .written()
             .located()
             .refused(&[WrongState, NotFound]),
         get("/key", "listKeys", "List the caller's API keys")
-            .gives(200, "The API keys.", answer::<ListOut<KeyOut>>)
+            .gives(200, "The API keys.", answer::<ListOut<KeyView>>)
             .read()
             .refused(&[NotFound]),
         delete("/key/{id}", "revokeKey", "Revoke an API key")

@@ -2,14 +2,13 @@
 
 use serde_json::json;
 
+use crate::backend::RefundView;
 use crate::error::Code::{
     AddressLimit, AdmissionRequired, AmountMismatch, BadSignature, CardLimit, HoldEnded, HoldExpired, LimitReached, NothingFits,
     OrphanSeats, PaymentDeclined, PaymentInProgress, PaymentsUnavailable, PriceChanged, PromoRefused, Restoring, SaleNotOn,
     SaleRoundChanged, SeatUnavailable, SoldOut, TooOften, TooSoon, WrongState,
 };
-use crate::json::{
-    CancelBody, HoldBody, HoldOut, ListOut, OrderOut, OrderRecordOut, PayBody, ProviderOut, RefundBody, RefundOut, TicketRefundBody,
-};
+use crate::json::{CancelBody, HoldBody, HoldOut, ListOut, OrderOut, OrderRecordOut, PayBody, ProviderOut, RefundBody, TicketRefundBody};
 use crate::openapi::operation::{Operation, delete, get, post};
 use crate::openapi::schemas::{SchemaOf, answer, body};
 
@@ -106,7 +105,7 @@ fn orders() -> Vec<Operation> {
                  `tickets` and `amount`, the whole order is refunded.",
             )
             .takes(body::<RefundBody>, json!({"reason": "We are ill."}))
-            .gives(201, "The refund.", answer::<RefundOut>)
+            .gives(201, "The refund.", answer::<RefundView>)
             .written()
             .refused(&[WrongState, PaymentInProgress, PaymentsUnavailable]),
         post("/order/{id}/cancel", "cancelOrder", "Cancel an order")
@@ -115,12 +114,12 @@ fn orders() -> Vec<Operation> {
                  sale.",
             )
             .takes(body::<CancelBody>, json!({"reason": "Bought by a bot."}))
-            .gives(201, "The refund.", answer::<RefundOut>)
+            .gives(201, "The refund.", answer::<RefundView>)
             .written()
             .refused(&[WrongState, PaymentInProgress, PaymentsUnavailable]),
         post("/user/ticket/{id}/refund", "refundTicket", "Refund a ticket")
             .takes(body::<TicketRefundBody>, json!({"reason": "We are ill."}))
-            .gives(201, "The refund.", answer::<RefundOut>)
+            .gives(201, "The refund.", answer::<RefundView>)
             .written()
             .refused(&[WrongState, PaymentInProgress, PaymentsUnavailable]),
         get("/payment/provider", "getPaymentProvider", "Retrieve the payment provider")

@@ -2,9 +2,10 @@
 
 use serde_json::json;
 
+use crate::backend::Replayed;
 use crate::change_message::ChangeOut;
 use crate::error::Code::{ChangesGone, NotFound, VersionMismatch, WrongState};
-use crate::json::{DeliveryOut, ListOut, ReplayBody, ReplayedOut, WebhookBody, WebhookOut, WebhookPatchBody};
+use crate::json::{DeliveryOut, ListOut, ReplayBody, WebhookBody, WebhookOut, WebhookPatchBody};
 use crate::openapi::operation::{Operation, delete, get, patch, post};
 use crate::openapi::schemas::{SchemaOf, answer, body};
 
@@ -57,11 +58,11 @@ fn webhooks() -> Vec<Operation> {
             .says("For one day, messages are also signed with the previous secret. The new secret is returned only in this response.")
             .gives(200, "The webhook, with its secret.", answer::<WebhookOut>)
             .written(),
-        post("/webhook/{id}/test", "testWebhook", "Send a test message").gives(200, "The result.", answer::<ReplayedOut>),
+        post("/webhook/{id}/test", "testWebhook", "Send a test message").gives(200, "The result.", answer::<Replayed>),
         post("/webhook/{id}/replay", "replayWebhook", "Resend changes")
             .says("`after` resends all changes of a group after this one. `change` resends one change immediately.")
             .takes(body::<ReplayBody>, json!({"after": "chg_3_81263_0"}))
-            .gives(200, "The result.", answer::<ReplayedOut>)
+            .gives(200, "The result.", answer::<Replayed>)
             .refused(&[ChangesGone]),
         get("/webhook/{id}/delivery", "listDeliveries", "List the deliveries of a webhook")
             .gives(200, "The latest deliveries, newest first.", answer::<ListOut<DeliveryOut>>)

@@ -2,10 +2,11 @@
 
 use serde_json::json;
 
+use crate::backend::SaleStatus;
 use crate::error::Code::{ChangesGone, FieldFrozen, PreconditionRequired, SaleMoveRefused, SeatUnavailable, VersionMismatch, WrongState};
 use crate::json::{
     AvailabilityBody, AvailabilityOut, BlockBody, BlockOut, EventBody, EventOut, EventPatchBody, ListOut, PostponeBody, PublishBody,
-    SaleMovedOut, SaleStatusOut, layout_schema,
+    SaleMovedOut, layout_schema,
 };
 use crate::openapi::operation::{Operation, get, patch, post};
 use crate::openapi::schemas::{SchemaOf, answer, body};
@@ -128,7 +129,7 @@ fn sale() -> Vec<Operation> {
     let mut all = Vec::from(described);
     all.push(
         get("/event/{id}/sale", "getSale", "Retrieve the state of the sale")
-            .gives(200, "The numbers of seats and, after a cancellation, of refunds.", answer::<SaleStatusOut>)
+            .gives(200, "The numbers of seats and, after a cancellation, of refunds.", answer::<SaleStatus>)
             .read(),
     );
     all.push(

@@ -2,8 +2,9 @@
 
 use serde_json::json;
 
+use crate::backend::{Invited, Joined, MemberView};
 use crate::error::Code::{LinkOver, NotFound, WrongState};
-use crate::json::{InvitationOut, InviteBody, JoinBody, LeaderBody, LeaderOut, ListOut, MemberOut, MembershipOut, TimeResetOut};
+use crate::json::{InviteBody, JoinBody, LeaderBody, LeaderOut, ListOut, TimeResetOut};
 use crate::openapi::operation::{Operation, delete, get, post};
 use crate::openapi::schemas::{answer, body};
 
@@ -17,7 +18,7 @@ fn nodes() -> Vec<Operation> {
     vec![
         get("/cluster/member", "listMembers", "List the nodes of the cluster")
             .says("Includes the state of each node as the answering node knows it.")
-            .gives(200, "All nodes, including removed ones.", answer::<ListOut<MemberOut<'static>>>)
+            .gives(200, "All nodes, including removed ones.", answer::<ListOut<MemberView>>)
             .read(),
         post("/cluster/member", "inviteMember", "Invite a node")
             .says(
@@ -25,13 +26,13 @@ fn nodes() -> Vec<Operation> {
                  cluster join`.",
             )
             .takes(body::<InviteBody>, json!({"peer": "box4.example.net:7580", "http": "http://box4.example.net:7480", "ttl_s": 3600}))
-            .gives(201, "The node number and the token. The token is returned only in this response.", answer::<InvitationOut<'static>>)
+            .gives(201, "The node number and the token. The token is returned only in this response.", answer::<Invited>)
             .written()
             .refused(&[WrongState]),
         post("/cluster/join", "joinCluster", "Join the cluster as a node")
             .says("Used by `boxoffice cluster join`. Requires the token of an invitation.")
             .takes(body::<JoinBody>, json!({"node": 4, "level": 1, "token": "from-the-invitation"}))
-            .gives(200, "The configuration for the new node.", answer::<MembershipOut<'static>>)
+            .gives(200, "The configuration for the new node.", answer::<Joined>)
             .written()
             .refused(&[LinkOver, WrongState]),
         post("/cluster/member/{id}/drain", "drainMember", "Drain a node")
@@ -39,11 +40,11 @@ fn nodes() -> Vec<Operation> {
                 "Moves leadership and votes to other nodes, before maintenance or removal. The node keeps its replicas and continues \
                  to serve reads.",
             )
-            .gives(200, "The node.", answer::<MemberOut<'static>>)
+            .gives(200, "The node.", answer::<MemberView>)
             .written()
             .refused(&[NotFound, WrongState]),
         post("/cluster/member/{id}/undrain", "undrainMember", "Return a drained node to service")
-            .gives(200, "The node.", answer::<MemberOut<'static>>)
+            .gives(200, "The node.", answer::<MemberView>)
             .written()
             .refused(&[NotFound, WrongState]),
         delete("/cluster/member/{id}", "removeMember", "Remove a node")

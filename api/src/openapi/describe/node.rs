@@ -2,10 +2,9 @@
 
 use serde_json::json;
 
+use crate::backend::{Digest, GroupCheck, LogPage, NodeView};
 use crate::error::Code::{EmailTaken, Forbidden, LinkOver, NotFound, NotReady, TooOften, TooSoon, Unauthenticated, WrongState};
-use crate::json::{
-    AccountOut, AuditOut, ClaimBody, ClaimOut, DigestOut, GroupCheckOut, HealthOut, KeySetOut, LogOut, NodeOut, ReadyOut, SigningKeyOut,
-};
+use crate::json::{AccountOut, AuditOut, ClaimBody, ClaimOut, HealthOut, KeySetOut, ReadyOut, SigningKeyOut};
 use crate::openapi::operation::{Operation, get, post};
 use crate::openapi::schemas::{SchemaOf, answer, body};
 
@@ -55,16 +54,16 @@ fn nodes() -> Vec<Operation> {
         get("/digest/{group}", "getDigest", "Retrieve the digest of a group's state")
             .says("All replicas have the same digest at the same index.")
             .local()
-            .gives(200, "The digest.", answer::<DigestOut>),
+            .gives(200, "The digest.", answer::<Digest>),
         get("/check/{group}", "checkGroup", "Check this node's replica of a group")
             .says("Checks all invariants on a frozen copy of the replica. Booking continues meanwhile.")
             .local()
-            .gives(200, "One finding for each invariant.", answer::<GroupCheckOut>),
+            .gives(200, "One finding for each invariant.", answer::<GroupCheck>),
         get("/log/{group}", "getLog", "Read entries of a group's log")
             .says("Lists commands by name, with the ids of the objects that they concern. Secrets and personal data are left out.")
             .local()
-            .gives(200, "A page of entries, oldest first.", answer::<LogOut>),
-        get("/status", "getStatus", "Retrieve the status of this node").local().gives(200, "The node.", answer::<NodeOut>),
+            .gives(200, "A page of entries, oldest first.", answer::<LogPage>),
+        get("/status", "getStatus", "Retrieve the status of this node").local().gives(200, "The node.", answer::<NodeView>),
         get("/healthz", "getHealth", "Check whether the process is running").local().gives(
             200,
             "The process is running.",

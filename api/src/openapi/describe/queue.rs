@@ -2,13 +2,14 @@
 
 use serde_json::json;
 
+use crate::backend::QueueProof;
 use crate::error::Code::{
     AdmissionRequired, EmailUnconfirmed, Forbidden, JoinAgain, LimitReached, NotYourTurn, PaymentInProgress, Restoring, SaleNotOn,
     WrongState,
 };
 use crate::json::{
     BeaconBody, BypassBody, ListOut, QueueBody, QueueCodeOut, QueueDrawOut, QueueEntryOut, QueueOut, QueuePassBody, QueuePassOut,
-    QueuePlaceOut, QueueProofOut, QueueReasonBody, QueueSessionOut, QueueStatusOut, WaitlistBody, WaitlistEntryOut,
+    QueuePlaceOut, QueueReasonBody, QueueSessionOut, QueueStatusOut, WaitlistBody, WaitlistEntryOut,
 };
 use crate::openapi::operation::{Operation, delete, get, post};
 use crate::openapi::schemas::{SchemaOf, answer, body};
@@ -104,7 +105,7 @@ fn draw() -> Vec<Operation> {
                  who joined early is about the list at that time.",
             )
             .local()
-            .gives(200, "The proof.", answer::<QueueProofOut>),
+            .gives(200, "The proof.", answer::<QueueProof>),
         get("/event/{id}/queue/entry", "listQueueEntries", "List the people who entered")
             .says("In order, with the threshold at that moment, so that everyone can check that nobody entered too early.")
             .gives(200, "A page of entries.", answer::<ListOut<QueueEntryOut>>)

@@ -2,7 +2,8 @@
 
 use serde_json::json;
 
-use crate::json::{ImportBody, ImportOut, ListOut, SearchOut, SuggestionOut};
+use crate::backend::Suggestion;
+use crate::json::{ImportBody, ImportOut, ListOut, SearchOut};
 use crate::openapi::operation::{Operation, get, post};
 use crate::openapi::schemas::{answer, body};
 
@@ -24,7 +25,7 @@ pub fn operations() -> Vec<Operation> {
             .paged(),
         get("/event/suggest", "suggestEvents", "Suggest completions")
             .says("Returns names of events, performers, venues and cities that complete `q`, best match first.")
-            .gives(200, "The suggestions.", answer::<ListOut<SuggestionOut>>)
+            .gives(200, "The suggestions.", answer::<ListOut<Suggestion>>)
             .read(),
         post("/event/import", "importEvents", "Import events")
             .says(

@@ -2,8 +2,9 @@
 
 use serde_json::json;
 
+use crate::backend::SessionView;
 use crate::error::Code::{BadCredentials, CrossSite, NotFound};
-use crate::json::{ListOut, LoginBody, RefreshBody, SessionEntryOut, SessionOut};
+use crate::json::{ListOut, LoginBody, RefreshBody, SessionOut};
 use crate::openapi::operation::{Operation, delete, get, post};
 use crate::openapi::schemas::{answer, body};
 
@@ -16,7 +17,7 @@ pub fn operations() -> Vec<Operation> {
             .with("Set-Cookie", true)
             .refused(&[BadCredentials]),
         get("/session", "listSessions", "List the caller's sessions")
-            .gives(200, "The sessions.", answer::<ListOut<SessionEntryOut>>)
+            .gives(200, "The sessions.", answer::<ListOut<SessionView>>)
             .read()
             .refused(&[NotFound]),
         delete("/session", "logOut", "Log out")

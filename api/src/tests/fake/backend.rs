@@ -5,7 +5,6 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
-use boxoffice_ledger::money::Money;
 use boxoffice_ledger::orders::Confirmation;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::plan::*;
@@ -15,6 +14,7 @@ use bytes::Bytes;
 
 use super::{EXPIRES, Fake, GROUP, ROUND, captured, euro, event_id, performer_id, plan_hash, venue_id};
 use crate::backend::*;
+use crate::wire::{Named, Rfc3339, Text, money};
 
 impl Backend for Fake {}
 
@@ -249,34 +249,22 @@ impl Orders for Fake {
             return Err(Failure::NotFound("order"));
         }
         self.written(RefundView {
-            refund: RefundId(request.id.0),
-            order,
-            amount: Money { amount: input.amount.unwrap_or(12_500), currency: euro() },
-            tickets: input.tickets,
+            id: Text(RefundId(request.id.0)),
+            order: Text(order),
+            amount: money(input.amount.unwrap_or(12_500), euro()),
+            tickets: input.tickets.into_iter().map(Text).collect(),
             reason: input.reason,
-            state: RefundState::Requested,
-            requested_at: EXPIRES,
-            code: None,
+            state: Named(RefundState::Requested),
+            requested_at: Rfc3339(EXPIRES),
+            failure_code: None,
         })
     }
 
     async fn sale_status(&self, cx: Context, _: Caller, event: EventId) -> Answer<Read<SaleStatus>> {
         self.enter("sale_status")?;
         self.known(event)?;
-        let sale = SaleView {
-            index: 0,
-            stage: SaleStage::Cancelled,
-            until: None,
-            round: Some(ROUND),
-            has_queue: false,
-            available: 118,
-            held: 1,
-            sold: 1,
-            capacity: 120,
-            from_price: Some(9_900),
-            prices: Vec::new(),
-        };
-        self.read(cx, SaleStatus { sale, refunds: Some(RefundCounts { orders: 3, done: 1, pending: 1, failed: 1 }) })
+        let (state, refunds) = (Named(SaleStage::Cancelled), Some(RefundCounts { orders: 3, done: 1, pending: 1, failed: 1 }));
+        self.read(cx, SaleStatus { event: Text(event), state, available: 118, held: 1, sold: 1, capacity: 120, refunds })
     }
 
     async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> Answer<Read<OrderView>> {
@@ -291,7 +279,7 @@ impl Orders for Fake {
                 event: event_id(),
                 hold: HoldId(5),
                 state: OrderState::Confirmed,
-                payment: Some(Progress { state: AttemptState::Captured, next_action: None, code: None }),
+                payment: Some(Progress::new(AttemptState::Captured, None, None)),
                 total: 25_000,
                 promo: Some(("SUMMER".into(), 300)),
                 currency: euro(),
@@ -399,7 +387,7 @@ impl Checkout for Fake {
                 hold.state = HoldState::Paying;
                 hold.order = Some(self.order_id());
                 let next_action = Some("https://bank.example/1".into());
-                let payment = Some(Progress { state: AttemptState::RequiresAction, next_action, code: None });
+                let payment = Some(Progress::new(AttemptState::RequiresAction, next_action, None));
                 self.written(Payment::Pending(HoldView { hold, payment }))
             }
             _ => self.written(Payment::Confirmed(Confirmation {
@@ -423,9 +411,9 @@ impl PaymentMessages for Fake {
 }
 
 impl Diagnostics for Fake {
-    fn digest(&self, group: u32, index: Option<u64>) -> Answer<(u64, u128)> {
+    fn digest(&self, group: u32, index: Option<u64>) -> Answer<Digest> {
         self.enter("digest")?;
-        if group == GROUP { Ok((index.unwrap_or(100), 0xfeed)) } else { Err(Failure::NotFound("group")) }
+        if group == GROUP { Ok(Digest::new(group, index.unwrap_or(100), 0xfeed)) } else { Err(Failure::NotFound("group")) }
     }
 
     fn status(&self) -> NodeView {

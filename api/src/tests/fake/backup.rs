@@ -6,16 +6,17 @@ use boxoffice_ledger::ids::{BackupId, Request};
 use boxoffice_ledger::time::Timestamp;
 
 use super::Fake;
-use crate::backend::{Answer, BackupRun, BackupStatus, BackupView, Backups, Caller, Context, Failure, Read, Written};
+use crate::backend::{Answer, BackupStatus, BackupView, Backups, Caller, Context, Failure, Read, RecoveryView, Written};
+use crate::wire::{Rfc3339, Text};
 
 /// The requested backup.
 pub fn backup_id() -> BackupId {
     BackupId(77)
 }
 
-fn note(failure: &str) -> BackupNote {
+fn ended(failure: &str) -> BackupView {
     let (began_at, ended_at, until) = (Timestamp(1_000_000), Timestamp(3_000_000), Timestamp(2_000_000));
-    BackupNote { backup: BackupId(76), began_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() }
+    BackupView::ended(BackupNote { backup: BackupId(76), began_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() })
 }
 
 #[async_trait]
@@ -30,26 +31,26 @@ impl Backups for Fake {
         let status = BackupStatus {
             enabled: true,
             target: "/backups".into(),
-            is_own_disk: false,
-            is_encrypted: true,
+            on_own_disk: false,
+            encrypted: true,
             every_hours: 24,
             ship_seconds: 60,
             keep: 7,
-            asked: Some(backup_id()),
-            running: Some(BackupRun { backup: backup_id(), groups_done: 1, groups: 13, bytes: 5 }),
-            last: Some(note("")),
-            failed: Some(note("the disk is full")),
-            next_at: Some(Timestamp(9_000_000)),
+            asked: Some(Text(backup_id())),
+            running: Some(BackupView::running(backup_id(), 1, 13, 5)),
+            last: Some(ended("")),
+            failed: Some(ended("the disk is full")),
+            next_at: Some(Rfc3339(Timestamp(9_000_000))),
             shipped_until: None,
             failure: None,
-            recovery: Some(Recovery {
+            recovery: Some(RecoveryView::new(Recovery {
                 backup: BackupId(70),
                 incarnation: 1_790_000_000,
                 cut_at: Timestamp(5_000_000),
                 is_open: false,
                 asked: 0,
                 returned: 0,
-            }),
+            })),
         };
         self.read(cx, status)
     }
@@ -57,8 +58,8 @@ impl Backups for Fake {
     async fn backup(&self, cx: Context, backup: BackupId) -> Answer<Read<BackupView>> {
         self.enter("backup")?;
         match backup {
-            BackupId(77) => self.read(cx, BackupView::Asked(backup)),
-            BackupId(76) => self.read(cx, BackupView::Ended(note(""))),
+            BackupId(77) => self.read(cx, BackupView::asked(backup)),
+            BackupId(76) => self.read(cx, ended("")),
             _ => Err(Failure::NotFound("backup")),
         }
     }

@@ -126,15 +126,15 @@ impl WebhookAdmin for Fake {
     async fn test_webhook(&self, _: Context, _: Caller, id: WebhookId) -> Answer<Replayed> {
         self.enter("test_webhook")?;
         self.known_webhook(id)?;
-        Ok(Replayed::Sent { message: "msg_1".into(), status: 500, error: "it answered 500".into() })
+        Ok(Replayed::sent("msg_1".into(), 500, "it answered 500".into()))
     }
 
     async fn replay_webhook(&self, _: Context, _: Caller, _: Request, id: WebhookId, replay: Replay) -> Answer<Replayed> {
         self.enter(&format!("replay_webhook {replay:?}"))?;
         self.known_webhook(id)?;
         Ok(match replay {
-            Replay::One(change) => Replayed::Sent { message: change.to_string(), status: 204, error: String::new() },
-            Replay::After(after) => Replayed::Scheduled { after },
+            Replay::One(change) => Replayed::sent(change.to_string(), 204, String::new()),
+            Replay::After(after) => Replayed::scheduled(after),
         })
     }
 

@@ -8,6 +8,7 @@ use boxoffice_ledger::tickets::{Direction, LastScan, ScanReason, TicketState};
 
 use super::{EXPIRES, Fake};
 use crate::backend::*;
+use crate::wire::Named;
 
 #[async_trait]
 impl Gates for Fake {
@@ -43,7 +44,7 @@ impl Gates for Fake {
         self.enter(&format!("upload_scans {gate} {}", scans.len()))?;
         self.known(event)?;
         let conflict = |scan: &OfflineScan| (scan.code == "FORGED").then_some(ScanReason::BadCode);
-        self.written(scans.iter().map(|scan| Uploaded { ticket: None, conflict: conflict(scan) }).collect())
+        self.written(scans.iter().map(|scan| Uploaded { ticket: None, conflict: conflict(scan).map(Named) }).collect())
     }
 
     async fn gate(&self, cx: Context, _: Caller, event: EventId) -> Answer<Read<GateView>> {

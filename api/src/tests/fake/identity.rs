@@ -63,9 +63,10 @@ impl Identity for Fake {
 
     async fn sessions(&self, cx: Context, _: UserId) -> Answer<Read<Vec<SessionView>>> {
         self.enter("sessions")?;
-        let visitor = Visitor { address: "192.0.2.1".into(), agent: "Browser".into(), device: None };
-        let (opened_at, used_at, expires_at) = (Timestamp(0), Timestamp(1_000_000), EXPIRES);
-        self.read(cx, vec![SessionView { id: SESSION, opened_at, used_at, expires_at, visitor }])
+        let [created_at, last_used_at, expires_at] = [Timestamp(0), Timestamp(1_000_000), EXPIRES].map(Rfc3339);
+        let (address, agent) = ("192.0.2.1".into(), "Browser".into());
+        let current = cx.grant.and_then(|grant| grant.session) == Some(SESSION);
+        self.read(cx, vec![SessionView { id: Text(SESSION), created_at, last_used_at, expires_at, address, agent, current }])
     }
 
     async fn end_session(&self, _: Context, _: UserId, session: SessionId) -> Answer<Written<()>> {
@@ -121,15 +122,15 @@ impl Identity for Fake {
         if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkOver) }
     }
 
-    async fn create_key(&self, _: Context, _: Caller, _: Request, new: NewKey) -> Answer<Written<MadeKey>> {
+    async fn create_key(&self, _: Context, _: Caller, _: Request, new: NewKey) -> Answer<Written<KeyView>> {
         self.enter("create_key")?;
-        self.written(MadeKey { id: KeyId(9), text: KEY.into(), new })
+        self.written(KeyView { key: Some(KEY.into()), ..KeyView::new(KeyId(9), new) })
     }
 
     async fn keys(&self, cx: Context, _: UserId) -> Answer<Read<Vec<KeyView>>> {
         self.enter("keys")?;
         let new = NewKey { name: "Shop".into(), scopes: Scopes::from_iter([Scope::Book]), expires_at: None };
-        self.read(cx, vec![KeyView { id: KeyId(9), created_at: Timestamp(0), new }])
+        self.read(cx, vec![KeyView { created_at: Some(Rfc3339(Timestamp(0))), ..KeyView::new(KeyId(9), new) }])
     }
 
     async fn revoke_key(&self, _: Context, _: Caller, key: KeyId) -> Answer<Written<()>> {

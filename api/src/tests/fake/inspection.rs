@@ -4,7 +4,8 @@ use async_trait::async_trait;
 use boxoffice_ledger::time::Timestamp;
 
 use super::{Fake, GROUP};
-use crate::backend::{Answer, CommandView, Context, EntryContent, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage};
+use crate::backend::{About, Answer, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage};
+use crate::wire::Rfc3339;
 
 #[async_trait]
 impl Inspection for Fake {
@@ -17,7 +18,7 @@ impl Inspection for Fake {
         seats.look(None);
         seats.look(Some("seat 7 of evt_x has two tickets".into()));
         let at = Timestamp(1_790_000_000_000_000);
-        Ok(GroupCheck { node: 1, group, kind: "events", index: 77, at, digest: 0xfeed, findings: vec![seats] })
+        Ok(GroupCheck::new(1, group, "events", 77, at, 0xfeed, vec![seats]))
     }
 
     async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> Answer<LogPage> {
@@ -25,13 +26,13 @@ impl Inspection for Fake {
         if group != GROUP {
             return Err(Failure::NotFound("group"));
         }
-        let hold = CommandView { name: "hold".into(), about: vec![("quantity", "2".into())] };
+        let hold = CommandView { name: "hold".into(), about: vec![About { name: "quantity", value: "2".into() }] };
+        let entry = |index, kind| EntryView { index, term: 2, leader: 1, kind, ..EntryView::default() };
         let all = [
-            EntryContent::Membership(vec![vec![1, 2, 3]], vec![1, 2, 3]),
-            EntryContent::Blank,
-            EntryContent::Batch(Timestamp(1_790_000_000_000_000), vec![hold]),
+            EntryView { voters: Some(vec![vec![1, 2, 3]]), nodes: Some(vec![1, 2, 3]), ..entry(1, "membership") },
+            entry(2, "blank"),
+            EntryView { at: Some(Rfc3339(Timestamp(1_790_000_000_000_000))), commands: Some(vec![hold]), ..entry(3, "batch") },
         ];
-        let entries = (1..).zip(all).map(|(index, content)| EntryView { index, term: 2, leader: 1, content });
-        Ok(LogPage { first: 1, applied: 3, entries: entries.filter(|entry| entry.index >= from).take(limit).collect() })
+        Ok(LogPage::new(1, 3, all.into_iter().filter(|entry| entry.index >= from).take(limit).collect()))
     }
 }

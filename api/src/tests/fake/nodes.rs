@@ -13,9 +13,10 @@ pub const TOKEN: &str = "bon_good";
 
 fn member(node: u64, state: MemberState) -> MemberView {
     let (peer, http) = (format!("box{node}:7580"), format!("http://box{node}:7480"));
-    let expires_at = (state == MemberState::Invited).then_some(EXPIRES);
+    let expires_at = (state == MemberState::Invited).then_some(Rfc3339(EXPIRES));
     let (leads, votes, learns) = if node == 1 { (3, 13, 0) } else { (0, 0, 0) };
-    MemberView { node, peer, http, state, since: Timestamp(7), expires_at, reachable: node == 1, leads, votes, learns, note: None }
+    let (state, since) = (Named(state), Rfc3339(Timestamp(7)));
+    MemberView { node, peer, http, state, since, expires_at, reachable: node == 1, leads, votes, learns, note: None }
 }
 
 #[async_trait]
@@ -27,7 +28,7 @@ impl Membership for Fake {
 
     async fn invite_member(&self, _: Context, _: Caller, _: Request, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>> {
         self.enter(&format!("invite_member {peer} {http} {}", ttl.0))?;
-        self.written(Invited { node: 4, token: TOKEN.into(), expires_at: EXPIRES })
+        self.written(Invited { node: 4, token: TOKEN.into(), expires_at: Rfc3339(EXPIRES) })
     }
 
     async fn join_cluster(&self, _: Context, _: Request, _: u64, _: Level, token: &str) -> Answer<Written<Joined>> {
@@ -35,15 +36,16 @@ impl Membership for Fake {
         if token != TOKEN {
             return Err(Failure::LinkOver);
         }
-        let members = vec![(1, "box1:7580".into()), (4, "box4:7580".into())];
+        let members = [1, 4].map(|node| Address { node, peer: format!("box{node}:7580") }).into();
         self.written(Joined {
             cluster: "arena".into(),
             node: 4,
-            groups: (8, 4),
+            event_groups: 8,
+            user_groups: 4,
             revision: 9,
             members,
             removed: vec![3],
-            level: Level::FIRST,
+            level: Level::FIRST.0,
         })
     }
 

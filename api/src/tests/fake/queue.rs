@@ -103,7 +103,7 @@ impl Queues for Fake {
     async fn queue_proof(&self, _: Context, event: EventId, number: u64) -> Answer<QueueProof> {
         self.enter("queue_proof")?;
         self.known(event)?;
-        Ok(QueueProof { person: PersonId(number.into()), count: 90, path: vec![Hash([1; 32])] })
+        Ok(QueueProof { person: Text(PersonId(number.into())), number, count: 90, path: vec![Text(Hash([1; 32]))] })
     }
 
     async fn queue_entries(&self, cx: Context, event: EventId, _: usize, _: Option<&str>) -> Answer<Read<Page<QueueEntry>>> {

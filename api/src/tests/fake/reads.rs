@@ -48,13 +48,13 @@ impl Fake {
             states[at / 4] |= state.two_bits() << (at % 4 * 2);
         }
         let count = |name: &str, all: &[SeatState]| SectionCount {
-            name: name.into(),
+            section: name.into(),
             available: all.iter().filter(|&&state| state == SeatState::Available).count() as u32,
             held: all.iter().filter(|&&state| state.two_bits() == 1).count() as u32,
             sold: all.iter().filter(|&&state| state == SeatState::Sold).count() as u32,
             capacity: all.len() as u32,
         };
-        let floor = SectionCount { name: "Floor".into(), available: 98, held: 1, sold: 1, capacity: 100 };
+        let floor = SectionCount { section: "Floor".into(), available: 98, held: 1, sold: 1, capacity: 100 };
         SeatMap {
             event,
             layout: plan_hash(),

@@ -11,12 +11,12 @@ impl Search for Fake {
         let value =
             |facet: Facet| FacetValue { value: format!("{facet:?}"), name: (facet == Facet::Venue).then(|| "Hall".to_owned()), events: 1 };
         let hit = FoundEvent { view: self.view(None), availability: Availability::Few };
-        let facets = query.facets.iter().map(|facet| (*facet, vec![value(*facet)])).collect();
+        let facets = query.facets.iter().map(|facet| FacetCounts { facet: Named(*facet), values: vec![value(*facet)] }).collect();
         self.read(cx, Found { items: vec![hit], next: None, facets })
     }
 
     async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> Answer<Read<Vec<Suggestion>>> {
         self.enter(&format!("suggest {typed} {limit}"))?;
-        self.read(cx, vec![Suggestion { kind: SuggestionKind::Performer, text: "Midnight Radio".into(), events: 1 }])
+        self.read(cx, vec![Suggestion { kind: Named(SuggestionKind::Performer), text: "Midnight Radio".into(), events: 1 }])
     }
 }

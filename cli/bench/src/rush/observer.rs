@@ -5,7 +5,8 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use boxoffice_api::client::{Client, Node};
+use boxoffice_api::backend::NodeView;
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use futures::future::join_all;
 use serde_json::Value;
@@ -117,7 +118,7 @@ impl Usage {
 /// A node as it was last seen.
 #[derive(Clone, Debug, Default)]
 pub struct NodeState {
-    pub status: Option<Node>,
+    pub status: Option<NodeView>,
     pub is_up: bool,
     pub used: Usage,
 }
@@ -155,7 +156,7 @@ impl Nodes {
                     state.is_up = false;
                     continue;
                 };
-                let usage = |node: &Node| Usage { cpu_us: node.cpu_us, log_bytes: node.log_bytes, memory_bytes: node.memory_bytes };
+                let usage = |node: &NodeView| Usage { cpu_us: node.cpu_us, log_bytes: node.log_bytes, memory_bytes: node.memory_bytes };
                 // What the nodes did before the first reading does not count.
                 let now = usage(&status);
                 state.used.add(state.status.as_ref().map_or(now, usage), now);

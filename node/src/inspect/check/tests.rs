@@ -5,6 +5,7 @@ use boxoffice_ledger::ids::Slot;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::states::OrderState;
+use boxoffice_ledger::time::Timestamp;
 
 use super::*;
 
@@ -69,9 +70,9 @@ fn a_new_cluster_is_clean() {
     machines.users.insert(GroupId(2), Default::default());
     for cut in [Cut::Whole, Cut::Ragged] {
         let found = all(&machines, counts, 4, cut);
-        assert_eq!(found.iter().map(|one| (one.group, one.kind)).collect::<Vec<_>>(), [(0, "catalog"), (1, "events"), (2, "users")]);
+        assert_eq!(found.iter().map(|one| (one.group, &*one.kind)).collect::<Vec<_>>(), [(0, "catalog"), (1, "events"), (2, "users")]);
         assert!(found.iter().flat_map(|one| &one.findings).all(|finding| finding.violated == 0));
-        let names = |group: usize| found[group].findings.iter().map(|finding| finding.invariant).collect::<Vec<_>>();
+        let names = |group: usize| found[group].findings.iter().map(|finding| finding.invariant.as_str()).collect::<Vec<_>>();
         let across = cut == Cut::Whole;
         assert_eq!(names(1).contains(&"delivery"), across);
         assert_eq!(names(2).contains(&"delivery"), across);

@@ -1,6 +1,7 @@
 //! API keys.
 
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, KeyView, MadeKey, NewKey, Read, Written};
+use boxoffice_api::backend::{Answer, Caller, Context, Failure, KeyView, NewKey, Read, Written};
+use boxoffice_api::wire::Rfc3339;
 use boxoffice_ledger::accounts::{AccountLedger, Key};
 use boxoffice_ledger::command::{AccountCommand, KeyCommand, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, UserId};
@@ -12,7 +13,7 @@ use crate::service::{Service, asked, refused};
 
 impl Service {
     /// Creates a key. A repeated request gets the same text, which is derived from the request, and the id from the first answer.
-    pub(super) async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<MadeKey>> {
+    pub(super) async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<KeyView>> {
         let user = caller.user;
         // The id in the text is only informative. The key is identified by the hash of the whole text.
         let named = Named { user, object: request.id.0 };
@@ -28,7 +29,7 @@ impl Service {
         let command = AccountCommand::Audited(asked(cx, caller, AccountCommand::Key { user, command }));
         let applied = self.write_account(cx, user, &command).await?;
         match &applied.outcome {
-            AccountOutcome::KeyCreated { key } => Ok(applied.written(MadeKey { id: *key, text, new })),
+            AccountOutcome::KeyCreated { key } => Ok(applied.written(KeyView { key: Some(text), ..KeyView::new(*key, new) })),
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => Err(Failure::LoggedOut),
             AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
             _ => Err(Failure::Unknown),
@@ -72,9 +73,6 @@ impl Service {
 }
 
 fn view(key: &Key) -> KeyView {
-    KeyView {
-        id: key.id,
-        created_at: key.created_at,
-        new: NewKey { name: key.name.clone(), scopes: key.scopes, expires_at: key.expires_at },
-    }
+    let new = NewKey { name: key.name.clone(), scopes: key.scopes, expires_at: key.expires_at };
+    KeyView { created_at: Some(Rfc3339(key.created_at)), ..KeyView::new(key.id, new) }
 }

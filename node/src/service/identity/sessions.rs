@@ -1,6 +1,7 @@
 //! Sessions: log-in, refresh, log-out, and whether a token is still valid.
 
 use boxoffice_api::backend::{Answer, Caller, Context, Failure, Freshness, Grant, Opened, Read, SessionView, Standing, Visitor, Written};
+use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_ledger::accounts::{Account, AccountLedger, SESSION_LIFE, Session};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand, SessionCommand};
 use boxoffice_ledger::ids::{Request, SessionId, UserId};
@@ -77,10 +78,10 @@ impl Service {
 
     /// The sessions of an account, newest first.
     pub(super) async fn sessions(&self, cx: Context, user: UserId) -> Answer<Read<Vec<SessionView>>> {
-        let group = self.user_group(user);
+        let (group, current) = (self.user_group(user), cx.grant.and_then(|grant| grant.session));
         let look = |accounts: &AccountLedger| {
             let sessions = accounts.user(user).map(|account| account.sessions.as_slice()).unwrap_or_default();
-            sessions.iter().rev().filter(|session| !session.is_over(accounts.at())).map(view).collect()
+            sessions.iter().rev().filter(|session| !session.is_over(accounts.at())).map(|session| view(session, current)).collect()
         };
         self.read(cx, self.accounts(group)?, look).await
     }
@@ -157,12 +158,14 @@ impl Service {
     }
 }
 
-fn view(session: &Session) -> SessionView {
+fn view(session: &Session, current: Option<SessionId>) -> SessionView {
     SessionView {
-        id: session.id,
-        opened_at: session.opened_at,
-        used_at: session.used_at,
-        expires_at: session.used_at.plus(SESSION_LIFE),
-        visitor: Visitor { address: session.address.clone(), agent: session.agent.clone(), device: None },
+        id: Text(session.id),
+        created_at: Rfc3339(session.opened_at),
+        last_used_at: Rfc3339(session.used_at),
+        expires_at: Rfc3339(session.used_at.plus(SESSION_LIFE)),
+        address: session.address.clone(),
+        agent: session.agent.clone(),
+        current: current == Some(session.id),
     }
 }
