@@ -129,6 +129,9 @@ enum Command {
 pub fn main() -> ExitCode {
     exit::on_failed_output();
     let cli = Cli::parse();
+    if cfg!(debug_assertions) && matches!(cli.command, Command::Bench(_) | Command::Rush(_)) {
+        eprintln!("warning: this build is not optimised and is many times slower; to measure, use `cargo run --release`");
+    }
     let result = match cli.command {
         Command::Dev(args) => dev::run(args),
         Command::Serve(args) => serve::run(&args),

@@ -1,5 +1,5 @@
-//! The commands of `boxoffice bench`: `book` sells all seats of an event, checks the result and prints machine-readable figures; `login`,
-//! `scan`, `live`, `mix` and `read` measure other loads.
+//! The commands of `boxoffice bench`: `book` sells all seats of an event, checks the result and prints machine-readable figures.
+//! `overload`, `live`, `mix` and `read` measure other loads.
 
 use std::process::Command;
 
@@ -57,33 +57,6 @@ fn an_overload_is_measured() {
 }
 
 #[test]
-fn reads_are_measured_during_many_log_ins() {
-    let output = Command::new(binary::boxoffice())
-        .args(["bench", "login", "--clients", "4", "--seconds", "1", "--config"])
-        .arg(cluster().config(1))
-        .output()
-        .expect("the command runs");
-    let text = String::from_utf8_lossy(&output.stdout);
-    assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
-    assert!(text.contains("log-ins checked") && text.contains("reads during log-ins"), "{text}");
-}
-
-#[test]
-fn refusals_are_compared_and_tickets_are_scanned() {
-    let run = |args: &[&str]| {
-        let mut command = Command::new(binary::boxoffice());
-        let output = command.arg("bench").args(args).arg("--config").arg(cluster().config(1)).output().expect("the command runs");
-        let text = String::from_utf8_lossy(&output.stdout).into_owned();
-        assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
-        text
-    };
-    let text = run(&["login", "--compare", "2"]);
-    assert!(text.contains("2 refusals each: median"), "{text}");
-    let text = run(&["scan", "--tickets", "16", "--gates", "3"]);
-    assert!(text.contains("16 scans by 3 gates on 3 nodes"), "{text}");
-}
-
-#[test]
 fn pages_are_read_beside_a_bare_handler() {
     let output = Command::new(binary::boxoffice())
         .args(["bench", "read", "--seats", "500", "--clients", "4", "--rounds", "3", "--millis", "200", "--output", "json", "--config"])
@@ -98,26 +71,6 @@ fn pages_are_read_beside_a_bare_handler() {
     for page in pages {
         assert_eq!(page["node"]["rounds"].as_array().map(Vec::len), Some(3), "{page}");
         assert!(page["ratio"].as_f64() > Some(0.0) && page["node"]["done"].as_u64() > Some(0), "{page}");
-    }
-}
-
-#[test]
-fn refusals_joins_and_polls_are_sent_beside_a_bare_handler() {
-    for (command, names) in [("refuse", vec!["refusal"]), ("queue", vec!["join", "poll"])] {
-        let output = Command::new(binary::boxoffice())
-            .args(["bench", command, "--clients", "4", "--rounds", "3", "--millis", "200", "--output", "json", "--config"])
-            .arg(cluster().config(1))
-            .output()
-            .expect("the command runs");
-        let text = String::from_utf8_lossy(&output.stdout);
-        assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
-        println!("{text}");
-        let results: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("a JSON object a line")).collect();
-        assert_eq!(results.iter().map(|result| result["page"].as_str().unwrap_or_default()).collect::<Vec<_>>(), names);
-        for result in results {
-            assert_eq!(result["node"]["rounds"].as_array().map(Vec::len), Some(3), "{result}");
-            assert!(result["ratio"].as_f64() > Some(0.0) && result["node"]["done"].as_u64() > Some(0), "{result}");
-        }
     }
 }
 
@@ -142,4 +95,16 @@ fn live_maps_and_mixed_loads_are_measured() {
         mix["mix"]["latency_us"]["search"]["count"].as_u64() > Some(5) && mix["ratio"].as_f64() > Some(0.0)
     });
     assert!(is_measured, "looks are counted");
+}
+
+#[test]
+fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
+    let warnings = |args: &[&str]| {
+        let output = Command::new(binary::boxoffice()).args(args).env("BOXOFFICE_CONFIG", "missing.toml").output().expect("it runs");
+        String::from_utf8_lossy(&output.stderr).matches("`cargo run --release`").count()
+    };
+    for args in [&["bench", "book"][..], &["bench", "read"], &["rush"]] {
+        assert_eq!(warnings(args), usize::from(cfg!(debug_assertions)), "{args:?}");
+    }
+    assert_eq!(warnings(&["version"]), 0);
 }

@@ -149,22 +149,19 @@ async fn what_is_hidden_is_not_found(cluster: &Cluster) {
     until_found(&other, "q=plainly", &["Plainly Drafted"]).await;
 }
 
-/// Short runs of the benchmarks, to check that they work.
+/// A short run of `bench search`, to check that it works.
 fn measured_on_a_cluster(cluster: &Cluster) {
-    let run = |args: &[&str]| {
-        let mut command = Command::new(binary::boxoffice());
-        let output = command.arg("bench").args(args).arg("--config").arg(cluster.config(1)).output().expect("the command runs");
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        String::from_utf8_lossy(&output.stdout).into_owned()
-    };
-    let text = run(&["search", "--events", "300", "--rate", "50", "--seconds", "0.3", "--publish", "3", "--output", "json"]);
+    let output = Command::new(binary::boxoffice())
+        .args(["bench", "search", "--events", "300", "--rate", "50", "--seconds", "0.3", "--publish", "3", "--output", "json", "--config"])
+        .arg(cluster.config(1))
+        .output()
+        .expect("the command runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let text = String::from_utf8_lossy(&output.stdout);
     let figures: Value = serde_json::from_str(&text).expect("one JSON object");
     for name in ["mixed_p99_ms", "ratio", "freshness_p99_ms"] {
         assert!(figures[name].as_f64() > Some(0.0), "{name}: {text}");
     }
-    println!("{text}");
-    let text = run(&["import", "--events", "120", "--requests", "2"]);
-    assert!(text.contains("120 events in") && text.contains("all on sale and found"), "{text}");
     println!("{text}");
 }
 

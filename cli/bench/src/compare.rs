@@ -3,9 +3,7 @@
 //! affects both alike. The bare handler runs in this process, with as many threads as the node has for HTTP. The generator's address must
 //! be in `trusted_networks`.
 
-use std::cell::Cell;
 use std::path::PathBuf;
-use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -21,20 +19,16 @@ use tokio::task::LocalSet;
 
 use super::Output;
 use super::client::Client;
-use super::connection::{Connection, find};
+use super::connection::Connection;
 use super::report::{Cost, cpu_us_of_threads};
 use super::setup::Cluster;
-use boxoffice_node::new_id;
-
-/// In a request, [`Varied::number`] replaces this by another number in each repetition.
-pub const NUMBER: &str = "################";
 
 /// The timeout of a response.
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// The name of the bare handler's threads.
 const BARE: &str = "bare-handler";
 
-/// Arguments of all comparisons.
+/// Arguments of a comparison.
 #[derive(Args, Debug)]
 pub struct CompareArgs {
     /// A node's configuration, for the cluster's name, secret and addresses, and its number of HTTP threads.
@@ -45,7 +39,7 @@ pub struct CompareArgs {
     endpoint: Option<String>,
     /// Concurrent connections.
     #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u64).range(1..=10_000))]
-    pub clients: u64,
+    clients: u64,
     /// Number of rounds. Each measures both handlers.
     #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=1000))]
     rounds: u32,
@@ -64,49 +58,12 @@ pub struct Bench {
     pub node: String,
     pub generator: Runtime,
     bare_runtime: Runtime,
-    /// One for each node.
-    operators: Vec<Client>,
+    /// Reads the CPU time of the node.
+    operator: Client,
+    clients: u64,
     length: Duration,
     rounds: u32,
     output: Output,
-}
-
-/// Requests to compare, and their expected response.
-pub struct Subject {
-    pub name: &'static str,
-    pub status: u16,
-    /// One for each connection, which repeats it.
-    pub requests: Vec<String>,
-    /// What differs between the repetitions.
-    pub varied: Option<Varied>,
-    /// The number of nodes whose CPU time counts. The first one receives the requests.
-    pub nodes: usize,
-}
-
-/// A part of a request that is different in each repetition.
-#[derive(Clone)]
-pub struct Varied {
-    /// The text in the request that is replaced.
-    pub mark: String,
-    /// Returns the replacement for a running number. It is as long as the mark.
-    pub text: Rc<dyn Fn(u64) -> String>,
-}
-
-impl Varied {
-    /// Replaces [`NUMBER`] by a number.
-    pub fn number() -> Self {
-        Self { mark: NUMBER.to_owned(), text: Rc::new(|number| format!("{number:016x}")) }
-    }
-
-    /// Where a request has the mark.
-    fn find(&self, request: &[u8]) -> Option<usize> {
-        find(request, self.mark.as_bytes())
-    }
-
-    /// Writes the replacement for a number to this place of a request.
-    fn write(&self, request: &mut [u8], at: usize, number: u64) {
-        request[at..at + self.mark.len()].copy_from_slice((self.text)(number).as_bytes());
-    }
 }
 
 /// The result of a comparison.
@@ -115,8 +72,6 @@ struct Compared {
     bytes: usize,
     node: Side,
     bare: Side,
-    /// Bytes of log for each request, over the nodes whose CPU time counts.
-    log_bytes: f64,
 }
 
 /// The measurements of one handler.
@@ -140,7 +95,8 @@ impl Bench {
         let threads = cluster.config.threads.on(boxoffice_node::scheduling::cores()).http;
         let node = cluster.endpoints.first().context("the configuration has no member")?.clone();
         Ok(Self {
-            operators: cluster.clients(Role::Operator)?,
+            operator: cluster.clients(Role::Operator)?.remove(0),
+            clients: args.clients,
             generator: Builder::new_current_thread().enable_all().build()?,
             bare_runtime: Builder::new_multi_thread().worker_threads(threads).thread_name(BARE).enable_all().build()?,
             length: Duration::from_millis(args.millis),
@@ -151,9 +107,9 @@ impl Bench {
         })
     }
 
-    /// Measures both handlers and prints the result.
-    pub fn compare(&mut self, subject: &Subject) -> anyhow::Result<()> {
-        let compared = self.measure(subject)?;
+    /// Measures both handlers with the response to `GET path`, and prints the result.
+    pub fn compare(&mut self, name: &'static str, path: &str) -> anyhow::Result<()> {
+        let compared = self.measure(name, path)?;
         match self.output {
             Output::Table => println!("{}", compared.table()),
             Output::Json => println!("{}", compared.json()),
@@ -161,32 +117,23 @@ impl Bench {
         Ok(())
     }
 
-    fn measure(&mut self, subject: &Subject) -> anyhow::Result<Compared> {
-        let Subject { name, status, requests, varied, nodes } = subject;
-        let mut first = requests.first().context("there is nothing to send")?.clone().into_bytes();
-        if let Some(varied) = varied
-            && let Some(at) = varied.find(&first)
-        {
-            varied.write(&mut first, at, new_id::entropy() as u64);
-        }
-        let answer = self.generator.block_on(fetch(&self.node, &first, *status))?;
+    fn measure(&mut self, name: &'static str, path: &str) -> anyhow::Result<Compared> {
+        let [request, bare_request] = [path, "/"].map(|path| format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", self.node));
+        let answer = self.generator.block_on(fetch(&self.node, &request))?;
         let (bytes, listener) = (answer.body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);
         let address = listener.local_addr()?.to_string();
         let serving = self.bare_runtime.spawn(async move { bare_handler::serve(TcpListener::from_std(listener)?, answer).await });
-        let bare_requests: Vec<String> = requests.iter().map(|request| at_root(request)).collect();
-        let (mut node, mut bare, mut log_bytes) = (Side::default(), Side::default(), 0);
-        let working = (*nodes).min(self.operators.len());
+        let (mut node, mut bare) = (Side::default(), Side::default());
+        let operator = std::slice::from_mut(&mut self.operator);
         for round in 0..self.rounds {
             for is_node in [round % 2 == 0, round % 2 != 0] {
                 if is_node {
-                    let mut callers = self.generator.block_on(connect(&self.node, requests, subject))?;
-                    let before = self.generator.block_on(Cost::read(&mut self.operators[..working]))?;
+                    let mut callers = self.generator.block_on(connect(&self.node, &request, self.clients))?;
+                    let before = self.generator.block_on(Cost::read(operator))?;
                     let count = self.generator.block_on(node.measure(&mut callers, self.length))?;
-                    let cost = self.generator.block_on(Cost::read(&mut self.operators[..working]))?.since(before);
-                    node.cpu_us.push(cost.cpu_us as f64 / count);
-                    log_bytes += cost.log_bytes;
+                    node.cpu_us.push(self.generator.block_on(Cost::read(operator))?.since(before).cpu_us as f64 / count);
                 } else {
-                    let mut callers = self.generator.block_on(connect(&address, &bare_requests, subject))?;
+                    let mut callers = self.generator.block_on(connect(&address, &bare_request, self.clients))?;
                     let before = cpu_us_of_threads(BARE)?;
                     let count = self.generator.block_on(bare.measure(&mut callers, self.length))?;
                     bare.cpu_us.push(cpu_us_of_threads(BARE)?.saturating_sub(before) as f64 / count);
@@ -194,30 +141,14 @@ impl Bench {
             }
         }
         serving.abort();
-        let log_bytes = log_bytes as f64 / node.count().max(1) as f64;
-        Ok(Compared { name, bytes, node, bare, log_bytes })
+        Ok(Compared { name, bytes, node, bare })
     }
 }
 
-/// The same request with the path `/`.
-fn at_root(request: &str) -> String {
-    let mut words = request.splitn(3, ' ');
-    let (method, _, rest) = (words.next().unwrap_or_default(), words.next(), words.next().unwrap_or_default());
-    format!("{method} / {rest}")
-}
-
-/// Opens a connection for each request, and sends the request once. Otherwise the slower handler would divide the cost of the connections
-/// by fewer requests.
-async fn connect(address: &str, requests: &[String], subject: &Subject) -> anyhow::Result<Vec<Caller>> {
-    let numbers = Rc::new(Cell::new(new_id::entropy() as u64));
-    let caller = |request: &String| Caller {
-        connection: Connection::new(address.to_owned()),
-        request: request.clone().into_bytes(),
-        status: subject.status,
-        varied: subject.varied.clone().and_then(|varied| Some((varied.find(request.as_bytes())?, varied))),
-        numbers: Rc::clone(&numbers),
-    };
-    let mut callers = requests.iter().map(caller).collect();
+/// Opens the connections, and sends the request once on each. Otherwise the slower handler would divide the cost of the connections by
+/// fewer requests.
+async fn connect(address: &str, request: &str, count: u64) -> anyhow::Result<Vec<Caller>> {
+    let mut callers = (0..count).map(|_| Caller { connection: Connection::new(address.to_owned()), request: request.into() }).collect();
     repeat_all(&mut callers, Instant::now()).await?;
     Ok(callers)
 }
@@ -237,25 +168,19 @@ async fn repeat_all(callers: &mut Vec<Caller>, until: Instant) -> anyhow::Result
     local.run_until(finish).await
 }
 
-async fn fetch(address: &str, request: &[u8], status: u16) -> anyhow::Result<FixedAnswer> {
+async fn fetch(address: &str, request: &str) -> anyhow::Result<FixedAnswer> {
     let mut connection = Connection::new(address.to_owned());
-    let body = connection.send(request, status, TIMEOUT, Bytes::copy_from_slice).await?;
+    let body = connection.send(request.as_bytes(), 200, TIMEOUT, Bytes::copy_from_slice).await?;
     let mut headers = connection.headers();
     // The HTTP library writes these.
     headers.retain(|line| !line.starts_with("date:") && !line.starts_with("content-length:"));
-    Ok(FixedAnswer { status, headers, body })
+    Ok(FixedAnswer { headers, body })
 }
 
 /// A connection and the request that it repeats.
 struct Caller {
     connection: Connection,
     request: Vec<u8>,
-    /// The expected status.
-    status: u16,
-    /// What differs between the repetitions, and where the request has it.
-    varied: Option<(usize, Varied)>,
-    /// The next running number, for all connections.
-    numbers: Rc<Cell<u64>>,
 }
 
 impl Caller {
@@ -267,10 +192,7 @@ impl Caller {
             if since >= until && !times.is_empty() {
                 return Ok((self, times));
             }
-            if let Some((at, varied)) = &self.varied {
-                varied.write(&mut self.request, *at, self.numbers.replace(self.numbers.get().wrapping_add(1)));
-            }
-            self.connection.send(&self.request, self.status, TIMEOUT, |_| ()).await?;
+            self.connection.send(&self.request, 200, TIMEOUT, |_| ()).await?;
             times.record(u64::try_from(since.elapsed().as_micros())?)?;
         }
     }
@@ -330,12 +252,11 @@ impl Compared {
             format!("{:.0}/s, p50 {:.2} ms, p99 {:.2} ms, {:.1} us of CPU each", side.rate(), side.at(0.5), side.at(0.99), side.cpu_us())
         };
         format!(
-            "{} of {} bytes: rate {:.2}, CPU {:.2} times that of a bare handler, {:.1} bytes of log\n  node  {}\n  bare  {}",
+            "{} of {} bytes: rate {:.2}, CPU {:.2} times that of a bare handler\n  node  {}\n  bare  {}",
             self.name,
             self.bytes,
             self.ratio(),
             self.cpu_ratio(),
-            self.log_bytes,
             line(&self.node),
             line(&self.bare)
         )
@@ -350,20 +271,6 @@ impl Compared {
         };
         let (node, bare) = (side(&self.node), side(&self.bare));
         let (ratio, cpu_ratio) = (self.ratio(), self.cpu_ratio());
-        json!({
-            "page": self.name, "bytes": self.bytes, "ratio": ratio, "cpu_ratio": cpu_ratio, "log_bytes": self.log_bytes, "node": node,
-            "bare": bare,
-        })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_bare_handler_gets_the_same_request_at_its_own_path() {
-        let request = format!("POST /event/e/hold HTTP/1.1\r\nIdempotency-Key: {NUMBER}\r\n\r\n{{}}");
-        assert_eq!(at_root(&request), format!("POST / HTTP/1.1\r\nIdempotency-Key: {NUMBER}\r\n\r\n{{}}"));
+        json!({"page": self.name, "bytes": self.bytes, "ratio": ratio, "cpu_ratio": cpu_ratio, "node": node, "bare": bare})
     }
 }

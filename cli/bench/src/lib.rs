@@ -16,22 +16,17 @@ pub mod client;
 pub mod compare;
 pub mod connection;
 mod delivery;
-pub mod import;
 pub mod listings;
 pub mod live;
 pub mod load;
-pub mod login;
 pub mod mix;
 mod overload;
 mod prices;
-pub mod queue;
 pub mod read;
 pub mod record;
-pub mod refuse;
 pub mod report;
 pub mod rng;
 pub mod rush;
-pub mod scan;
 mod schedule;
 pub mod search;
 pub mod seating_plan;
@@ -79,27 +74,12 @@ enum What {
     /// Send twice as many buyers as the cluster can serve.
     #[command(after_help = "Example:\n  boxoffice bench overload --config node.toml")]
     Overload(overload::OverloadArgs),
-    /// Measure reads while many users log in.
-    #[command(after_help = "Example:\n  boxoffice bench login --config node.toml")]
-    Login(login::LoginArgs),
     /// Read an event page and a seat map, compared with a bare handler that sends the same bytes.
     #[command(after_help = "Example:\n  boxoffice bench read --config node.toml")]
     Read(read::ReadArgs),
-    /// Refuse holds after everything is sold, compared with a bare handler that sends the same bytes.
-    #[command(after_help = "Example:\n  boxoffice bench refuse --config node.toml")]
-    Refuse(refuse::RefuseArgs),
-    /// Join a queue and read its state, compared with a bare handler that sends the same bytes.
-    #[command(after_help = "Example:\n  boxoffice bench queue --config node.toml")]
-    Queue(queue::QueueArgs),
-    /// Scan every ticket of an event.
-    #[command(after_help = "Example:\n  boxoffice bench scan --config node.toml")]
-    Scan(scan::ScanArgs),
     /// Search many events, compared with the bare search library.
     #[command(after_help = "Example:\n  boxoffice bench search --events 200000 --rate 500")]
     Search(search::SearchArgs),
-    /// Import many events.
-    #[command(after_help = "Example:\n  boxoffice bench import --config node.toml")]
-    Import(import::ImportArgs),
     /// Stream a seat map to many clients while its seats are sold.
     #[command(after_help = "Example:\n  boxoffice bench live --config node.toml")]
     Live(live::LiveArgs),
@@ -186,13 +166,8 @@ pub fn run(args: &BenchArgs) -> anyhow::Result<ExitCode> {
     match &args.what {
         What::Book(args) => book(args),
         What::Overload(args) => overload::run(args).map(|()| ExitCode::SUCCESS),
-        What::Login(args) => login::run(args).map(|()| ExitCode::SUCCESS),
         What::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
-        What::Refuse(args) => refuse::run(args).map(|()| ExitCode::SUCCESS),
-        What::Queue(args) => queue::run(args).map(|()| ExitCode::SUCCESS),
-        What::Scan(args) => scan::run(args).map(|()| ExitCode::SUCCESS),
         What::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
-        What::Import(args) => import::run(args).map(|()| ExitCode::SUCCESS),
         What::Live(args) => live::run(args).map(|clean| if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }),
         What::Mix(args) => mix::run(args),
     }

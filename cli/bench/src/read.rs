@@ -5,7 +5,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::client::Client;
-use super::compare::{Bench, CompareArgs, Subject};
+use super::compare::{Bench, CompareArgs};
 use super::setup;
 use boxoffice_node::new_id;
 
@@ -28,10 +28,6 @@ pub fn run(args: &ReadArgs) -> anyhow::Result<()> {
     for first in (0..args.seats).step_by(97).take(50) {
         bench.generator.block_on(staff.post(&format!("/event/{event}/hold"), &json!({"seats": [first]})))?;
     }
-    for (name, path) in [("event", format!("/event/{event}")), ("seat map", format!("/event/{event}/seat"))] {
-        let request = format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", bench.node);
-        let requests = vec![request; args.compare.clients as usize];
-        bench.compare(&Subject { name, status: 200, requests, varied: None, nodes: 1 })?;
-    }
-    Ok(())
+    bench.compare("event", &format!("/event/{event}"))?;
+    bench.compare("seat map", &format!("/event/{event}/seat"))
 }

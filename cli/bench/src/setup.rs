@@ -80,15 +80,6 @@ pub async fn put_on_sale(client: &mut Client, seats: u32, price: u64) -> anyhow:
 
 /// Like [`put_on_sale`], with further fields of the event.
 pub async fn put_on_sale_with(client: &mut Client, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
-    make(client, seats, price, "2031-01-01T19:00:00Z", more).await
-}
-
-/// Like [`put_on_sale`], for an event that starts at this time (RFC 3339).
-pub async fn put_on_sale_at(client: &mut Client, seats: u32, price: u64, starts_at: &str) -> anyhow::Result<String> {
-    make(client, seats, price, starts_at, serde_json::Value::Null).await
-}
-
-async fn make(client: &mut Client, seats: u32, price: u64, starts_at: &str, more: serde_json::Value) -> anyhow::Result<String> {
     let venue = json!({"name": "Bench hall", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
     let venue = client.post("/venue", &venue).await?;
     let venue = venue["id"].as_str().context("the venue has no id")?;
@@ -97,7 +88,7 @@ async fn make(client: &mut Client, seats: u32, price: u64, starts_at: &str, more
         "name": format!("Bench, {seats} seats"),
         "category": "bench",
         "venue": venue,
-        "starts_at": starts_at,
+        "starts_at": "2031-01-01T19:00:00Z",
         "currency": "EUR",
         "prices": [price],
         "per_user_limit": 0,
