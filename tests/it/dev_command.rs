@@ -1,5 +1,5 @@
 //! `boxoffice dev`: one command starts three nodes with events on sale. Scripts get one line of JSON when the cluster is ready. The booking
-//! example in the README runs against it, unchanged.
+//! example in the README and the tutorial run against it, unchanged.
 
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use boxoffice_tests::budget::permit;
 use boxoffice_tests::http::{self, Client};
 use boxoffice_tests::process::{self, Signal};
-use boxoffice_tests::{binary, shop};
+use boxoffice_tests::{binary, requirements, shop};
 use serde_json::Value;
 
 /// The timeout of `dev`. It puts a stadium with 80,000 seats on sale, here without optimisation.
@@ -117,27 +117,51 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
         sold.push(shown["sale"]["sold"].as_u64());
     }
     assert!(sold.iter().max() >= Some(&Some(2)), "what the walk-through bought is there: {sold:?}");
+    follow_tutorial(&again, folder.path());
     again.stop().await;
+}
+
+/// The blocks of `sh` in a document.
+fn shell_blocks(path: &str) -> Vec<String> {
+    let text = std::fs::read_to_string(binary::source_tree().join(path)).expect("the document is there");
+    text.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next()).map(str::to_owned).collect()
 }
 
 /// Runs the README's block of curl commands, with only the address changed.
 fn walk_through(base: &str) {
-    let readme = std::fs::read_to_string(binary::source_tree().join("README.md")).expect("the README is there");
-    let block = readme.split("```sh\n").nth(1).and_then(|rest| rest.split("```").next()).expect("the README has a block of sh");
-    let script = block.replace("http://127.0.0.1:7480", base);
+    let script = shell_blocks("README.md").concat().replace("http://127.0.0.1:7480", base);
     assert!(script.contains(base), "the block names the address that dev prints");
-    // Without pipefail, because `head` closes its pipe while curl may still write. If a command fails, the next ones fail visibly.
     for walk in 1..=WALKS {
-        let output = Command::new("bash").args(["-e", "-u", "-c", &script]).output().expect("bash runs");
+        let output = Command::new("sh").args(["-e", "-u", "-c", &script]).output().expect("sh runs");
         let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-        let last = out.lines().last().unwrap_or_default();
-        if output.status.success() && last.matches("\"tkt_").count() == 2 {
+        if output.status.success() && err.is_empty() && out.matches("Ticket: tkt_").count() == 2 {
             return;
         }
-        let told = format!("{script}\n--- printed\n{out}\n--- errors\n{err}\n--- it ends with two tickets: {last}");
-        // A busy node may respond like this, and a payment may still be in progress. A reader would run the block again.
-        let is_busy = ["error: 503", "error: 504"].iter().any(|word| err.contains(word)) || out.contains("\"paying\"");
+        let told = format!("{script}\n--- printed\n{out}\n--- errors\n{err}");
+        // A busy node may respond like this, or leave the payment in progress. A reader would run the block again.
+        let is_busy = ["error: 503", "error: 504"].iter().any(|word| err.contains(word)) || (err.is_empty() && out.contains("Hold: hld_"));
         assert!(is_busy && walk < WALKS, "{told}");
         eprintln!("walks again after: {told}");
+    }
+}
+
+/// Runs the tutorial's blocks, with only the addresses and the path of the binary changed. It kills one node.
+fn follow_tutorial(dev: &Dev, folder: &Path) {
+    if !requirements::has_program("ps") {
+        return requirements::skip("ps", "the tutorial needs ps: install procps");
+    }
+    let mut script = shell_blocks("docs/tutorial.md").concat().replace("target/debug/boxoffice", &binary::boxoffice().to_string_lossy());
+    for (port, node) in (7480..).zip(dev.ready["nodes"].as_array().expect("a list")) {
+        script = script.replace(&format!("http://127.0.0.1:{port}"), node["url"].as_str().expect("an address"));
+    }
+    // The node that the tutorial starts must end even if a step fails.
+    let script = format!("trap 'kill $! 2>/dev/null || true; wait' EXIT\n{script}");
+    let output = Command::new("sh").args(["-e", "-c", &script]).current_dir(folder).output().expect("sh runs");
+    let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let told = format!("--- printed\n{out}\n--- errors\n{err}");
+    assert!(output.status.success(), "{told}");
+    let ticket = out.lines().find_map(|line| line.strip_prefix("Ada bought ")).unwrap_or_default();
+    for line in ["Killed node ", &format!("Ada still has {ticket}"), "has tkt_", "Her seat: seat_unavailable", "The other seat: active"] {
+        assert!(out.contains(line), "{line:?} is missing\n{told}");
     }
 }
