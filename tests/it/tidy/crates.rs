@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::source::{files, has_word, markdown_files, members, none, root, toml};
+use super::source::{files, has_word, members, none, root, toml};
 
 /// The allowed dependencies between the workspace's crates.
 const EDGES: [(&str, &[&str]); 13] = [
@@ -115,22 +115,6 @@ fn a_crate_lists_only_what_its_code_names() {
             let is_silent = silent.contains(&name.as_str()) || (member == "cli" && for_features.contains(&name.as_str()));
             if !is_silent && !has_word(&text, &name.replace('-', "_")) {
                 complaints.push(format!("{member}: [{table}] {name}: no source file names it"));
-            }
-        }
-    }
-    none(&complaints);
-}
-
-#[test]
-fn links_in_documents_are_valid() {
-    let mut complaints = Vec::new();
-    for (path, text) in markdown_files() {
-        let folder = root().join(&path).parent().expect("a file lies in a folder").to_path_buf();
-        for (at, _) in text.match_indices("](") {
-            let target = text[at + 2..].split(')').next().unwrap_or_default();
-            let file = target.split('#').next().unwrap_or_default();
-            if !file.is_empty() && !file.contains("://") && !folder.join(file).exists() {
-                complaints.push(format!("{path}: links to {target}, which is not there"));
             }
         }
     }

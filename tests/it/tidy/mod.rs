@@ -1,6 +1,7 @@
 //! Checks the structure of the source tree: dependencies between crates, sizes, forbidden words, and documents that must match the code.
 
 mod crates;
+mod documents;
 mod layers;
 mod sizes;
 pub mod source;

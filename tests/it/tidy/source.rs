@@ -54,17 +54,6 @@ pub fn rust_files() -> Vec<(String, String)> {
     members().iter().flat_map(|member| files(member, &["rs"])).collect()
 }
 
-/// Every Markdown file of the workspace.
-pub fn markdown_files() -> Vec<(String, String)> {
-    let mut found: Vec<_> = members().iter().chain(&["docs".to_owned()]).flat_map(|folder| files(folder, &["md"])).collect();
-    for name in ["README.md", "ARCHITECTURE.md"] {
-        if root().join(name).exists() {
-            found.push((name.to_owned(), read(&root().join(name))));
-        }
-    }
-    found
-}
-
 /// The production code of a Rust file: without comments, and without everything after the first test module.
 pub fn production_code(text: &str) -> String {
     let code = text.split("\n#[cfg(test)]\nmod ").next().unwrap_or(text);
