@@ -33,7 +33,7 @@ fn many_seeds_keep_every_promise() {
 #[test]
 #[ignore = "campaign"]
 fn every_planted_bug_is_found() {
-    let text = simulate(&["--planted", "--secs", "6"]);
+    let text = simulate(&["--planted"]);
     println!("{text}");
     assert!(!text.contains("NOT FOUND"), "{text}");
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
-    wire backend config bounds changes cache bare_handler cursor audit_denials event_version poster proxy_protocol request_log connections
+    wire backend bounds config changes cache bare_handler cursor audit_denials event_version poster proxy_protocol request_log connections
     wake api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
     auth call change_message client live page_cache queue_page edge refusal
