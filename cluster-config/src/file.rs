@@ -91,7 +91,6 @@ pub struct Mail {
     /// A file with the password at the mail server.
     pub smtp_password_file: Option<PathBuf>,
     /// E-mails about orders and changes that each user group can send per minute. Other e-mails do not wait for them.
-    #[serde(alias = "letters_per_minute")]
     pub emails_per_minute: u32,
     /// The directory for e-mails as `.eml` files if there is no mail server. Default: `mail` in `data_dir`.
     pub dir: Option<PathBuf>,

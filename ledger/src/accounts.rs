@@ -23,9 +23,9 @@ use alloc::vec::Vec;
 use crate::audit::{Audit, AuditAction};
 use crate::change::Change;
 use crate::codec::{self, CodecError};
-use crate::command::{AccountCommand, OrderRecord, Role, levels};
+use crate::command::{AccountCommand, OrderRecord, Role};
 use crate::cow::CowMap;
-use crate::digest::{Accumulator, Digest, RecordHasher};
+use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{Request, TicketId, UserId, text};
 use crate::level::Level;
 use crate::machine::Machine;
@@ -234,13 +234,7 @@ impl AccountLedger {
         Ok(AccountOutcome::Registered { user })
     }
 
-    fn set_role(
-        &mut self,
-        user: UserId,
-        role: Role,
-        actor: Option<UserId>,
-        changes: &mut Vec<Change>,
-    ) -> Result<AccountOutcome, Rejection> {
+    fn set_role(&mut self, user: UserId, role: Role, actor: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
         let old = self.user(user).ok_or_else(|| no("user"))?.role;
         if old == role {
             return Ok(AccountOutcome::Done);
@@ -252,12 +246,10 @@ impl AccountLedger {
         }
         let done = self.change(user, changes, |account| {
             account.role = role;
-            account.version = account.version.saturating_add(u32::from(actor.is_some()));
+            account.version = account.version.saturating_add(1);
             Ok(AccountOutcome::Done)
         })?;
-        if actor.is_some() {
-            self.note(actor, AuditAction::RoleChanged, text(user), &format!("{old:?} -> {role:?}"));
-        }
+        self.note(Some(actor), AuditAction::RoleChanged, text(user), &format!("{old:?} -> {role:?}"));
         Ok(done)
     }
 }
@@ -346,10 +338,6 @@ impl Machine for AccountLedger {
 
     fn level(&self) -> Level {
         self.level
-    }
-
-    fn needed_level(command: &AccountCommand) -> Level {
-        levels::needed_for_accounts(command)
     }
 
     fn raise(level: Level) -> AccountCommand {
@@ -446,11 +434,6 @@ impl Machine for AccountLedger {
     fn pulse() -> AccountCommand {
         AccountCommand::Pulse
     }
-}
-
-/// Hashes a record in its snapshot form, so that the digest covers exactly what a snapshot contains.
-fn hash_record<M: Encode<()> + CborLen<()>>(kind: u8, record: &M) -> u128 {
-    RecordHasher::new(u32::from(kind)).bytes(&codec::record(record)).finish()
 }
 
 fn hash_account(account: &Account) -> u128 {

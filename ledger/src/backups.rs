@@ -147,15 +147,13 @@ impl BackupStatus {
         }
     }
 
-    /// The contribution to the state's digest; `None` while empty, so that older states keep their digest.
-    pub(crate) fn hash(&self, tag: u8) -> Option<u128> {
-        (*self != Self::default()).then(|| RecordHasher::new(u32::from(tag)).bytes(&codec::record(self)).finish())
+    /// The contribution to the state's digest.
+    pub(crate) fn hash(&self, tag: u8) -> u128 {
+        RecordHasher::new(tag.into()).record(self).finish()
     }
 
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>, kind: u8) {
-        if *self != Self::default() {
-            writer.record(kind, self);
-        }
+        writer.record(kind, self);
     }
 
     pub(crate) fn read_record(bytes: &[u8]) -> Result<Self, CodecError> {

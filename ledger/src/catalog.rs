@@ -19,10 +19,10 @@ use crate::backups::BackupStatus;
 use crate::blobs::Blobs;
 use crate::change::Change;
 use crate::codec::{self, CodecError};
-use crate::command::{CatalogCommand, Event, Performer, SaleSummary, Venue, levels};
+use crate::command::{CatalogCommand, Event, Performer, SaleSummary, Venue};
 use crate::cow::{CowMap, CowSet};
 use crate::demand::Demand;
-use crate::digest::{Accumulator, Digest, RecordHasher};
+use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{EventId, PerformerId, PlanHash, Request, VenueId};
 use crate::level::Level;
 use crate::machine::Machine;
@@ -33,7 +33,6 @@ use crate::requests::{Requests, Write};
 use crate::snapshot::{BLOB, FrameReader, FrameWriter, Header, REMEMBERED};
 use crate::time::{Now, Steady, Timestamp};
 use crate::webhooks::Webhooks;
-use minicbor::{CborLen, Encode};
 
 pub use check::{SUMMARIES_MAX, VIEWED_MAX};
 
@@ -310,10 +309,6 @@ impl Machine for CatalogLedger {
         self.level
     }
 
-    fn needed_level(command: &CatalogCommand) -> Level {
-        levels::needed_for_catalog(command)
-    }
-
     fn raise(level: Level) -> CatalogCommand {
         CatalogCommand::Raise(level)
     }
@@ -329,7 +324,7 @@ impl Machine for CatalogLedger {
         digest.merge(self.audit.accumulator());
         digest.merge(self.webhooks.accumulator());
         digest.merge(self.members.accumulator());
-        self.backup_status.hash(BACKUPS).into_iter().for_each(|hash| digest.add(hash));
+        digest.add(self.backup_status.hash(BACKUPS));
         digest.add(self.level.hash());
         digest.add(RecordHasher::new(CLOCK).now(self.now).u64(self.requests.limit()).finish());
         digest.digest()
@@ -398,11 +393,6 @@ impl Machine for CatalogLedger {
     fn pulse() -> CatalogCommand {
         CatalogCommand::Pulse
     }
-}
-
-/// Hashes a record in its snapshot form, so that the digest covers exactly what a snapshot contains.
-fn hash_record<M: Encode<()> + CborLen<()>>(kind: u8, record: &M) -> u128 {
-    RecordHasher::new(u32::from(kind)).bytes(&codec::record(record)).finish()
 }
 
 fn hash_venue(venue: &Venue) -> u128 {

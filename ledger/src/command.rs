@@ -4,7 +4,6 @@ mod accounts;
 mod catalog;
 mod deliveries;
 mod events;
-pub(crate) mod levels;
 mod money;
 mod places;
 mod queue;

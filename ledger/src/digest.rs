@@ -3,6 +3,7 @@
 //! It serves to compare replicas and does not resist deliberate collisions. Every step is defined on fixed-width integers, so the result is
 //! the same on every platform.
 
+use crate::codec;
 use crate::cow::fold;
 use crate::time::Now;
 use minicbor::{CborLen, Decode, Encode};
@@ -107,12 +108,22 @@ impl RecordHasher {
         hasher.u64(u64::from_le_bytes(tail))
     }
 
+    /// Adds a value in its encoded form, so that the digest covers exactly what a snapshot contains.
+    pub(crate) fn record<T: Encode<()> + CborLen<()>>(self, value: &T) -> Self {
+        self.bytes(&codec::record(value))
+    }
+
     /// The hash of all added fields.
     pub fn finish(self) -> u128 {
         let left = fold(self.left ^ self.count, LAST);
         let right = fold(self.right ^ left, LEFT);
         (u128::from(fold(left ^ RIGHT, right | 1)) << 64) | u128::from(right)
     }
+}
+
+/// The hash of a snapshot record of this kind.
+pub(crate) fn hash_record<T: Encode<()> + CborLen<()>>(kind: u8, record: &T) -> u128 {
+    RecordHasher::new(kind.into()).record(record).finish()
 }
 
 #[cfg(test)]
@@ -174,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn the_hash_is_the_same_for_ever() {
+    fn the_hash_is_the_same_on_every_platform() {
         let record = RecordHasher::new(3).u128(0x0102_0304_0506_0708_090a_0b0c_0d0e_0f10).u32(7).option(Some(9)).bytes(b"row A");
         assert_eq!(record.finish(), PINNED);
     }

@@ -1,6 +1,7 @@
 //! The ledger: the deterministic state machines that the cluster replicates. No I/O, no clock, no random source, no floats, no iteration in
 //! hash order.
 #![no_std]
+#![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 extern crate alloc;
 #[cfg(test)]
@@ -44,3 +45,5 @@ pub mod webhooks;
 
 #[cfg(test)]
 mod tables;
+#[cfg(test)]
+mod testing;

@@ -26,7 +26,9 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     fn level(&self) -> Level;
 
     /// The lowest feature level at which a command may be proposed. Below it, some members cannot decode the command.
-    fn needed_level(command: &Self::Command) -> Level;
+    fn needed_level(_command: &Self::Command) -> Level {
+        Level::FIRST
+    }
 
     /// Creates the command that raises the feature level.
     fn raise(level: Level) -> Self::Command;

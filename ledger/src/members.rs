@@ -267,5 +267,5 @@ impl Members {
 const MEMBER_TAG: u32 = 54;
 
 fn hash(member: &Member) -> u128 {
-    RecordHasher::new(MEMBER_TAG).bytes(&codec::record(member)).finish()
+    RecordHasher::new(MEMBER_TAG).record(member).finish()
 }

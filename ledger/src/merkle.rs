@@ -9,12 +9,6 @@
 //! ```
 //! The root of a range of ids is [`root`] over their leaves. The root of a list is also [`root`] over its tiles, so a proof consists of a
 //! path within the tile and a path over the tiles.
-//!
-//! [`leaves`], [`root`] and [`Tree::extend`] hash a whole level of the tree at once, which is faster on some processors. The result is the
-//! same on all.
-
-#[cfg(target_arch = "x86_64")]
-mod avx512;
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -68,24 +62,7 @@ pub fn leaf(person: PersonId) -> Hash {
 
 /// The leaves of these ids.
 pub fn leaves(people: &[PersonId]) -> Vec<Hash> {
-    let ids: Vec<[u8; 16]> = people.iter().map(|person| person.0.to_be_bytes()).collect();
-    hash_each(0, &ids)
-}
-
-/// The parent of each pair. A last hash without a sibling is ignored.
-fn parents(level: &[Hash]) -> Vec<Hash> {
-    let hashes: Vec<[u8; 32]> = level.iter().map(|hash| hash.0).collect();
-    hash_each::<64>(1, hashes.as_flattened().as_chunks().0)
-}
-
-/// The SHA-256 hash of each message, with `prefix` before it.
-fn hash_each<const BYTES: usize>(prefix: u8, messages: &[[u8; BYTES]]) -> Vec<Hash> {
-    let mut hashes = Vec::with_capacity(messages.len());
-    #[cfg(target_arch = "x86_64")]
-    hashes.extend(messages.as_chunks().0.iter().map_while(|group| avx512::hash_lanes(prefix, group)).flatten());
-    let rest = &messages[hashes.len()..];
-    hashes.extend(rest.iter().map(|message| sha256(&[&[prefix], message])));
-    hashes
+    people.iter().copied().map(leaf).collect()
 }
 
 fn parent(left: Hash, right: Hash) -> Hash {
@@ -103,9 +80,8 @@ pub fn root(hashes: &[Hash]) -> Hash {
         [] => sha256(&[]),
         [only] => *only,
         many => {
-            let mut above = parents(many);
-            above.extend(many.chunks_exact(2).remainder());
-            root(&above)
+            let (left, right) = many.split_at(left_of(many.len()));
+            parent(root(left), root(right))
         }
     }
 }
@@ -181,31 +157,9 @@ impl Tree {
         if self.count.is_multiple_of(TILE) { self.tiles.push(hash) } else { self.last.push(hash) }
     }
 
-    /// Adds ids at the end. The result is that of [`Tree::push`] for each, but many ids can be hashed at once.
+    /// Adds ids at the end.
     pub fn extend(&mut self, people: &[PersonId]) {
-        let room = (TILE - self.count % TILE) as usize;
-        let (first, others) = people.split_at(room.min(people.len()));
-        for part in core::iter::once(first).chain(others.chunks(TILE as usize)) {
-            self.extend_tile(part);
-        }
-    }
-
-    /// Adds ids that fit into the last tile.
-    fn extend_tile(&mut self, people: &[PersonId]) {
-        // `level` has the new hashes at one height, the first of which is at `place`.
-        let (mut level, mut place, mut unpaired) = (leaves(people), self.count % TILE, Vec::new());
-        while !level.is_empty() {
-            if place % 2 == 1
-                && let Some(left) = self.last.pop()
-            {
-                level.insert(0, left);
-            }
-            unpaired.extend(level.chunks_exact(2).remainder());
-            (level, place) = (parents(&level), place / 2);
-        }
-        self.count = self.count.saturating_add(people.len() as u64);
-        let roots = if self.count.is_multiple_of(TILE) { &mut self.tiles } else { &mut self.last };
-        roots.extend(unpaired.iter().rev());
+        people.iter().for_each(|&person| self.push(person));
     }
 
     /// The root of a tile, of which the last one may be incomplete; `None` if there is no such tile.
@@ -248,23 +202,6 @@ mod tests {
             assert_eq!((tree.root(), tree.is_sound()), (root(&all[..count]), true), "{count} ids");
             tree.push(PersonId(count as u128));
         }
-    }
-
-    #[test]
-    fn adding_many_ids_at_once_gives_the_same_tree() {
-        let people: Vec<PersonId> = (0..2 * u128::from(TILE) + 3_000).map(|number| PersonId(number.wrapping_mul(u128::MAX / 77))).collect();
-        let tile = TILE as usize;
-        let mut ends: Vec<usize> = (0..70).map(|size| size * (size + 1) / 2).collect();
-        ends.extend([tile - 1, tile, tile, tile + 1, 2 * tile - 700, people.len()]);
-        let (mut single, mut batched) = (Tree::default(), Tree::default());
-        for part in ends.windows(2).map(|ends| &people[ends[0]..ends[1]]) {
-            part.iter().for_each(|&person| single.push(person));
-            batched.extend(part);
-            assert_eq!(batched, single);
-        }
-        let mut at_once = Tree::default();
-        at_once.extend(&people);
-        assert_eq!(at_once, single);
     }
 
     #[test]

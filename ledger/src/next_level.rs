@@ -15,13 +15,10 @@ use crate::codec::{
 };
 use crate::command::{Audited, BlockAction, SeatCommand};
 use crate::ids::EventId;
-use crate::level::{HISTORY, Level, Step};
+use crate::level::{HISTORY, Level};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::plan::SeatIndex;
 use crate::seats::Transaction;
-
-/// The entry in the history of levels.
-const STEP: Step = Step { version: "0.2.0", brought: "what the test of a rolling upgrade needs" };
 
 /// The feature level that adds all of this.
 pub const LEVEL: Level = Level(HISTORY.len() as u32 + 1);
@@ -38,8 +35,17 @@ fn is_enabled() -> bool {
 }
 
 /// The levels after [`HISTORY`].
-pub(crate) fn history() -> &'static [Step] {
-    if is_enabled() { &[STEP] } else { &[] }
+pub(crate) fn history() -> &'static [&'static str] {
+    if is_enabled() { &["0.2.0"] } else { &[] }
+}
+
+/// The lowest feature level at which a command may be proposed.
+pub(crate) fn needed(command: &SeatCommand) -> Level {
+    match command {
+        SeatCommand::Audited(audited) => needed(&audited.command),
+        SeatCommand::Next(_) => LEVEL,
+        _ => Level::FIRST,
+    }
 }
 
 /// Commands of an event group that need this level.

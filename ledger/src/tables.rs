@@ -4,6 +4,7 @@
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use std::println;
 
 use crate::change::Change;
@@ -16,6 +17,11 @@ pub(crate) struct Line<'a> {
 }
 
 impl<'a> Line<'a> {
+    fn parse(command: &'a str) -> Self {
+        let mut words = command.split_whitespace();
+        Self { verb: words.next().unwrap(), arguments: words.map(|word| word.split_once('=').unwrap_or((word, ""))).collect() }
+    }
+
     pub fn text(&self, key: &str) -> Option<&'a str> {
         self.arguments.get(key).copied()
     }
@@ -49,10 +55,7 @@ pub(crate) fn run<S>(name: &str, table: &str, mut reset: impl FnMut() -> S, mut 
             continue;
         }
         let (command, expected) = line.split_once("=>").unwrap_or_else(|| panic!("{name}:{}: no =>", number + 1));
-        let mut words = command.split_whitespace();
-        let verb = words.next().unwrap();
-        let arguments = words.map(|word| word.split_once('=').unwrap_or((word, ""))).collect();
-        let answer = run(&mut state, &Line { verb, arguments });
+        let answer = run(&mut state, &Line::parse(command));
         if answer != expected.trim() {
             println!("{name}:{}: {command}\n   expected: {}\n   answered: {answer}", number + 1, expected.trim());
             wrong += 1;
@@ -61,6 +64,11 @@ pub(crate) fn run<S>(name: &str, table: &str, mut reset: impl FnMut() -> S, mut 
     }
     assert_eq!(wrong, 0, "lines of {name} with another answer");
     count
+}
+
+/// The commands of lines without answers. `parse` gets each line with its number, from 1.
+pub(crate) fn commands<C>(lines: &[&str], parse: impl Fn(&Line<'_>, u64) -> C) -> Vec<C> {
+    (1..).zip(lines).map(|(step, line)| parse(&Line::parse(line), step)).collect()
 }
 
 /// The text form of a refusal in the tables.

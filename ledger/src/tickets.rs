@@ -172,7 +172,7 @@ pub enum TicketAction {
         to: String,
         /// See [`TicketOffer::is_silent`].
         #[n(3)]
-        is_silent: Option<bool>,
+        is_silent: bool,
     },
     /// Withdraw an offer.
     #[n(3)]
@@ -309,9 +309,9 @@ pub struct TicketOffer {
     /// When the offer expires. The ticket then stays with its owner.
     #[n(1)]
     pub until: Timestamp,
-    /// Whether its recipient gets no e-mail about it, because they already got too many; `None` = they get one.
+    /// Whether its recipient gets no e-mail about it, because they already got too many.
     #[n(2)]
-    pub is_silent: Option<bool>,
+    pub is_silent: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString)]

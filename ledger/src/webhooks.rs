@@ -303,9 +303,9 @@ const HOOK_TAG: u32 = 50;
 const CURSOR_TAG: u32 = 51;
 
 fn hash_hook(hook: &Webhook) -> u128 {
-    RecordHasher::new(HOOK_TAG).bytes(&codec::record(hook)).finish()
+    RecordHasher::new(HOOK_TAG).record(hook).finish()
 }
 
 fn hash_cursor(cursor: &WebhookCursor) -> u128 {
-    RecordHasher::new(CURSOR_TAG).bytes(&codec::record(cursor)).finish()
+    RecordHasher::new(CURSOR_TAG).record(cursor).finish()
 }

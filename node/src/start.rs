@@ -18,6 +18,7 @@ use boxoffice_ledger::members::Founder;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_raft::address_book::is_prepared;
 use boxoffice_raft::blobs::Blobs;
+use boxoffice_raft::data_dir::check_format;
 use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::node::RaftNode;
@@ -263,11 +264,13 @@ fn founders(config: &Config) -> Vec<Founder> {
     founders
 }
 
-/// Checks that this node may start: it is a founder, or `boxoffice cluster join` prepared its data directory.
+/// Checks that this node may start: its data directory has this version's format, and it is a founder or `boxoffice cluster join`
+/// prepared the directory.
 ///
 /// # Errors
 /// When it may not. The error says what to do.
 pub fn may_start(config: &Config) -> anyhow::Result<()> {
+    check_format(&RealDisk, &config.data_dir).with_context(|| format!("cannot use {}", config.data_dir.display()))?;
     ensure!(
         config.is_founder() || is_prepared(&RealDisk, &config.data_dir),
         "node {} is not a member of the cluster, and {} was not prepared for joining it: ask an admin to run `boxoffice cluster add`, then \

@@ -169,14 +169,13 @@ mod tests {
     }
 
     #[test]
-    fn golden_bytes_stay_readable() {
-        let golden = [2, 10, 18, 9, 8, 7, 0, 0, 0, 0, 0, 0, 17, 2, 1, 0, 0, 0, 0, 0, 0, 18, 2, b'h', b'i', 18, 0];
+    fn a_batch_is_read_as_it_was_written() {
         let stamp = Stamp { at_us: 0x0708, steady_us: 0x0102, resets: 0, clock_us: 0 };
-        let entry = entry_of(id(1), Bytes::copy_from_slice(&golden)).unwrap();
+        let bytes = encode_batch(stamp, vec![Bytes::from_static(b"hi"), Bytes::new()]).0;
+        let entry = entry_of(id(1), bytes.clone()).unwrap();
         let EntryPayload::Normal(batch) = entry.payload else { panic!("not a batch") };
         assert_eq!(decode_batch(&batch).unwrap(), (stamp, vec![Bytes::from_static(b"hi"), Bytes::new()]));
-        assert_eq!(&encode_batch(stamp, vec![Bytes::from_static(b"hi"), Bytes::new()]).0[..], &golden);
-        assert_eq!(stamp_of(&golden), Some(stamp));
+        assert_eq!(stamp_of(&bytes), Some(stamp));
     }
 
     #[test]

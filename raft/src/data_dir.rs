@@ -12,6 +12,7 @@ use crate::disk::{Disk, ReadOnlyDisk};
 use crate::entries::{Content, EntriesError, LogEntry, READ_BYTES_MAX, decode};
 use crate::files::log_dir;
 use crate::identity;
+pub use crate::identity::check_format;
 use crate::log::{LogError, LogView};
 use crate::snapshot::store::{self, Snapshot};
 use crate::stamp::Stamp;

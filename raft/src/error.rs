@@ -88,8 +88,11 @@ pub enum StartError {
         /// The node that tried to use it.
         expected: String,
     },
-    /// An earlier version wrote the data directory in a format that is no longer supported.
-    #[error("the data directory has format {found}, but this version supports only format {known}: start with an empty data directory")]
+    /// Another version wrote the data directory, in another format.
+    #[error(
+        "the data directory has format {found}, but this version supports only format {known}: run the version that wrote it, or \
+         move it away to start with an empty one"
+    )]
     Format {
         /// The format of the directory.
         found: u32,

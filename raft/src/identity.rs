@@ -17,9 +17,9 @@ use crate::error::StartError;
 use crate::files::{IDENTITY_FILE, read_checked, write_checked};
 use crate::proto;
 
-/// The format of the whole data directory. It changes only if a version cannot read the data of the previous one. This must not happen
-/// again: the last change was before the first release.
-const FORMAT: u32 = 2;
+/// The format of the whole data directory. Raise it, and the format of backups, when a change makes existing data unreadable. After the
+/// first tagged release, feature levels take its place.
+const FORMAT: u32 = 3;
 
 /// One start of one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -46,7 +46,7 @@ impl Identity {
     /// Claims the data directory for this node and counts the start. Durable when this returns.
     ///
     /// # Errors
-    /// `ForeignData` if the directory belongs to another node or cluster, `Format` if an earlier version wrote it in another format,
+    /// `ForeignData` if the directory belongs to another node or cluster, `Format` if it has another format,
     /// `DamagedIdentity` if its identity cannot be read.
     pub fn claim(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, node: NodeId, random: &dyn Random) -> Result<Self, StartError> {
         let previous = match read_checked(disk.as_ref(), &dir.join(IDENTITY_FILE)) {
@@ -57,7 +57,7 @@ impl Identity {
             }
             Err(error) => return Err(StartError::DamagedIdentity(error.to_string())),
         };
-        previous.as_ref().map_or(Ok(()), check_format)?;
+        previous.as_ref().map_or(Ok(()), check_identity)?;
         if let Some(previous) = &previous
             && (previous.cluster != cluster.0 || previous.node != node.0)
         {
@@ -119,16 +119,21 @@ impl Identity {
 pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<(ClusterId, NodeId)> {
     let bytes = read_checked(disk, &dir.join(IDENTITY_FILE))?;
     let identity = proto::Identity::decode(bytes.as_slice()).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
-    check_format(&identity).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
+    check_identity(&identity).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
     Ok((ClusterId(identity.cluster), NodeId(identity.node)))
 }
 
-/// An identity without a format number has format 1.
-fn check_format(identity: &proto::Identity) -> Result<(), StartError> {
-    match identity.format.max(1) {
-        FORMAT => Ok(()),
-        found => Err(StartError::Format { found, known: FORMAT }),
-    }
+/// Refuses a data directory in another format. It only reads, so call it before anything else opens the directory.
+///
+/// # Errors
+/// Only `Format`. A missing or damaged identity is reported when the directory is claimed.
+pub fn check_format(disk: &dyn Disk, dir: &Path) -> Result<(), StartError> {
+    let bytes = read_checked(disk, &dir.join(IDENTITY_FILE)).ok();
+    bytes.and_then(|bytes| proto::Identity::decode(bytes.as_slice()).ok()).as_ref().map_or(Ok(()), check_identity)
+}
+
+fn check_identity(identity: &proto::Identity) -> Result<(), StartError> {
+    if identity.format == FORMAT { Ok(()) } else { Err(StartError::Format { found: identity.format, known: FORMAT }) }
 }
 
 #[cfg(test)]
@@ -182,15 +187,21 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_of_another_format_is_refused() {
-        let dir = tempfile::tempdir().unwrap();
-        // Written before the format had a number.
-        let first = proto::Identity { cluster: "a".into(), node: 1, boot: 3, ..Default::default() };
-        write_checked(&RealDisk, dir.path(), IDENTITY_FILE, &first.encode_to_vec()).unwrap();
-        let refused = claim(dir.path(), "a", 1).err().map(|error| error.to_string());
-        let expected = "the data directory has format 1, but this version supports only format 2: start with an empty data directory";
-        assert_eq!(refused.as_deref(), Some(expected));
-        assert_eq!(owner(&RealDisk, dir.path()).unwrap_err().to_string(), expected);
+    fn a_directory_of_another_format_is_refused_and_left_as_it_is() {
+        for format in [FORMAT - 1, FORMAT + 1] {
+            let dir = tempfile::tempdir().unwrap();
+            assert!(check_format(&RealDisk, dir.path()).is_ok(), "an empty directory has no format");
+            let other = proto::Identity { cluster: "a".into(), node: 1, boot: 3, format, ..Default::default() }.encode_to_vec();
+            write_checked(&RealDisk, dir.path(), IDENTITY_FILE, &other).unwrap();
+            let expected = format!(
+                "the data directory has format {format}, but this version supports only format {FORMAT}: run the version that wrote it, or \
+                 move it away to start with an empty one"
+            );
+            assert_eq!(check_format(&RealDisk, dir.path()).unwrap_err().to_string(), expected);
+            assert_eq!(claim(dir.path(), "a", 1).err().unwrap().to_string(), expected);
+            assert_eq!(owner(&RealDisk, dir.path()).unwrap_err().to_string(), expected);
+            assert_eq!(read_checked(&RealDisk, &dir.path().join(IDENTITY_FILE)).unwrap(), other);
+        }
     }
 
     #[test]

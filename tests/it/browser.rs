@@ -72,8 +72,6 @@ async fn a_person_waits_and_enters_in_the_browser() {
     let Some(flows) = flows() else { return };
     let (staff, olga) = organiser(cluster(), 1).await;
     let event = shop::put_on_sale(&staff, &Terms::free(40)).await;
-    // Queues need the same feature level as sale rounds.
-    let _ = shop::sale_round(&staff, &event).await;
     let (path, email) = (format!("/event/{event}/queue"), new_email("ada"));
     let step = |name: &str, person: &[(&str, &str)]| {
         run(&flows, "wait.mjs", 3, &[person, &[("EVENT", event.as_str()), ("STEP", name)]].concat());

@@ -74,7 +74,7 @@ fn seeds_are_accepted_and_flipped_bits_are_detected() {
         let seeds = kept(target.name).unwrap_or_else(|error| panic!("{}: {error}", target.name));
         for seed in &seeds {
             if !(target.run)(seed) {
-                complaints.push(keep(target, seed, "a seed is refused"));
+                complaints.push(keep(target, seed, "a seed is refused (after a change of its format, run the tests with UPDATE_SEEDS=1)"));
             }
             // For long seeds, only some bits are flipped, at different positions within a byte.
             let step = if seed.len() > 256 { 29 } else { 1 };

@@ -358,8 +358,6 @@ async fn tickets_are_listed_by_time_and_for_the_coordinator() {
 async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
     let (staff, visitor) = (coordinator(), cluster().anyone(2));
     let event = shop::put_on_sale(&staff, &tonight(1)).await;
-    // Waits for the feature level.
-    let _ = shop::sale_round(&visitor, &event).await;
     let guest = people::as_person(&visitor, &visitor.post("/user/guest", &json!({"email": people::new_email("gsu")})).await.expect(201));
     let ticket = bought(&guest, &event, 0).await;
     let mailed = code(&guest, &ticket).await;

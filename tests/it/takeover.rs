@@ -210,8 +210,6 @@ async fn a_queue_pass_of_an_account_is_useless_without_a_session_of_it() {
     let owner = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     confirm(cluster(), &owner, &ada.email).await;
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
-    // Waits for the feature level.
-    let _ = shop::sale_round(&staff, &event).await;
     let (queue, terms) =
         (format!("/event/{event}/queue"), json!({"closes_at": crate::gate::at_second(3600), "active_max": 1, "rate_max": 1}));
     let _ = staff.post(&format!("{queue}/create"), &terms).await.expect(201);

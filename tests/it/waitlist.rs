@@ -22,10 +22,6 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let event = shop::put_on_sale(&staff, &Terms { name: "Turandot".into(), ..Terms::free(1).priced(2550) }).await;
     let path = format!("/event/{event}/waitlist");
     let ((ada, email), (ben, _)) = (account(2, "ada").await, account(3, "ben").await);
-    for person in [&ada, &ben] {
-        // Before that, their node does not support waiting lists.
-        let _ = shop::sale_round(person, &event).await;
-    }
     let wanted = json!({"quantity": 1, "max_price": 3000});
     let _ = ada.post(&path, &wanted).await.problem(409, "wrong_state");
     let order = shop::buy(&buyer(1), &event, 0).await;
@@ -58,7 +54,6 @@ async fn an_offer_ends_with_the_sale_and_its_revocation_is_mailed() {
     let more = json!({"starts_at": at_second(900)});
     let event = shop::put_on_sale(&staff, &Terms { name: "Otello".into(), more, ..Terms::free(1) }).await;
     let path = format!("/event/{event}/waitlist");
-    let _ = shop::sale_round(&ada, &event).await;
     let order = shop::buy(&first, &event, 0).await;
     let _ = ada.post(&path, &json!({"quantity": 1})).await.expect(200);
     let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &json!({"reason": "The buyer is ill."})).await.expect(201);

@@ -36,8 +36,6 @@ impl Queue {
     /// # Panics
     /// When a response is not as documented.
     pub async fn for_event(staff: &Client, event: String, closes_at: impl Fn() -> String, beacon: Option<&str>) -> Self {
-        // Queues need the same feature level as sale rounds.
-        let _ = shop::sale_round(staff, &event).await;
         let terms = json!({
             "closes_at": closes_at(), "identities": ["mail", "partner"], "active_max": 50, "rate_max": 50, "session_s": 600, "spread_s": 0,
             "beacon": beacon,

@@ -144,16 +144,12 @@ pub async fn seat_states(client: &Client, event: &str, seats: u32) -> Vec<u8> {
     states_of(&map, seats)
 }
 
-/// The sale round of an event, from a linearizable read. A new cluster has none until all nodes have reported their version.
+/// The sale round of an event, from a linearizable read.
 ///
 /// # Panics
-/// When there is none in time.
+/// When the event is unknown.
 pub async fn sale_round(client: &Client, event: &str) -> Value {
-    eventually("the event to have a sale round", TIMEOUT, async || {
-        let map = client.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200);
-        map.get("sale_round").cloned()
-    })
-    .await
+    client.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200)["sale_round"].clone()
 }
 
 /// The states of the seats in a seat map.

@@ -159,8 +159,6 @@ pub trait Queues: Send + Sync + 'static {
     /// The e-mail address of the caller's account, if the account proves that they are one person: its address is confirmed, and it has had
     /// this address since before this time.
     async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> Answer<String>;
-    /// Whether all nodes can read passes that are bound to an account.
-    fn has_account_passes(&self, event: EventId) -> bool;
     /// Fails with [`Failure::Overloaded`](super::Failure::Overloaded) while too many e-mails are waiting to be sent.
     fn can_mail_queue_code(&self) -> Answer<()>;
     /// Mails the code that proves access to a mailbox. Returns before it is sent.

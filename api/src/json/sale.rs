@@ -287,17 +287,11 @@ pub struct OrderRecordOut {
 impl OrderRecordOut {
     /// An order as the buyer's group stores it.
     pub fn new(order: &OrderRecord) -> Self {
-        let state = match (order.state, order.refunded) {
-            (OrderState::AwaitingPayment, 0) => OrderState::Confirmed, // An older build wrote this record.
-            (OrderState::AwaitingPayment, refunded) if refunded >= order.total => OrderState::Refunded,
-            (OrderState::AwaitingPayment, _) => OrderState::PartRefunded,
-            (state, _) => state,
-        };
         Self {
             object: "order",
             id: Text(order.id),
             event: Text(order.event),
-            state: Named(state),
+            state: Named(order.state),
             discount: (order.discount > 0).then(|| money(order.discount, order.currency)),
             total: money(order.total, order.currency),
             refunded: money(order.refunded, order.currency),

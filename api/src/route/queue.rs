@@ -74,7 +74,7 @@ pub async fn prove(edge: &Edge, call: &Call, event: EventId, body: &QueuePassBod
         Identity::Mail => mail(edge, call, event, &draw, body)?.map(owner),
         Identity::Account => {
             let person = account(edge, call, event, &draw).await?;
-            Some(if edge.backend.has_account_passes(event) { (person, Pass::Account(person)) } else { owner(person) })
+            Some((person, Pass::Account(person)))
         }
         Identity::Work => Some(other(work(edge, event, &draw, body)?)),
         Identity::Partner => Some(other(partner(edge, event, &draw, body)?)),

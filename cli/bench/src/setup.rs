@@ -2,9 +2,9 @@
 //! that hashing passwords is not measured.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::Context;
 use boxoffice_api::auth::Tokens;
 use boxoffice_api::backend::Caller;
 use boxoffice_api::pass::Passes;
@@ -21,9 +21,6 @@ use boxoffice_node::secret;
 
 /// The validity of the run's tokens.
 const TOKEN_LIFE: Duration = Duration::from_secs(24 * 3600);
-
-/// The timeout until all nodes of a new cluster support sale rounds and queues.
-const LEVEL_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The addresses of a cluster, and the key to sign tokens for any account.
 pub struct Cluster {
@@ -99,22 +96,6 @@ pub async fn put_on_sale_with(client: &mut Client, seats: u32, price: u64, more:
     }
     let event = client.post("/event", &event).await?;
     Ok(event["id"].as_str().context("the event has no id")?.to_owned())
-}
-
-/// The sale round of an event. Waits until all nodes support sale rounds.
-///
-/// # Errors
-/// When a call fails, or a node does not support them.
-pub async fn sale_round(client: &mut Client, event: &str) -> anyhow::Result<String> {
-    let since = Instant::now();
-    loop {
-        let page = client.get(&format!("/event/{event}")).await?;
-        if let Some(round) = page["sale"]["sale_round"].as_str() {
-            return Ok(round.to_owned());
-        }
-        ensure!(since.elapsed() < LEVEL_TIMEOUT, "not all nodes support sale rounds");
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
 }
 
 /// `host:port` of a URL such as `http://host:port/`.

@@ -419,7 +419,7 @@ impl Work for Queues {
     }
 }
 
-/// Waits until an event is on sale, and its group supports queues: the feature level that added them also added sale rounds.
+/// Waits until an event is on sale.
 async fn must_be_on_sale(shared: &Shared, event: &str) -> anyhow::Result<()> {
     let (path, since) = (format!("/event/{event}/seat"), Instant::now());
     loop {

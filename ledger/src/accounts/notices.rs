@@ -12,7 +12,6 @@ use crate::command::{Delivery, Mail, OrderRecord, Role};
 use crate::cow::CowQueue;
 use crate::digest::Accumulator;
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
-use crate::level::EXPIRED_OFFERS;
 use crate::outcome::AccountOutcome;
 use crate::states::OrderState;
 use crate::tickets::{TicketRecord, TicketState};
@@ -227,7 +226,7 @@ impl AccountLedger {
                 (ticket.user, ticket.event, of_ticket(self.ticket(ticket.user, ticket.id), ticket, is_buyer))
             }
             Delivery::SeatsHeld { user, event, hold, is_revoked } => {
-                return self.notice_of_seats(*user, *event, *hold, is_revoked.is_some());
+                return self.notice_of_seats(*user, *event, *hold, *is_revoked);
             }
         };
         if let Some(news) = news {
@@ -257,12 +256,12 @@ impl AccountLedger {
         match (&new.offer, before) {
             (Some(made), before) if before.as_ref() != Some(made) => {
                 self.notice_to_owner(user, News::OfferMade { receiver: made.to.clone() });
-                if made.is_silent.is_none() {
+                if !made.is_silent {
                     self.notices.push(Notice { user, event, news: News::Offered(new.id), to: Some(made.to.clone()) });
                 }
             }
             // An expired offer is not withdrawn, and neither is one that was accepted.
-            (None, Some(offer)) if !new.moved && offer.until > self.now.at && offer.is_silent.is_none() => {
+            (None, Some(offer)) if !new.moved && offer.until > self.now.at && !offer.is_silent => {
                 self.notices.push(Notice { user, event, news: News::OfferWithdrawn(new.id), to: Some(offer.to) });
             }
             _ => {}
@@ -282,7 +281,7 @@ impl AccountLedger {
     pub(super) fn advance(&mut self, now: Now) {
         let before = self.now.at;
         self.now = self.now.next(now);
-        if self.level < EXPIRED_OFFERS || self.now.at <= before {
+        if self.now.at <= before {
             return;
         }
         let expired = self.offers.range((Excluded(last_at(before)), Included(last_at(self.now.at))));
@@ -290,7 +289,7 @@ impl AccountLedger {
         for (user, id) in expired {
             let Some(ticket) = self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX) else { continue };
             let event = Some(ticket.event);
-            let receiver = ticket.offer.as_ref().filter(|offer| offer.is_silent.is_none()).map(|offer| offer.to.clone());
+            let receiver = ticket.offer.as_ref().filter(|offer| !offer.is_silent).map(|offer| offer.to.clone());
             self.notices.push(Notice { user, event, news: News::OfferExpired(id), to: None });
             if receiver.is_some() {
                 self.notices.push(Notice { user, event, news: News::OfferExpired(id), to: receiver });

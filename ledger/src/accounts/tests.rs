@@ -6,7 +6,7 @@ mod identity;
 mod notices;
 
 use super::*;
-use crate::codec::{VERSION, golden};
+use crate::codec::VERSION;
 use crate::command::Delivery;
 use crate::ids::{EventId, OrderId, RequestId, TicketId};
 use crate::money::Currency;
@@ -14,6 +14,7 @@ use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::requests::Kind;
 use crate::states::OrderState;
 use crate::tables::{self, Line};
+use crate::testing::{check_replay, check_round_trips, frames, ledger_after, restore};
 use alloc::string::ToString;
 use alloc::vec;
 use proptest::prelude::*;
@@ -54,7 +55,7 @@ fn order(user: u64, id: u64, revision: u64) -> Delivery {
         receipt: 1,
         tickets: 2,
         confirmed_at: Timestamp(3),
-        state: OrderState::AwaitingPayment,
+        state: OrderState::Confirmed,
     })
 }
 
@@ -76,7 +77,7 @@ fn command(line: &Line<'_>, step: u64) -> AccountCommand {
             password_hash: line.repeated("password", "$argon2id$hash"),
             role,
         },
-        "role" => AccountCommand::SetRole { request, user: UserId(user.into()), role, actor: None },
+        "role" => AccountCommand::SetRole { request, user: UserId(user.into()), role, actor: UserId(9) },
         "ticket" => AccountCommand::Deliver { records: vec![ticket(user, id, line.number("epoch", 1), line.text("void").is_some())] },
         "order" => AccountCommand::Deliver { records: vec![order(user, id, line.number("revision", 1))] },
         "deliver" => AccountCommand::Deliver { records: (0..line.number("count", 0)).map(|id| ticket(user, 100 + id, 1, false)).collect() },
@@ -135,49 +136,37 @@ fn the_table_of_moves_and_refusals() {
 
 /// These lines cover all commands. The random tests choose from them.
 const LINES: [&str; 14] = [
-    "register user=1 email=a@b =>",
-    "register user=2 email=a@b =>",
-    "register user=2 email=c@d role=coordinator =>",
-    "register user=1 email=e@f =>",
-    "role user=1 role=operator =>",
-    "role user=2 role=customer =>",
-    "ticket user=1 id=10 =>",
-    "ticket user=1 id=10 epoch=2 void=1 =>",
-    "ticket user=1 id=7 =>",
-    "order user=1 id=5 =>",
-    "order user=1 id=5 revision=2 =>",
-    "ticket user=3 id=20 =>",
-    "deliver user=2 count=4 =>",
-    "pulse =>",
+    "register user=1 email=a@b",
+    "register user=2 email=a@b",
+    "register user=2 email=c@d role=coordinator",
+    "register user=1 email=e@f",
+    "role user=1 role=operator",
+    "role user=2 role=customer",
+    "ticket user=1 id=10",
+    "ticket user=1 id=10 epoch=2 void=1",
+    "ticket user=1 id=7",
+    "order user=1 id=5",
+    "order user=1 id=5 revision=2",
+    "ticket user=3 id=20",
+    "deliver user=2 count=4",
+    "pulse",
 ];
 
 fn commands() -> Vec<AccountCommand> {
-    let mut all = vec![];
-    tables::run(
-        "lines",
-        &LINES.join("\n"),
-        || 0,
-        |step, line| {
-            *step += 1;
-            all.push(command(line, *step));
-            String::new()
-        },
-    );
-    all
-}
-
-fn frames(ledger: &AccountLedger) -> Vec<Vec<u8>> {
-    let mut frames = vec![];
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    frames
+    tables::commands(&LINES, command)
 }
 
 fn full() -> AccountLedger {
-    let mut ledger = AccountLedger::default();
-    for (step, command) in commands().iter().enumerate() {
-        ledger.apply(Timestamp(step as u64), command, &mut vec![]);
-    }
-    ledger
+    ledger_after(&commands())
+}
+
+/// Replays random steps: the index of a command, its request id, and the time before it. `wrap` gets each command with its request id.
+fn check_random(all: &[AccountCommand], steps: Vec<(usize, u64, u64)>, cut: usize, wrap: fn(AccountCommand, u64) -> AccountCommand) {
+    check_replay(steps, cut, |_: &AccountLedger, _, (choice, key, wait)| {
+        let mut command = all[choice].clone();
+        identity::with_request(&mut command, Request { id: RequestId(key.into()), fingerprint: choice as u64 });
+        (wait, wrap(command, key))
+    });
 }
 
 proptest! {
@@ -187,33 +176,7 @@ proptest! {
     fn random_commands_keep_the_invariants_and_replay_to_the_same_digest(
         steps in proptest::collection::vec((0_usize..14, 0_u64..40, 0_u64..4_000_000_000), 1..120), cut in 0_usize..120
     ) {
-        let all = commands();
-        let cut = cut % steps.len();
-        let (mut ledger, mut other) = (AccountLedger::default(), AccountLedger::default());
-        let mut restored = AccountLedger::default();
-        let mut at = 0;
-        for (number, (choice, key, wait)) in steps.into_iter().enumerate() {
-            if number == cut {
-                restored = AccountLedger::read_snapshot(&mut frames(&ledger.clone()).into_iter()).unwrap();
-            }
-            at += wait;
-            let mut command = all[choice].clone();
-            if let AccountCommand::Register { request, .. } | AccountCommand::SetRole { request, .. } = &mut command {
-                *request = Request { id: RequestId(u128::from(key)), fingerprint: choice as u64 };
-            }
-            let bytes = AccountLedger::encode_command(&command);
-            prop_assert_eq!(&AccountLedger::decode_command(&bytes), &Ok(command.clone()));
-            let answer = ledger.apply(Timestamp(at), &command, &mut vec![]);
-            prop_assert_eq!(AccountLedger::decode_answer(&AccountLedger::encode_answer(&answer)), Ok(answer.clone()));
-            prop_assert_eq!(&other.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            if number >= cut {
-                prop_assert_eq!(&restored.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            }
-        }
-        prop_assert_eq!(ledger.check_invariants(), Ok(()));
-        prop_assert_eq!(ledger.digest(), other.digest());
-        prop_assert_eq!(ledger.digest(), restored.digest());
-        prop_assert_eq!(frames(&ledger), frames(&restored));
+        check_random(&commands(), steps, cut, |command, _| command);
     }
 
     #[test]
@@ -292,7 +255,8 @@ fn the_first_answer_is_found_without_applying() {
 #[test]
 fn commands_of_a_newer_build_are_unknown_and_garbage_is_broken() {
     let mut newer_role = AccountLedger::encode_command(&commands()[4]);
-    *newer_role.last_mut().unwrap() = 9;
+    // The role comes before the actor, whose id has 17 bytes.
+    *newer_role.iter_mut().nth_back(17).unwrap() = 9;
     for unknown in [&[VERSION, 0x81, 0x18, 98][..], &[VERSION + 1], &newer_role] {
         assert!(matches!(AccountLedger::decode_command(unknown), Err(CodecError::Unknown(_))), "{unknown:?}");
     }
@@ -302,19 +266,8 @@ fn commands_of_a_newer_build_are_unknown_and_garbage_is_broken() {
 }
 
 #[test]
-fn the_encodings_are_the_same_for_ever() {
-    for (number, command) in commands().iter().enumerate() {
-        let bytes = golden::check(&format!("account-command-{number:02}"), &AccountLedger::encode_command(command));
-        assert_eq!(AccountLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
+fn accounts_survive_encoding() {
     let outcomes =
         [AccountOutcome::Done, AccountOutcome::Registered { user: UserId(1 << 100) }, AccountOutcome::Rejected(Rejection::EmailTaken)];
-    for (number, outcome) in outcomes.into_iter().enumerate() {
-        let answer = Answer { outcome, replayed: number == 1 };
-        let bytes = golden::check(&format!("account-answer-{number:02}"), &AccountLedger::encode_answer(&answer));
-        assert_eq!(AccountLedger::decode_answer(&bytes), Ok(answer));
-    }
-    let snapshot = golden::check("account-snapshot", &golden::join(&frames(&full())));
-    let ledger = AccountLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!(ledger.digest(), full().digest());
+    check_round_trips("basic", &commands(), &outcomes, &full());
 }

@@ -1,13 +1,14 @@
 //! Tests of the catalog.
 
 use super::*;
-use crate::codec::{VERSION, golden};
+use crate::codec::VERSION;
 use crate::command::{BlobChunk, EventStatus, EventViews, RefundWho, SaleTerms};
 use crate::ids::{MediaHash, RequestId, UserId};
 use crate::money::Currency;
 use crate::plan::encode_plan;
 use crate::plan::tests::small;
 use crate::tables::{self, Line};
+use crate::testing::{check_replay, check_round_trips, frames, ledger_after};
 use crate::tickets::EntryTerms;
 use crate::time::Millis;
 use alloc::string::ToString;
@@ -160,60 +161,35 @@ fn the_table_of_moves_and_refusals() {
 
 /// These lines cover all commands. The random tests choose from them.
 const LINES: [&str; 14] = [
-    "plan hash=1 =>",
-    "plan hash=2 =>",
-    "venue id=1 plan=1 =>",
-    "venue id=1 v=1 name=Hall =>",
-    "venue id=2 =>",
-    "performer id=1 genre=band =>",
-    "performer id=1 v=1 =>",
-    "event id=1 performers=1 =>",
-    "event id=1 v=1 status=published plan=2 =>",
-    "event id=2 venue=2 status=published =>",
-    "event id=2 venue=2 v=1 status=cancelled =>",
-    "provisioned id=1 =>",
-    "summary id=1 available=7 =>",
-    "pulse =>",
+    "plan hash=1",
+    "plan hash=2",
+    "venue id=1 plan=1",
+    "venue id=1 v=1 name=Hall",
+    "venue id=2",
+    "performer id=1 genre=band",
+    "performer id=1 v=1",
+    "event id=1 performers=1",
+    "event id=1 v=1 status=published plan=2",
+    "event id=2 venue=2 status=published",
+    "event id=2 venue=2 v=1 status=cancelled",
+    "provisioned id=1",
+    "summary id=1 available=7",
+    "pulse",
 ];
 
-/// Commands with newer fields. They are separate, so that the golden snapshot of the lines above stays the same.
-const LATER: [&str; 2] = ["event id=3 images=1,2,3,4,5,6,7,8 =>", "event id=3 v=1 images=8 status=published =>"];
+/// Events with images and a duration.
+const DETAILED: [&str; 3] = ["event id=3 images=1,2,3,4,5,6,7,8", "event id=3 v=1 images=8 status=published", "event id=4 lasts=5400000"];
 
 fn commands() -> Vec<CatalogCommand> {
-    commands_of(&LINES)
+    tables::commands(&LINES, command)
 }
 
 fn all_commands() -> Vec<CatalogCommand> {
-    commands_of(&[&LINES[..], &LATER].concat())
-}
-
-fn commands_of(lines: &[&str]) -> Vec<CatalogCommand> {
-    let mut all = vec![];
-    tables::run(
-        "lines",
-        &lines.join("\n"),
-        || 0,
-        |step, line| {
-            *step += 1;
-            all.push(command(line, *step));
-            String::new()
-        },
-    );
-    all
-}
-
-fn frames(ledger: &CatalogLedger) -> Vec<Vec<u8>> {
-    let mut frames = vec![];
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    frames
+    tables::commands(&[&LINES[..], &DETAILED].concat(), command)
 }
 
 fn full() -> CatalogLedger {
-    let mut ledger = CatalogLedger::default();
-    for (step, command) in commands().iter().enumerate() {
-        ledger.apply(Timestamp(step as u64), command, &mut vec![]);
-    }
-    ledger
+    ledger_after(&commands())
 }
 
 proptest! {
@@ -221,7 +197,7 @@ proptest! {
 
     #[test]
     fn random_commands_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..LINES.len() + LATER.len(), 0_u64..40, 0_u64..4_000_000_000), 1..120),
+        steps in proptest::collection::vec((0_usize..LINES.len() + DETAILED.len(), 0_u64..40, 0_u64..4_000_000_000), 1..120),
         cut in 0_usize..120
     ) {
         let all = all_commands();
@@ -238,29 +214,7 @@ proptest! {
             }
             command
         };
-        let cut = cut % steps.len();
-        let (mut ledger, mut other) = (CatalogLedger::default(), CatalogLedger::default());
-        let mut restored = CatalogLedger::default();
-        let mut at = 0;
-        for (number, step) in steps.into_iter().enumerate() {
-            if number == cut {
-                restored = CatalogLedger::read_snapshot(&mut frames(&ledger.clone()).into_iter()).unwrap();
-            }
-            at += step.2;
-            let command = pick(step);
-            let bytes = CatalogLedger::encode_command(&command);
-            prop_assert_eq!(&CatalogLedger::decode_command(&bytes), &Ok(command.clone()));
-            let answer = ledger.apply(Timestamp(at), &command, &mut vec![]);
-            prop_assert_eq!(CatalogLedger::decode_answer(&CatalogLedger::encode_answer(&answer)), Ok(answer.clone()));
-            prop_assert_eq!(&other.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            if number >= cut {
-                prop_assert_eq!(&restored.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            }
-        }
-        prop_assert_eq!(ledger.check_invariants(), Ok(()));
-        prop_assert_eq!(ledger.digest(), other.digest());
-        prop_assert_eq!(ledger.digest(), restored.digest());
-        prop_assert_eq!(frames(&ledger), frames(&restored));
+        check_replay(steps, cut, |_: &CatalogLedger, _, step| (step.2, pick(step)));
     }
 }
 
@@ -313,11 +267,18 @@ fn buyers_can_refund_until_the_start_unless_the_terms_have_a_deadline() {
     assert_eq!(until(RefundWho::Staff, None), None);
 }
 
+/// Applies a command and checks the invariants. Returns the answer as text.
+fn apply(ledger: &mut CatalogLedger, at: u64, command: &CatalogCommand) -> String {
+    let answer = ledger.apply(Timestamp(at), command, &mut vec![]);
+    ledger.check_invariants().unwrap();
+    words(&answer)
+}
+
 /// The answer to the last line, by a catalog that remembers 1,000 creations and 1,000 changes.
 fn last_answer(lines: impl IntoIterator<Item = String>) -> String {
     let mut ledger = CatalogLedger::with_request_limit(1000);
     let lines: Vec<String> = lines.into_iter().collect();
-    let commands = commands_of(&lines.iter().map(String::as_str).collect::<Vec<_>>());
+    let commands = tables::commands(&lines.iter().map(String::as_str).collect::<Vec<_>>(), command);
     let answers: Vec<_> = commands.iter().map(|command| ledger.apply(Timestamp(1), command, &mut vec![])).collect();
     ledger.check_invariants().unwrap();
     answers.last().map(words).unwrap_or_default()
@@ -325,14 +286,14 @@ fn last_answer(lines: impl IntoIterator<Item = String>) -> String {
 
 #[test]
 fn full_request_tables_refuse_only_creations() {
-    let refused = || (0..10_000).map(|_| "venue id=9 v=1 =>".to_string());
-    let created = |count: u64| (1..=count).map(|id| format!("venue id={id} =>"));
+    let refused = || (0..10_000).map(|_| "venue id=9 v=1".to_string());
+    let created = |count: u64| (1..=count).map(|id| format!("venue id={id}"));
     let line = |text: &str| [text.to_string()];
-    assert_eq!(last_answer(refused().chain(line("venue id=1 =>"))), "stored 1 v1");
+    assert_eq!(last_answer(refused().chain(line("venue id=1"))), "stored 1 v1");
     assert_eq!(last_answer(refused().chain(created(1000))), "stored 1000 v1");
     assert_eq!(last_answer(created(1001)), "RequestsFull");
-    assert_eq!(last_answer(created(1001).chain(line("venue id=7 v=1 =>"))), "stored 7 v2");
-    let changed = (1..2000).map(|version| format!("venue id=1 v={version} =>"));
+    assert_eq!(last_answer(created(1001).chain(line("venue id=7 v=1"))), "stored 7 v2");
+    let changed = (1..2000).map(|version| format!("venue id=1 v={version}"));
     assert_eq!(last_answer(created(1).chain(changed)), "stored 1 v2000");
 }
 
@@ -347,29 +308,8 @@ fn commands_of_a_newer_build_are_unknown_and_garbage_is_broken() {
 }
 
 #[test]
-fn the_encodings_are_the_same_for_ever() {
-    for (number, command) in commands().iter().enumerate() {
-        let bytes = golden::check(&format!("catalog-command-{number:02}"), &CatalogLedger::encode_command(command));
-        assert_eq!(CatalogLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
-    let outcomes = [
-        CatalogOutcome::Done,
-        CatalogOutcome::Stored { id: 1 << 100, version: 3 },
-        CatalogOutcome::Rejected(Rejection::VersionMismatch { current: 2 }),
-    ];
-    for (number, outcome) in outcomes.into_iter().enumerate() {
-        let answer = Answer { outcome, replayed: number == 1 };
-        let bytes = golden::check(&format!("catalog-answer-{number:02}"), &CatalogLedger::encode_answer(&answer));
-        assert_eq!(CatalogLedger::decode_answer(&bytes), Ok(answer));
-    }
-    for (number, command) in commands_of(&LATER).iter().enumerate() {
-        let bytes = golden::check(&format!("catalog-command-images-{number}"), &CatalogLedger::encode_command(command));
-        assert_eq!(CatalogLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
-    let lasting = commands_of(&["event id=4 lasts=5400000 =>"]).remove(0);
-    let bytes = golden::check("catalog-command-duration", &CatalogLedger::encode_command(&lasting));
-    assert_eq!(CatalogLedger::decode_command(&bytes), Ok(lasting));
-    let snapshot = golden::check("catalog-snapshot", &golden::join(&frames(&full())));
-    let ledger = CatalogLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!(ledger.digest(), full().digest());
+fn the_catalog_survives_encoding() {
+    let stored = CatalogOutcome::Stored { id: 1 << 100, version: 3 };
+    let outcomes = [CatalogOutcome::Done, stored, CatalogOutcome::Rejected(Rejection::VersionMismatch { current: 2 })];
+    check_round_trips("basic", &all_commands(), &outcomes, &full());
 }

@@ -56,9 +56,9 @@ pub enum AccountCommand {
         user: UserId,
         #[n(2)]
         role: Role,
-        /// The account that sends the command. `None` in commands of early builds, which do not invalidate access tokens.
+        /// The account that sends the command.
         #[n(3)]
-        actor: Option<UserId>,
+        actor: UserId,
     },
     /// Records from an event group's outbox.
     #[n(2)]

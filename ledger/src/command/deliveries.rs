@@ -36,7 +36,6 @@ pub struct OrderRecord {
     pub tickets: u32,
     #[n(10)]
     pub confirmed_at: Timestamp,
-    /// In records of early builds always `AwaitingPayment`: there, the state follows from the amounts.
     #[n(11)]
     pub state: OrderState,
 }
@@ -60,9 +59,9 @@ pub enum Delivery {
         event: EventId,
         #[n(2)]
         hold: HoldId,
-        /// `Some(true)` if staff or a cancellation ended the hold instead.
+        /// Whether staff or a cancellation ended the hold instead.
         #[n(3)]
-        is_revoked: Option<bool>,
+        is_revoked: bool,
     },
 }
 

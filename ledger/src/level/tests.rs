@@ -4,7 +4,6 @@
 use alloc::format;
 use alloc::string::ToString;
 use alloc::vec;
-use alloc::vec::Vec;
 
 use super::{HISTORY, Level};
 use crate::accounts::AccountLedger;
@@ -14,16 +13,11 @@ use crate::command::CatalogCommand;
 use crate::machine::Machine;
 use crate::members::{Founder, MemberCommand};
 use crate::seats::SeatLedger;
+use crate::testing::frames;
 use crate::time::Timestamp;
 
 /// The first level that this build does not know.
 const BEYOND: Level = Level(HISTORY.len() as u32 + 1);
-
-fn frames<M: Machine>(ledger: &M) -> Vec<Vec<u8>> {
-    let mut frames = vec![];
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    frames
-}
 
 /// Raises a state to a level beyond this build, as a newer build would, and checks how this build reacts.
 fn check<M: Machine>(mut ledger: M) {

@@ -15,7 +15,7 @@ use super::validate::{self, malformed};
 use super::{SeatLedger, hashes};
 use crate::change::Change;
 use crate::codec::{self, CodecError};
-use crate::command::{MoneyCommand, SaleTerms, SeatCommand, levels};
+use crate::command::{MoneyCommand, SaleTerms, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{EventId, OrderId, PlanHash, RefundId, Slot};
 use crate::level::Level;
@@ -59,8 +59,9 @@ impl Machine for SeatLedger {
         self.level
     }
 
+    #[cfg(feature = "next-level")]
     fn needed_level(command: &SeatCommand) -> Level {
-        levels::needed_for_seats(command)
+        crate::next_level::needed(command)
     }
 
     fn raise(level: Level) -> SeatCommand {

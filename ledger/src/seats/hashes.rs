@@ -1,18 +1,19 @@
-//! Hashes of the records of an event group, for its digest. They cover every field that affects later behaviour.
+//! Hashes of the records of an event group, for its digest.
+//!
+//! Every sale changes holds, orders and deliveries several times, so they are hashed field by field, which is faster than encoding them.
+//! Their patterns name every field, so that the compiler reports a new one. Everything that a plain sale does not have is hashed in its
+//! encoded form.
+
+use minicbor::{CborLen, Encode};
 
 use super::event::Head;
 use super::records::{AreaCell, Cell, Hold, UserCount};
-use crate::codec;
-use crate::command::{Delivery, RefundPolicy, SaleTerms};
+use crate::command::{Delivery, OrderRecord, SaleTerms};
 use crate::digest::RecordHasher;
 use crate::ids::{EventId, PlanHash, UserId};
-use crate::orders::Actor;
-use crate::orders::{Attempt, Order, Place};
+use crate::orders::{Attempt, Order, Place, Ticket};
 use crate::plan::{AreaIndex, SeatIndex};
-use crate::pricing::Policy;
-use crate::promos::Applied;
-use crate::states::OrderState;
-use crate::tickets::{EntryTerms, Reentry, TicketRecord};
+use crate::tickets::TicketRecord;
 use crate::time::Now;
 
 const CLOCK: u32 = 100;
@@ -27,34 +28,7 @@ const TICKET: u32 = 108;
 const ORDER_RECORD: u32 = 109;
 const OUTBOX: u32 = 110;
 const CURSOR: u32 = 111;
-const SEATS_HELD: u32 = 113;
-
-/// Comes before fields that older builds did not have. Empty ones are left out, so that the digests of old snapshots stay valid.
-const MORE: u64 = 0x6d6f_7265;
-
-/// Like [`MORE`], before the limit on lapsed holds.
-const LAPSES: u64 = 0x6c61_7073_6573;
-
-/// Like [`MORE`], before the time at which an attempt was decided.
-const DECIDED: u64 = 0x6465_6369;
-
-/// Like [`MORE`], before the price policies.
-const PRICING: u64 = 0x7072_6963;
-
-/// Like [`MORE`], for a sale that is opened by hand.
-const BY_HAND: u64 = 0x6861_6e64;
-
-/// Like [`MORE`], before the card that pays an order.
-const CARD: u64 = 0x6361_7264;
-
-/// Like [`MORE`], before the origin of a hold.
-const ORIGIN: u64 = 0x6f72_6967;
-
-/// Like [`MORE`], for a hold of a buyer on the waiting list.
-const OFFER: u64 = 0x6f66_6665;
-
-/// Like [`MORE`], for a hold that can be extended before a payment starts.
-const EXTENDS_UNPAID: u64 = 0x6578_7465;
+const DELIVERY: u32 = 113;
 
 pub(crate) fn clock(now: Now) -> u128 {
     RecordHasher::new(CLOCK).now(now).finish()
@@ -62,45 +36,7 @@ pub(crate) fn clock(now: Now) -> u128 {
 
 /// Plan and terms of an event.
 pub(crate) fn terms(event: EventId, plan: PlanHash, terms: &SaleTerms) -> u128 {
-    let hasher = RecordHasher::new(TERMS).u128(event.0).bytes(&plan.0).bytes(terms.currency.code().as_bytes());
-    let hasher = terms.prices.iter().fold(hasher.u64(terms.prices.len() as u64), |hasher, &price| hasher.u64(price));
-    let hasher =
-        hasher.u32(terms.per_user_limit).u64(terms.hold_ttl.0).u64(u64::from(terms.orphan_rule)).option(terms.opens_at.map(|at| at.0));
-    let hasher = if terms.lapses_max == 0 { hasher } else { hasher.u64(LAPSES).u32(terms.lapses_max) };
-    let hasher = if terms.opens_by_hand { hasher.u64(BY_HAND) } else { hasher };
-    pricing(entry_terms(policy(hasher, &terms.refunds), terms.entry), &terms.pricing).finish()
-}
-
-/// The refund policy. The default is left out.
-fn policy(hasher: RecordHasher, policy: &RefundPolicy) -> RecordHasher {
-    if *policy == RefundPolicy::default() {
-        return hasher;
-    }
-    let until = policy.until.map(|at| at.0);
-    hasher.u64(MORE).u64(policy.who as u64).option(until).u32(policy.keep_bps).u64(policy.keep_fixed)
-}
-
-/// The price policies. An empty list is left out.
-fn pricing(hasher: RecordHasher, policies: &[Policy]) -> RecordHasher {
-    if policies.is_empty() {
-        return hasher;
-    }
-    let hasher = hasher.u64(PRICING).u64(policies.len() as u64);
-    policies.iter().fold(hasher, |hasher, policy| hasher.bytes(&codec::record(policy)))
-}
-
-/// The terms of entry. The default is left out.
-fn entry_terms(hasher: RecordHasher, entry: EntryTerms) -> RecordHasher {
-    if entry == EntryTerms::default() {
-        return hasher;
-    }
-    let reentry = match entry.reentry {
-        Reentry::None => 0,
-        Reentry::OutThenIn => 1,
-        Reentry::Times(times) => u64::from(times) << 2 | 2,
-    };
-    let hasher = hasher.u64(reentry).u64(entry.doors_before.0).u64(entry.doors_after.0).u64(entry.transfer.into());
-    hasher.option(entry.transfer_until.map(|at| at.0))
+    RecordHasher::new(TERMS).u128(event.0).bytes(&plan.0).record(terms).finish()
 }
 
 pub(crate) fn head(head: &Head) -> u128 {
@@ -137,139 +73,98 @@ pub(crate) fn user(event: EventId, user: UserId, count: UserCount) -> u128 {
 }
 
 pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
-    let hasher = RecordHasher::new(HOLD)
-        .u64(event.0 as u64)
-        .u128(hold.id.0)
-        .u128(hold.user.0)
-        .u64((hold.items.as_slice().len() as u64) << 8 | hold.state as u64)
-        .u64(hold.created_at.0)
-        .u64(hold.expires_at.0)
-        .u64(hold.extended_at.0)
-        .u64(hold.ended_at.0);
-    let hasher = hold.items.as_slice().iter().fold(hasher, |hasher, item| hasher.u64(place(item.place)).u32(item.count).u64(item.price));
-    let hasher = match hold.order {
-        None => hasher,
-        Some(order) => hasher.u128(order.0),
-    };
-    let hasher = if hold.origin == 0 { hasher } else { hasher.u64(ORIGIN).u64(hold.origin) };
-    let hasher = if hold.extends_unpaid == Some(true) { hasher.u64(EXTENDS_UNPAID) } else { hasher };
-    let hasher = if hold.is_offer == Some(true) { hasher.u64(OFFER) } else { hasher };
-    promo(hasher, hold.promo.as_deref()).finish()
-}
-
-/// The effect of a promo code. It is left out if there is none.
-fn promo(hasher: RecordHasher, applied: Option<&Applied>) -> RecordHasher {
-    let Some(applied) = applied else { return hasher };
-    let allocation = applied.allocation.map(|allocation| u64::from(allocation.0));
-    hasher.u64(MORE).bytes(applied.code.as_bytes()).u64(applied.discount).option(allocation)
+    let Hold { id, user, state, items, created_at, expires_at, extended_at, ended_at, order, promo, origin, extends_unpaid, is_offer } =
+        hold;
+    let flags = u64::from(*extends_unpaid) << 9 | u64::from(*is_offer) << 8 | *state as u64;
+    let hasher = RecordHasher::new(HOLD).u64(event.0 as u64).u128(id.0).u128(user.0).u64((items.as_slice().len() as u64) << 16 | flags);
+    let hasher = hasher.u64(created_at.0).u64(expires_at.0).u64(extended_at.0).u64(ended_at.0).u64(*origin);
+    let hasher = items.as_slice().iter().fold(hasher, |hasher, item| hasher.u64(place(item.place)).u32(item.count).u64(item.price));
+    let hasher = order.map_or(hasher, |order| hasher.u128(order.0));
+    records(hasher, promo.as_deref()).finish()
 }
 
 pub(crate) fn order(event: EventId, order: &Order) -> u128 {
-    let hasher = RecordHasher::new(ORDER)
-        .u64(event.0 as u64)
-        .u128(order.id.0)
-        .u128(order.hold.0)
-        .u128(order.user.0)
-        .u64((order.attempts.len() as u64) << 8 | order.state as u64)
-        .u64(order.total)
-        .u64(order.refunded)
-        .u64(order.receipt)
-        .u32(order.revision)
-        .u64(order.confirmed_at.0);
-    let hasher = order.attempts.iter().fold(hasher, attempt);
-    let tickets = order.tickets.iter().fold(hasher.u64(order.tickets.len() as u64), |hasher, ticket| {
-        let flags = u64::from(ticket.level.0) << 1 | u64::from(ticket.void);
-        hasher.u64(place(ticket.place)).u64(flags).u64(ticket.price).u32(ticket.epoch)
-    });
-    let paid = money(tickets, order);
-    let paid = if order.card == 0 { paid } else { paid.u64(CARD).u64(order.card) };
-    promo(paid, order.promo.as_deref()).finish()
+    let Order {
+        id,
+        hold,
+        user,
+        total,
+        promo,
+        refunded,
+        state,
+        receipt,
+        revision,
+        confirmed_at,
+        attempts,
+        tickets,
+        refunds,
+        disputes,
+        card,
+    } = order;
+    let hasher = RecordHasher::new(ORDER).u64(event.0 as u64).u128(id.0).u128(hold.0).u128(user.0).u64(*card);
+    let hasher = hasher.u64(*total).u64(*refunded).u64(*receipt).u32(*revision).u64(confirmed_at.0);
+    let hasher = attempts.iter().fold(hasher.u64((attempts.len() as u64) << 8 | *state as u64), attempt);
+    let hasher = tickets.iter().fold(hasher.u64(tickets.len() as u64), ticket);
+    records(records(records(hasher, refunds), disputes), promo.as_deref()).finish()
 }
 
 fn attempt(hasher: RecordHasher, attempt: &Attempt) -> RecordHasher {
-    let hasher = hasher
-        .u128(attempt.id.0)
-        .u64(attempt.state as u64)
-        .u64(attempt.begun_at.0)
-        .u64(attempt.begun.0)
-        .bytes(attempt.method.as_bytes())
-        .bytes(attempt.code.as_bytes());
-    let named = !attempt.reference.is_empty() || attempt.deadline.0 != 0 || attempt.action.is_some();
-    let action = attempt.action.as_deref().unwrap_or_default();
-    let hasher = match named {
-        true => hasher.u64(MORE).bytes(attempt.reference.as_bytes()).u64(attempt.deadline.0).bytes(action.as_bytes()),
-        false => hasher,
-    };
-    if attempt.decided_at.0 == 0 { hasher } else { hasher.u64(DECIDED).u64(attempt.decided_at.0) }
+    let Attempt { id, state, begun_at, begun, method, code, reference, deadline, action, decided_at } = attempt;
+    let hasher = hasher.u128(id.0).u64(*state as u64).u64(begun_at.0).u64(begun.0).u64(deadline.0).u64(decided_at.0);
+    let hasher = hasher.bytes(method.as_bytes()).bytes(code.as_bytes()).bytes(reference.as_bytes());
+    hasher.bytes(action.as_deref().unwrap_or_default().as_bytes())
 }
 
-/// An order's refunds and disputes. They are left out if there are none.
-fn money(hasher: RecordHasher, order: &Order) -> RecordHasher {
-    if order.refunds.is_empty() && order.disputes.is_empty() {
-        return hasher;
-    }
-    let lengths = (order.refunds.len() as u64) << 32 | order.disputes.len() as u64;
-    let hasher = hasher.u64(MORE).u64(lengths);
-    let hasher = order.refunds.iter().fold(hasher, |hasher, refund| {
-        let (kind, user) = match refund.by {
-            Actor::User(user) => (0, user.0),
-            Actor::Staff(user) => (1, user.0),
-            Actor::System => (2, 0),
-        };
-        let hasher = hasher.u128(refund.id.0).u64(refund.amount).u64(refund.requested_at.0).u64(kind).u128(user);
-        let hasher = hasher.u64((refund.tickets.len() as u64) << 8 | refund.state as u64);
-        let hasher = refund.tickets.iter().fold(hasher, |hasher, &ticket| hasher.u64(ticket.into()));
-        hasher.bytes(refund.reason.as_bytes()).bytes(refund.code.as_bytes())
-    });
-    order.disputes.iter().fold(hasher, |hasher, dispute| {
-        hasher.bytes(dispute.id.as_bytes()).u64(dispute.state as u64).u64(dispute.amount).u64(dispute.opened_at.0)
-    })
+fn ticket(hasher: RecordHasher, ticket: &Ticket) -> RecordHasher {
+    let Ticket { place: at, level, price, epoch, void } = *ticket;
+    hasher.u64(place(at)).u64(u64::from(epoch) << 32 | u64::from(level.0) << 1 | u64::from(void)).u64(price)
 }
 
 pub(crate) fn delivery(record: &Delivery) -> u128 {
     match record {
         Delivery::Ticket(ticket) => ticket_record(ticket),
-        Delivery::SeatsHeld { user, event, hold, is_revoked } => {
-            let hasher = RecordHasher::new(SEATS_HELD).u128(user.0).u128(event.0).u128(hold.0);
-            is_revoked.map_or(hasher, |is_revoked| hasher.u64(is_revoked.into())).finish()
-        }
-        Delivery::Order(order) => {
-            let hasher = RecordHasher::new(ORDER_RECORD)
-                .u128(order.id.0)
-                .u128(order.user.0)
-                .u128(order.event.0)
-                .u64(u64::from(order.revision) << 32 | u64::from(order.tickets))
-                .bytes(order.currency.code().as_bytes())
-                .u64(order.total)
-                .u64(order.refunded)
-                .u64(order.receipt)
-                .u64(order.confirmed_at.0);
-            let hasher = if order.state == OrderState::AwaitingPayment { hasher } else { hasher.u64(order.state as u64) };
-            if order.discount == 0 { hasher.finish() } else { hasher.u64(MORE).u64(order.discount).finish() }
-        }
+        Delivery::Order(order) => order_record(order),
+        Delivery::SeatsHeld { .. } => RecordHasher::new(DELIVERY).record(record).finish(),
     }
 }
 
+fn order_record(order: &OrderRecord) -> u128 {
+    let OrderRecord { id, revision, user, event, total, discount, refunded, currency, receipt, tickets, confirmed_at, state } = order;
+    let hasher = RecordHasher::new(ORDER_RECORD).u128(id.0).u128(user.0).u128(event.0).u64(*state as u64);
+    let hasher = hasher.u64(u64::from(*revision) << 32 | u64::from(*tickets)).bytes(currency.code().as_bytes());
+    hasher.u64(*total).u64(*discount).u64(*refunded).u64(*receipt).u64(confirmed_at.0).finish()
+}
+
 fn ticket_record(ticket: &TicketRecord) -> u128 {
-    let hasher = RecordHasher::new(TICKET)
-        .u128(ticket.id.0)
-        .u128(ticket.user.0)
-        .u128(ticket.event.0)
-        .u128(ticket.order.0)
-        .u64(u64::from(ticket.epoch) << 32 | u64::from(ticket.level.0) << 1 | u64::from(ticket.void))
-        .u64(ticket.seat.map_or(u64::MAX, |seat| seat.0.into()))
-        .u64(ticket.area.map_or(u64::MAX, |area| area.0.into()))
-        .bytes(ticket.section.as_bytes())
-        .bytes(ticket.row.as_bytes())
-        .bytes(ticket.seat_name.as_bytes())
-        .bytes(ticket.currency.code().as_bytes())
-        .u64(ticket.price)
-        .u64(ticket.issued_at.0);
-    match (ticket.moved, &ticket.offer) {
-        (false, None) => hasher.finish(),
-        (moved, None) => hasher.u64(moved.into()).finish(),
-        (moved, Some(offer)) => hasher.u64(moved.into()).bytes(offer.to.as_bytes()).u64(offer.until.0).finish(),
-    }
+    let TicketRecord {
+        id,
+        epoch,
+        user,
+        event,
+        order,
+        seat,
+        area,
+        section,
+        row,
+        seat_name,
+        level,
+        price,
+        currency,
+        void,
+        issued_at,
+        moved,
+        offer,
+    } = ticket;
+    let flags = u64::from(*epoch) << 32 | u64::from(level.0) << 2 | u64::from(*moved) << 1 | u64::from(*void);
+    let hasher = RecordHasher::new(TICKET).u128(id.0).u128(user.0).u128(event.0).u128(order.0).u64(flags).u64(*price).u64(issued_at.0);
+    let hasher = hasher.u64(seat.map_or(u64::MAX, |seat| seat.0.into())).u64(area.map_or(u64::MAX, |area| area.0.into()));
+    let hasher = hasher.bytes(section.as_bytes()).bytes(row.as_bytes()).bytes(seat_name.as_bytes()).bytes(currency.code().as_bytes());
+    records(hasher, offer).finish()
+}
+
+/// Adds values in their encoded form. It costs nothing if there are none.
+fn records<'a, T: Encode<()> + CborLen<()> + 'a>(hasher: RecordHasher, values: impl IntoIterator<Item = &'a T>) -> RecordHasher {
+    values.into_iter().fold(hasher, RecordHasher::record)
 }
 
 pub(crate) fn outbox(target: u32, sequence: u64, record_hash: u128) -> u128 {

@@ -75,8 +75,8 @@ impl Transaction<'_> {
             order: None,
             promo,
             origin: bounds.origin.unwrap_or(0),
-            extends_unpaid: bounds.is_confirmed.then_some(true),
-            is_offer: is_offer.then_some(true),
+            extends_unpaid: bounds.is_confirmed,
+            is_offer,
         };
         let total = hold.total();
         if !bounds.allow(total) {

@@ -114,7 +114,7 @@ fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     must!(sale.cells.len() == sale.seating.seat_count() as usize, "seats do not fit the plan");
     must!(sale.cells.is_true(), "the packed states of the seats do not match their records");
     must!(sale.head.terms_hash == hashes::terms(sale.id, sale.plan_hash, &sale.terms), "the terms changed");
-    must!(sale.round.is_possible(ledger.level, ledger.now.steady), "its sale round cannot be {:?}", sale.round);
+    must!(sale.round.is_possible(ledger.now.steady), "its sale round cannot be {:?}", sale.round);
     let (orders, mut dead) = (sale.orders.sorted(), sale.dead.iter());
     let worn = orders.iter().flat_map(|(_, order)| order.tickets()).filter(|(_, ticket)| ticket.epoch > 1).map(|(id, _)| id);
     must!(worn.eq(dead.by_ref()), "the index of invalidated tickets does not match the tickets");

@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::event::EventSale;
 use super::records::Item;
-use crate::codec;
 use crate::command::SaleTerms;
 use crate::cow::{CowMap, CowQueue};
 use crate::digest::{Accumulator, RecordHasher};
@@ -223,11 +222,11 @@ impl PriceBook {
 }
 
 pub(crate) fn hash_level(event: EventId, number: LevelIndex, level: &LevelPrice) -> u128 {
-    RecordHasher::new(LEVEL).u128(event.0).u32(number.0.into()).bytes(&codec::record(level)).finish()
+    RecordHasher::new(LEVEL).u128(event.0).u32(number.0.into()).record(level).finish()
 }
 
 pub(crate) fn hash_change(event: EventId, number: LevelIndex, change: &PriceChange) -> u128 {
-    RecordHasher::new(CHANGE).u128(event.0).bytes(&codec::record(&(number, change))).finish()
+    RecordHasher::new(CHANGE).u128(event.0).record(&(number, change)).finish()
 }
 
 impl EventSale {

@@ -14,11 +14,9 @@ use alloc::vec::Vec;
 
 use super::SeatLedger;
 use super::event::EventSale;
-use crate::codec;
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, PersonId, Request, UserId};
-use crate::level::{ACCESSIBLE_ADMISSION, Level};
 use crate::merkle::{Hash, Tree};
 use crate::outcome::{Answer, Rejection, SeatOutcome};
 use crate::queue::{
@@ -369,11 +367,11 @@ impl Queue {
 }
 
 pub(crate) fn hash_queue(event: EventId, queue: &Queue) -> u128 {
-    RecordHasher::new(QUEUE).u128(event.0).bytes(&codec::record(queue)).finish()
+    RecordHasher::new(QUEUE).u128(event.0).record(queue).finish()
 }
 
 pub(crate) fn hash_entry(event: EventId, number: u32, entry: &QueueEntry) -> u128 {
-    RecordHasher::new(ENTRY).u128(event.0).u32(number).bytes(&codec::record(entry)).finish()
+    RecordHasher::new(ENTRY).u128(event.0).u32(number).record(entry).finish()
 }
 
 pub(crate) fn hash_bypass(event: EventId, person: PersonId) -> u128 {
@@ -396,15 +394,15 @@ impl EventSale {
     }
 
     /// The command for the event's queue that the leader of the group must propose now. It is refused at any other time, so it does no harm
-    /// if two leaders propose it. `level` is the group's feature level.
-    pub fn queue_step(&self, now: Now, level: Level) -> Option<QueueStep> {
+    /// if two leaders propose it.
+    pub fn queue_step(&self, now: Now) -> Option<QueueStep> {
         let queue = self.queue()?;
         let is_due = |from: Timestamp, delay| from.plus(delay) <= now.clock;
         match queue.state() {
             QueueState::Joining => is_due(queue.terms.closes_at, CLOSE_DELAY).then_some(QueueStep::Close),
             QueueState::Drawing => (queue.terms.beacon.is_none() || is_due(queue.closing?.at, BEACON_DELAY)).then_some(QueueStep::Draw),
             QueueState::Ready | QueueState::Open | QueueState::Paused | QueueState::Drained => {
-                let can_sell = self.free_for_admission(queue, level) > 0 || self.totals.held > 0;
+                let can_sell = self.free_for_admission(queue) > 0 || self.totals.held > 0;
                 let is_on_sale = self.must_be_open(now.clock).is_ok();
                 (can_sell && is_on_sale && queue.admission.next_at <= now.steady).then_some(QueueStep::Admit)
             }
@@ -417,16 +415,16 @@ impl EventSale {
     }
 
     /// The free seats for which people are admitted. Most people cannot use accessible seats, so these count only when the others are gone.
-    fn free_for_admission(&self, queue: &Queue, level: Level) -> u32 {
+    fn free_for_admission(&self, queue: &Queue) -> u32 {
         let ordinary = self.ordinary_free();
         let are_gone = ordinary == 0 && (self.totals.held == 0 || queue.was_sold_out);
-        if are_gone && level >= ACCESSIBLE_ADMISSION { self.totals.available } else { ordinary }
+        if are_gone { self.totals.available } else { ordinary }
     }
 
     /// What decides the next step of the admission.
-    pub(crate) fn crowd(&self, queue: &Queue, is_slow: bool, level: Level) -> Crowd {
+    pub(crate) fn crowd(&self, queue: &Queue, is_slow: bool) -> Crowd {
         Crowd {
-            free: self.free_for_admission(queue, level),
+            free: self.free_for_admission(queue),
             holding: self.holders,
             drawn: queue.distinct(),
             late: queue.list.count().saturating_sub(queue.early()),

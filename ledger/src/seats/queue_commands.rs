@@ -76,7 +76,7 @@ impl Transaction<'_> {
 
     /// Refuses a step that is not the next one, or not due.
     fn is_due(&self, step: QueueStep) -> Result<(), Rejection> {
-        if self.sale.queue_step(self.now, self.level) == Some(step) { Ok(()) } else { Err(wrong("this step of the queue is not due")) }
+        if self.sale.queue_step(self.now) == Some(step) { Ok(()) } else { Err(wrong("this step of the queue is not due")) }
     }
 
     fn can_still_sell(&self) -> Result<(), Rejection> {
@@ -146,7 +146,7 @@ impl Transaction<'_> {
 
     fn admit(&mut self, is_slow: bool) -> Decision {
         self.is_due(QueueStep::Admit)?;
-        let (crowd, now) = (self.sale.crowd(self.queue()?, is_slow, self.level), self.now.steady);
+        let (crowd, now) = (self.sale.crowd(self.queue()?, is_slow), self.now.steady);
         self.change_queue(|queue| queue.admission.step(now, &queue.terms, &crowd));
         DONE
     }

@@ -134,12 +134,12 @@ pub struct Hold {
     /// A keyed hash of the buyer's network address; zero = none, as for staff.
     #[n(10)]
     pub(crate) origin: u64,
-    /// Whether the buyer can extend it before a payment starts, because they confirmed their e-mail address; `None` = no.
+    /// Whether the buyer can extend it before a payment starts, because they confirmed their e-mail address.
     #[n(11)]
-    pub(crate) extends_unpaid: Option<bool>,
-    /// Whether it offers seats to a buyer on the waiting list; `None` = no.
+    pub(crate) extends_unpaid: bool,
+    /// Whether it offers seats to a buyer on the waiting list.
     #[n(12)]
-    pub(crate) is_offer: Option<bool>,
+    pub(crate) is_offer: bool,
 }
 
 impl Hold {
@@ -170,7 +170,7 @@ impl Hold {
 
     /// The latest time to which the hold can be extended. `ttl` is that of the event's holds.
     pub(crate) fn hard_limit(&self, ttl: Millis) -> Steady {
-        self.created_at.plus(if self.is_offer == Some(true) { OFFER_TIME } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) })
+        self.created_at.plus(if self.is_offer { OFFER_TIME } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) })
     }
 
     /// The hold as its owner sees it at `now`.

@@ -26,7 +26,6 @@ use crate::codec;
 use crate::command::Choice;
 use crate::digest::RecordHasher;
 use crate::ids::{EventId, Request};
-use crate::level::{Level, SALE_ROUNDS};
 use crate::outcome::{Answer, Rejection, SeatOutcome};
 use crate::states::SaleState;
 use crate::time::{Millis, Now, Steady, Timestamp};
@@ -82,13 +81,12 @@ impl SaleRound {
         hasher.u64(self.ended_at.0).u32(self.refused).finish()
     }
 
-    /// Whether a state with this feature level and time can have this round.
-    pub(crate) fn is_possible(self, level: Level, now: Steady) -> bool {
-        let is_consistent = match self.is_open {
+    /// Whether a state with this time can have this round.
+    pub(crate) fn is_possible(self, now: Steady) -> bool {
+        match self.is_open {
             true => self == Self { number: self.number.max(1), is_open: true, ..Self::default() },
             false => self.refused <= CROWD && self.ended_at <= now,
-        };
-        is_consistent && (level >= SALE_ROUNDS || self == Self::default())
+        }
     }
 }
 
@@ -140,15 +138,13 @@ impl EventSale {
 impl Transaction<'_> {
     /// Ends the sale round if nothing is left, and begins the next one if there is something again.
     pub(crate) fn turn_sale_round(&mut self) {
-        if self.level >= SALE_ROUNDS {
-            self.set_round(self.sale.next_round(self.now));
-        }
+        self.set_round(self.sale.next_round(self.now));
     }
 
     /// Refuses a hold of ordinary seats that names another round than the open one, and any such hold while none is open.
     pub(crate) fn must_be_in_round(&mut self, named: Option<u64>) -> Result<(), Rejection> {
         let round = self.sale.round;
-        if self.level < SALE_ROUNDS || (round.is_open && named.is_none_or(|named| named == round.number)) {
+        if round.is_open && named.is_none_or(|named| named == round.number) {
             return Ok(());
         }
         if !round.is_open {
@@ -171,9 +167,9 @@ impl Transaction<'_> {
 }
 
 impl SeatLedger {
-    /// The number of the sale round that a new hold of an event should name; `None` = the group's feature level has no sale rounds yet.
+    /// The number of the sale round that a new hold of an event should name; `None` = the group does not have the event.
     pub fn sale_round(&self, event: EventId, now: Now) -> Option<u64> {
-        self.event(event).filter(|_| self.level >= SALE_ROUNDS).map(|sale| sale.sale_round(now))
+        self.event(event).map(|sale| sale.sale_round(now))
     }
 
     /// The answer to a hold of which no copy can succeed any more: the first answer if the request is known, or else a refusal. `None` =
@@ -191,7 +187,7 @@ impl SeatLedger {
     ) -> Option<Answer<SeatOutcome>> {
         let sale = self.event(event)?;
         let is_final = matches!(sale.head.state, SaleState::Closed | SaleState::Cancelled);
-        let is_over = self.level >= SALE_ROUNDS && named.is_some_and(|named| sale.round.is_over(named)) && sale.has_ordinary(choice);
+        let is_over = named.is_some_and(|named| sale.round.is_over(named)) && sale.has_ordinary(choice);
         (is_final || is_over).then(|| self.first_answer_or(request, || sale.refusal(now)))
     }
 

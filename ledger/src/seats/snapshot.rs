@@ -137,9 +137,8 @@ struct EventRecord {
     receipts: u64,
     #[n(5)]
     area_blocked: Vec<u32>,
-    /// `None` before the first hold.
     #[n(6)]
-    round: Option<SaleRound>,
+    round: SaleRound,
     /// The end of the sale, if the event has had a waiting list.
     #[n(7)]
     sales_end: Option<Timestamp>,
@@ -162,7 +161,7 @@ fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
         state: sale.head.state,
         receipts: sale.head.receipts,
         area_blocked: sale.areas.iter().map(|area| area.blocked).collect(),
-        round: Some(sale.round).filter(|round| *round != SaleRound::default()),
+        round: sale.round,
         sales_end: sale.waitlist.sales_end,
     };
     writer.record(EVENT, &event);
@@ -194,7 +193,7 @@ fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, Cod
     let sale = ledger.new_sale(record.event, record.plan, &record.terms);
     let mut sale = sale.map_err(|_| CodecError::broken("an event that does not match its plan"))?;
     (sale.head.state, sale.head.receipts) = (record.state, record.receipts);
-    sale.round = record.round.unwrap_or_default();
+    sale.round = record.round;
     sale.waitlist.sales_end = record.sales_end;
     sale.prices = super::prices::PriceBook::default();
     if record.area_blocked.len() != sale.areas.len() {

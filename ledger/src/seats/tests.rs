@@ -1,4 +1,4 @@
-//! Golden files of all commands, answers and snapshots, and how damaged snapshots and unknown bytes are refused.
+//! Round trips of all commands, answers and snapshots, and how damaged snapshots and unknown bytes are refused.
 
 mod clocks;
 mod price;
@@ -8,11 +8,12 @@ mod round;
 mod waitlist;
 
 use alloc::string::{String, ToString};
+use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::SeatLedger;
-use crate::codec::{CodecError, VERSION, golden};
+use super::{EventSale, SeatLedger};
+use crate::codec::{CodecError, VERSION};
 use crate::command::{BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, Slot, TicketId, UserId};
 use crate::machine::Machine;
@@ -20,11 +21,12 @@ use crate::money::Currency;
 use crate::orders::Actor;
 use crate::orders::Confirmation;
 use crate::orders::DisputeState;
-use crate::outcome::{Answer, HoldInfo, Rejection, SeatOutcome};
+use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
 use crate::plan::encode_plan;
 use crate::plan::tests::small;
 use crate::plan::{AreaIndex, SeatIndex, SectionIndex};
 use crate::states::{HoldState, SaleState};
+use crate::testing::{check_round_trips, frames, restore};
 use crate::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction};
 use crate::time::{Millis, Now, Steady, Timestamp};
 
@@ -199,17 +201,51 @@ fn lived_through(count: usize) -> SeatLedger {
     ledger
 }
 
-fn frames(ledger: &SeatLedger) -> Vec<Vec<u8>> {
-    let mut frames = Vec::new();
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    frames
+/// Applies commands that must all be accepted, the first at second `first`, then one every `step` seconds. Returns their outcomes.
+fn accept(ledger: &mut SeatLedger, first: u64, step: usize, commands: impl IntoIterator<Item = SeatCommand>) -> Vec<SeatOutcome> {
+    let apply = |(second, command): (u64, SeatCommand)| {
+        let outcome = ledger.apply(Timestamp(second * 1_000_000), &command, &mut Vec::new()).outcome;
+        assert!(!matches!(outcome, SeatOutcome::Rejected(_)), "{command:?}: {outcome:?}");
+        assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?}");
+        outcome
+    };
+    (first..).step_by(step).zip(commands).map(apply).collect()
+}
+
+/// A ledger whose event went on sale with these terms and then accepted the commands, at the times of [`accept`].
+fn on_sale(terms: SaleTerms, first: u64, step: usize, commands: Vec<SeatCommand>) -> SeatLedger {
+    let opening = [life()[0].clone(), SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms }, life()[2].clone()];
+    let mut ledger = SeatLedger::default();
+    accept(&mut ledger, first, step, opening.into_iter().chain(commands));
+    ledger
+}
+
+/// Damages the event in memory, and returns the invariant that this breaks.
+#[track_caller]
+fn damage(mut ledger: SeatLedger, hurt: impl FnOnce(&mut EventSale)) -> String {
+    hurt(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()));
+    ledger.check_invariants().unwrap_err()
+}
+
+/// Flips bits in every byte of the snapshot. Each time reading fails, or the result is the same.
+fn check_flipped_bytes(ledger: &SeatLedger) {
+    let whole = frames(ledger);
+    for place in 0..whole.len() {
+        for byte in 0..whole[place].len() {
+            let mut flipped = whole.clone();
+            flipped[place][byte] ^= 0x11;
+            // A flip in the limit on requests is harmless, because that is configuration.
+            let is_harmless = |read: SeatLedger| frames(&read) == whole || read.requests.limit() != ledger.requests.limit();
+            assert!(read(flipped).ok().is_none_or(is_harmless), "frame {place}, byte {byte}");
+        }
+    }
 }
 
 fn read(frames: Vec<Vec<u8>>) -> Result<SeatLedger, CodecError> {
     SeatLedger::read_snapshot(&mut frames.into_iter())
 }
 
-fn answers() -> Vec<Answer<SeatOutcome>> {
+fn outcomes() -> Vec<SeatOutcome> {
     let currency = Currency::parse("EUR").unwrap();
     let info = HoldInfo {
         hold: hold_id(1),
@@ -226,7 +262,7 @@ fn answers() -> Vec<Answer<SeatOutcome>> {
     };
     let first = HoldInfo { state: HoldState::Active, areas: vec![], order: None, ..info.clone() };
     let confirmation = Confirmation { order: order_id(1), hold: hold_id(1), receipt: 300, tickets: 2, total: 5000, currency };
-    let outcomes = vec![
+    vec![
         SeatOutcome::Done,
         SeatOutcome::Sale(SaleState::OnSale),
         SeatOutcome::Hold(first),
@@ -235,8 +271,7 @@ fn answers() -> Vec<Answer<SeatOutcome>> {
         SeatOutcome::Voided { order: order_id(1), refund: 2500, currency },
         SeatOutcome::Blocked { revoked: vec![hold_id(1), hold_id(2)] },
         SeatOutcome::Rejected(Rejection::NothingFits),
-    ];
-    outcomes.into_iter().enumerate().map(|(number, outcome)| Answer { outcome, replayed: number % 2 == 1 }).collect()
+    ]
 }
 
 /// Commands on the tickets of [`life`] that are not void.
@@ -258,11 +293,11 @@ fn ticket_life() -> Vec<SeatCommand> {
     };
     let email = || "b@example.com".to_string();
     let actions = vec![
-        TicketAction::Offer { ticket: ticket(3), user: USER, to: email(), is_silent: None },
+        TicketAction::Offer { ticket: ticket(3), user: USER, to: email(), is_silent: false },
         TicketAction::Withdraw { ticket: ticket(3), user: USER },
-        TicketAction::Offer { ticket: ticket(3), user: USER, to: email(), is_silent: None },
+        TicketAction::Offer { ticket: ticket(3), user: USER, to: email(), is_silent: false },
         TicketAction::Claim { ticket: ticket(3), user: other, email: email() },
-        TicketAction::Offer { ticket: ticket(3), user: other, to: email(), is_silent: None },
+        TicketAction::Offer { ticket: ticket(3), user: other, to: email(), is_silent: false },
         scan(Direction::In, Some((ticket(0), 1)), None),
         scan(Direction::Out, Some((ticket(0), 1)), None),
         scan(Direction::In, None, Some(Timestamp(8))),
@@ -276,36 +311,15 @@ fn ticket_life() -> Vec<SeatCommand> {
 }
 
 #[test]
-fn golden_bytes_of_tickets_stay_as_they_are() {
+fn tickets_survive_encoding() {
     let mut ledger = lived_through(BEFORE_MONEY);
-    for (number, command) in (0_u64..).zip(ticket_life()) {
-        let bytes = golden::check(&alloc::format!("seat-ticket-command-{number:02}"), &SeatLedger::encode_command(&command));
-        assert_eq!(SeatLedger::decode_command(&bytes).as_ref(), Ok(&command));
-        let answer = ledger.apply(Timestamp((30 + number) * 1_000_000), &command, &mut Vec::new());
-        assert!(!matches!(answer.outcome, SeatOutcome::Rejected(_)), "{command:?}: {answer:?}");
-        let bytes = golden::check(&alloc::format!("seat-ticket-answer-{number:02}"), &SeatLedger::encode_answer(&answer));
-        assert_eq!(SeatLedger::decode_answer(&bytes).as_ref(), Ok(&answer));
-        assert_eq!(ledger.check_invariants(), Ok(()));
-    }
-    let snapshot = golden::check("seat-ticket-snapshot-decided", &golden::join(&frames(&ledger)));
-    let restored = read(golden::split(&snapshot)).unwrap();
-    assert_eq!((restored.digest(), restored.check_invariants()), (ledger.digest(), Ok(())));
+    let outcomes = accept(&mut ledger, 30, 1, ticket_life());
+    check_round_trips("tickets", &ticket_life(), &outcomes, &ledger);
 }
 
 #[test]
-fn golden_bytes_stay_as_they_are() {
-    for (number, command) in life().iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("seat-command-{number:02}"), &SeatLedger::encode_command(command));
-        assert_eq!(SeatLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
-    for (number, answer) in answers().iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("seat-answer-{number:02}"), &SeatLedger::encode_answer(answer));
-        assert_eq!(SeatLedger::decode_answer(&bytes).as_ref(), Ok(answer));
-    }
-    let snapshot = golden::check("seat-snapshot-decided", &golden::join(&frames(&lived())));
-    let ledger = read(golden::split(&snapshot)).unwrap();
-    assert_eq!(ledger.digest(), lived().digest());
-    assert_eq!(ledger.check_invariants(), Ok(()));
+fn sales_survive_encoding() {
+    check_round_trips("basic", &life(), &outcomes(), &lived());
 }
 
 /// Cuts every frame at every place and flips every byte. Each time reading fails, or the result is the same.
@@ -318,17 +332,8 @@ fn a_damaged_snapshot_is_refused() {
             cut[place].truncate(length);
             assert!(read(cut).is_err(), "frame {place} cut to {length}");
         }
-        for byte in 0..whole[place].len() {
-            let mut flipped = whole.clone();
-            flipped[place][byte] ^= 0x11;
-            if let Ok(ledger) = read(flipped) {
-                // Two flips are harmless. One is in the limit on requests, which is configuration and not in the digest. The other turns
-                // the 1 of a `true` into a 16, which is also read as `true`.
-                let same = frames(&ledger) == whole;
-                assert!(same || ledger.requests.limit() != 1000, "frame {place}, byte {byte}");
-            }
-        }
     }
+    check_flipped_bytes(&lived());
 }
 
 #[test]
@@ -398,8 +403,7 @@ fn holds_begin_and_end_at_either_end_of_time() {
         }
         assert_eq!(ledger.hold(EVENT, hold_id(2)).unwrap().state, HoldState::Active);
         assert!(ledger.next_deadline() > Some(ledger.now().steady));
-        let copy = read(frames(&ledger)).unwrap();
-        assert_eq!((copy.check_invariants(), copy.digest()), (Ok(()), ledger.digest()));
+        restore(&ledger);
     }
 }
 
@@ -422,28 +426,20 @@ fn a_frozen_copy_reports_the_same_pending_work() {
 fn damage_in_memory_is_noticed() {
     use crate::seats::records::Cell;
     use crate::states::SeatState;
-    let wound = |hurt: fn(&mut super::EventSale)| {
-        let mut ledger = lived_through(BEFORE_MONEY);
-        let sale = ledger.events.get_mut(&EVENT).unwrap();
-        hurt(alloc::sync::Arc::make_mut(sale));
-        ledger.check_invariants().unwrap_err()
-    };
-    let found = [
-        wound(|sale| assert!(sale.cells.set(0, Cell::FREE).is_some())),
-        wound(|sale| assert!(sale.cells.set(5, Cell::new(SeatState::Held, 1)).is_some())),
-        wound(|sale| sale.areas[0].available += 1),
-        wound(|sale| sale.head.receipts += 1),
-        wound(|sale| sale.totals.sold += 1),
-        wound(|sale| assert!(sale.users.remove(&USER).is_some())),
-        wound(|sale| assert!(sale.holds.remove(&hold_id(2)).is_some())),
-        wound(|sale| sale.holds.get_mut(&hold_id(2)).unwrap().state = HoldState::Expired),
-        wound(|sale| sale.holds.get_mut(&hold_id(2)).unwrap().expires_at = Steady(1)),
-        wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().total += 1),
-        wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().refunded += 1),
-        wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().attempts.clear()),
-        wound(|sale| sale.holds.get_mut(&hold_id(1)).unwrap().created_at = Steady(3)),
-    ];
-    assert!(found.iter().all(|what| !what.is_empty()), "{found:?}");
+    let wound = |hurt: fn(&mut EventSale)| damage(lived_through(BEFORE_MONEY), hurt);
+    wound(|sale| assert!(sale.cells.set(0, Cell::FREE).is_some()));
+    wound(|sale| assert!(sale.cells.set(5, Cell::new(SeatState::Held, 1)).is_some()));
+    wound(|sale| sale.areas[0].available += 1);
+    wound(|sale| sale.head.receipts += 1);
+    wound(|sale| sale.totals.sold += 1);
+    wound(|sale| assert!(sale.users.remove(&USER).is_some()));
+    wound(|sale| assert!(sale.holds.remove(&hold_id(2)).is_some()));
+    wound(|sale| sale.holds.get_mut(&hold_id(2)).unwrap().state = HoldState::Expired);
+    wound(|sale| sale.holds.get_mut(&hold_id(2)).unwrap().expires_at = Steady(1));
+    wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().total += 1);
+    wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().refunded += 1);
+    wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().attempts.clear());
+    wound(|sale| sale.holds.get_mut(&hold_id(1)).unwrap().created_at = Steady(3));
     let mut ledger = lived_through(BEFORE_MONEY);
     ledger.digest.add(1);
     assert_eq!(ledger.check_invariants(), Err("the digest of the records does not match".to_string()));

@@ -24,6 +24,7 @@ pub(crate) struct Transaction<'a> {
     /// The entry's times.
     pub(crate) now: Now,
     /// The group's feature level. It decides which rules apply to the command.
+    #[cfg_attr(not(feature = "next-level"), expect(dead_code, reason = "no rule depends on the level yet"))]
     pub(crate) level: Level,
     pub(crate) sale: &'a mut EventSale,
     pub(crate) digest: &'a mut Accumulator,
@@ -182,7 +183,7 @@ impl Transaction<'_> {
         if hold.ended_at.0 != 0 {
             self.agenda.ended.push_back((hold.ended_at, event, id));
         }
-        let (user, state, is_offer) = (hold.user, hold.state, hold.is_offer == Some(true));
+        let (user, state, is_offer) = (hold.user, hold.state, hold.is_offer);
         self.emit_hold(id, user, state);
         if is_offer {
             self.offer_changed(user, state);

@@ -35,7 +35,7 @@ impl Transaction<'_> {
         moved.map(|outcome| (outcome, false))
     }
 
-    fn offer(&mut self, ticket: TicketId, user: UserId, to: &str, is_silent: Option<bool>) -> Result<SeatOutcome, Rejection> {
+    fn offer(&mut self, ticket: TicketId, user: UserId, to: &str, is_silent: bool) -> Result<SeatOutcome, Rejection> {
         self.own(ticket, user)?;
         self.may_transfer(ticket)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {

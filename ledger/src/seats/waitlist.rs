@@ -17,12 +17,10 @@ use super::pay::{Decision, wrong};
 use super::queue::Queue;
 use super::records::OFFER_TIME;
 use super::transaction::Transaction;
-use crate::codec;
 use crate::command::{Choice, Delivery, HoldBounds};
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, HoldId, UserId};
-use crate::level::ENDED_OFFERS;
 use crate::orders::Actor;
 use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
 use crate::plan::LevelIndex;
@@ -152,11 +150,11 @@ impl Waitlist {
 }
 
 fn hash_entry(event: EventId, entry: &WaitlistEntry) -> u128 {
-    RecordHasher::new(ENTRY).u128(event.0).bytes(&codec::record(entry)).finish()
+    RecordHasher::new(ENTRY).u128(event.0).record(entry).finish()
 }
 
 fn hash_place(event: EventId, place: &ListedPlace) -> u128 {
-    RecordHasher::new(PLACE).u128(event.0).bytes(&codec::record(place)).finish()
+    RecordHasher::new(PLACE).u128(event.0).record(place).finish()
 }
 
 /// Zero if the event has had no waiting list.
@@ -315,13 +313,13 @@ impl Transaction<'_> {
         let hold = HoldId::new(self.now.at.as_millis(), event.slot(), hash);
         self.reserve(&Buyer { hold, user, expect_total: None, bounds: entry.bounds, is_offer: true }, picked, None)?;
         self.set_waitlist_entry(user, Some(WaitlistEntry { offer: Some(hold), ..entry }));
-        self.deliver(user, [Delivery::SeatsHeld { user, event, hold, is_revoked: None }]);
+        self.deliver(user, [Delivery::SeatsHeld { user, event, hold, is_revoked: false }]);
         Ok(())
     }
 
     /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any other hold.
     pub(crate) fn offer_time(&self) -> Millis {
-        let end = self.sale.waitlist.sales_end.filter(|_| self.level >= ENDED_OFFERS);
+        let end = self.sale.waitlist.sales_end;
         end.map_or(OFFER_TIME, |end| end.since(self.now.clock).max(self.sale.terms.hold_ttl).min(OFFER_TIME))
     }
 
@@ -338,8 +336,8 @@ impl Transaction<'_> {
             HoldState::Active | HoldState::Paying => {}
             HoldState::Revoked => {
                 self.set_waitlist_entry(user, entry.map(|entry| WaitlistEntry { offer: None, ..entry }));
-                if let Some(hold) = entry.and_then(|entry| entry.offer).filter(|_| self.level >= ENDED_OFFERS) {
-                    self.deliver(user, [Delivery::SeatsHeld { user, event: self.sale.id, hold, is_revoked: Some(true) }]);
+                if let Some(hold) = entry.and_then(|entry| entry.offer) {
+                    self.deliver(user, [Delivery::SeatsHeld { user, event: self.sale.id, hold, is_revoked: true }]);
                 }
             }
             HoldState::Converted | HoldState::Released | HoldState::Expired => {

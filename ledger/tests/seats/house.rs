@@ -127,3 +127,15 @@ pub fn by_staff(command: SeatCommand) -> SeatCommand {
     }
     SeatCommand::Audited(Audited { actor: UserId(request), address: "192.0.2.7".into(), version: None, command: Box::new(command) })
 }
+
+/// The snapshot of a ledger.
+pub fn frames(ledger: &SeatLedger) -> Vec<Vec<u8>> {
+    let mut frames = Vec::new();
+    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
+    frames
+}
+
+/// A ledger that was read from this one's snapshot.
+pub fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
+    SeatLedger::read_snapshot(&mut frames(ledger).into_iter()).unwrap()
+}

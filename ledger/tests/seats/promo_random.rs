@@ -15,7 +15,7 @@ use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-use crate::house::{self, event};
+use crate::house::{self, event, through_snapshot};
 use crate::money::refund_id;
 use crate::script::{attempt_id, hold_id, order_id, user_id};
 
@@ -161,12 +161,6 @@ impl Run {
         }
         Ok(())
     }
-}
-
-fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
-    let mut frames = Vec::new();
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    SeatLedger::read_snapshot(&mut frames.into_iter()).unwrap()
 }
 
 proptest! {

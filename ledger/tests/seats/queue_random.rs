@@ -15,7 +15,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-use crate::house::{self, START, event};
+use crate::house::{self, START, event, through_snapshot};
 use crate::queue::{promise, secret};
 use crate::script::{attempt_id, hold_id, order_id, user_id};
 
@@ -113,7 +113,7 @@ impl Run {
     fn next_step(&self, at: Timestamp, is_slow: bool) -> SeatCommand {
         let (event, sale) = (event(), self.ledger.event(event()).unwrap());
         let queue = sale.queue().unwrap();
-        let Some(step) = sale.queue_step(at.into(), self.ledger.level()) else { return SeatCommand::Pulse };
+        let Some(step) = sale.queue_step(at.into()) else { return SeatCommand::Pulse };
         SeatCommand::Queue(match step {
             QueueStep::Close => QueueCommand::Close { event },
             QueueStep::Admit => QueueCommand::Admit { event, is_slow },
@@ -175,12 +175,6 @@ impl Run {
         }
         Ok(())
     }
-}
-
-fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
-    let mut frames = Vec::new();
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    SeatLedger::read_snapshot(&mut frames.into_iter()).unwrap()
 }
 
 proptest! {

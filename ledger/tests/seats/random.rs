@@ -113,7 +113,7 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             offline_at: seat.is_multiple_of(5).then_some(house::START.plus(Millis::from_secs(u64::from(seat)))),
             by: None,
         }),
-        36 | 37 => TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: None },
+        36 | 37 => TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: false },
         _ if flag => TicketAction::Withdraw { ticket, user },
         _ => TicketAction::Claim { ticket, user, email: format!("{}@x", seat % 3) },
     }
@@ -432,7 +432,7 @@ fn hostile_action(
     flag: bool,
 ) -> TicketAction {
     match (kind, flag) {
-        (20, true) => TicketAction::Offer { ticket, user, to: text, is_silent: Some(true) },
+        (20, true) => TicketAction::Offer { ticket, user, to: text, is_silent: true },
         (20, false) => TicketAction::Claim { ticket, user, email: text },
         (_, flag) => TicketAction::Scan(Scan {
             gate: text,

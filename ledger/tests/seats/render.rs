@@ -286,7 +286,7 @@ pub fn delivery(record: &Delivery) -> String {
             order.receipt,
             order.tickets
         ),
-        Delivery::SeatsHeld { user, is_revoked: Some(_), .. } => format!("seats revoked for {}", user_name(*user)),
+        Delivery::SeatsHeld { user, is_revoked: true, .. } => format!("seats revoked for {}", user_name(*user)),
         Delivery::SeatsHeld { user, .. } => format!("seats held for {}", user_name(*user)),
     }
 }

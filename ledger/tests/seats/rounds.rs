@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, SeatCommand};
 use boxoffice_ledger::ids::{HoldId, Request, RequestId};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::outcome::{Answer, Rejection, SeatOutcome};
@@ -64,8 +63,7 @@ type Contradiction = String;
 
 impl World {
     fn new(rules: Rules, seed: u64) -> Self {
-        let mut ledger = house::on_sale(&house::plan(&format!("S A={SEATS}")), &house::terms());
-        ledger.apply(START, &SeatCommand::Raise(Level::newest()), &mut Vec::new());
+        let ledger = house::on_sale(&house::plan(&format!("S A={SEATS}")), &house::terms());
         let replicas = VecDeque::from([ledger.clone()]);
         let random = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
         Self { rules, random, now: START, ledger, replicas, holds: Vec::new(), travelling: Vec::new(), entries: 0 }

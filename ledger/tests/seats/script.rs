@@ -2,7 +2,7 @@
 //!
 //! Commands: `hold A1 A2 Floor*3 user=1 id=h1 [expect=N] [round=N]`, `hold best=4 [section=S] [max=N] [split] [accessible] ...`,
 //! `extend|release h1 user=1`, `pay h1 user=1 [order=o1] [attempt=p1]`, `confirm o1 p1 N`, `fail|unknown|captured o1 p1`,
-//! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`, `ack 1=3`, `pulse`, `raise`,
+//! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`, `ack 1=3`, `pulse`,
 //! `scan in|out o1/0 epoch=1 gate=North [nonce=n1] [doors=0s-100s] [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw o1/0 user=1`,
 //! `claim o1/0 user=2 email=b@x`, `handover o1/0 user=1 to=2`, and those of `money.rs`, `promo.rs`, `price.rs` and
 //! `queue.rs`.
@@ -22,7 +22,6 @@
 use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
@@ -288,7 +287,6 @@ impl Script {
             "gate" => SeatCommand::Ticket { request, event, action: set_gate(words) },
             "offer" | "withdraw" | "claim" | "handover" => SeatCommand::Ticket { request, event, action: give(words) },
             "pulse" => SeatCommand::Pulse,
-            "raise" => SeatCommand::Raise(Level::newest()),
             "reprice" | "policy" => self.price(words, request),
             "code" | "codeoff" | "codeon" | "aside" | "putback" => SeatCommand::Promo { request, event, action: self.promo(words) },
             other => SeatCommand::Money(money::command(other, names, words, request)),
@@ -411,7 +409,7 @@ fn give(words: &Words<'_>) -> TicketAction {
     let (ticket, user) = (ticket_id(words.plain[1]), user_id(words.number("user").unwrap()));
     let email = |name| words.get(name).map_or_else(String::new, repeated);
     match words.plain[0] {
-        "offer" => TicketAction::Offer { ticket, user, to: email("to"), is_silent: None },
+        "offer" => TicketAction::Offer { ticket, user, to: email("to"), is_silent: false },
         "withdraw" => TicketAction::Withdraw { ticket, user },
         "handover" => TicketAction::HandOver { ticket, user, to: user_id(words.number("to").unwrap()) },
         _ => TicketAction::Claim { ticket, user, email: email("email") },

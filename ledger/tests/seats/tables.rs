@@ -16,7 +16,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::tickets::Reentry;
 use boxoffice_ledger::time::Millis;
 
-use crate::house::{self, START};
+use crate::house::{self, START, frames};
 use crate::price;
 use crate::script::Script;
 
@@ -68,13 +68,6 @@ fn begin(plan: &str, words: &str) -> Script {
     let (terms, open) = terms(words);
     let plan = house::plan(plan);
     Script::new(if open { house::on_sale(&plan, &terms) } else { house::published(&plan, &terms) })
-}
-
-/// The snapshot of a ledger, as frames.
-fn frames(ledger: &SeatLedger) -> Vec<Vec<u8>> {
-    let mut frames = Vec::new();
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    frames
 }
 
 fn end(script: Option<Script>, title: &str) {

@@ -15,7 +15,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-use crate::house::{self, SLOT, START, event};
+use crate::house::{self, SLOT, START, event, through_snapshot};
 use crate::script::{Script, order_id, user_id};
 
 /// A thousand seats, sold in pairs. Nothing costs anything, so an order is confirmed at once.
@@ -67,12 +67,6 @@ impl Sale {
         let outcome = self.apply(&pay);
         assert!(matches!(outcome, SeatOutcome::Confirmed(_)), "{outcome:?}");
     }
-}
-
-fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
-    let mut frames = Vec::new();
-    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
-    SeatLedger::read_snapshot(&mut frames.into_iter()).unwrap()
 }
 
 fn hold(request: Request, hold: HoldId, user: UserId, choice: Choice) -> SeatCommand {

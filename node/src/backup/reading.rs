@@ -33,14 +33,13 @@ impl Stored {
     /// When it does not exist, is damaged or has another version.
     pub async fn open(target: &Target, backup: BackupId) -> anyhow::Result<Self> {
         let manifest: Manifest = read_one(target, &name::manifest(backup)).await?;
-        let head: Head = read_one(target, &name::head(backup)).await?;
-        let version = manifest.version.max(head.version);
+        let version = manifest.version;
         ensure!(
             version == VERSION,
             "{backup} has format {version}, but this version supports only format {VERSION}: restore it with the version that created it"
         );
         ensure!(manifest.backup == backup.to_string(), "the manifest of {backup} belongs to {}", manifest.backup);
-        let stored = Self { backup, manifest, head };
+        let stored = Self { backup, manifest, head: read_one(target, &name::head(backup)).await? };
         let groups = stored.counts().all().map(|group| group.0);
         ensure!(groups.eq(stored.manifest.bases.iter().map(|base| base.group)), "the manifest of {backup} does not list all groups");
         Ok(stored)

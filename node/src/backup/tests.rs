@@ -19,10 +19,11 @@ use boxoffice_raft::node::RaftNode;
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
 use boxoffice_raft::state_machine::Machines;
 use bytes::Bytes;
+use prost::Message;
 use tokio::time::Instant;
 
 use super::chain::{self, About, Chain, Cut, Reach, Reading};
-use super::format::name;
+use super::format::{Manifest, VERSION, name};
 use super::reading::{Stored, list};
 use super::replay::{Replay, Replayed};
 use super::seal::Key;
@@ -181,6 +182,17 @@ async fn a_backup_replays_to_the_state_at_any_time() {
         assert!(Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(), "that is another life");
     }
     shop.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn a_backup_of_another_format_is_refused() {
+    let (target, place) = (Target::in_memory(None), name::manifest(id(1)));
+    for version in [VERSION - 1, VERSION + 1] {
+        let (bytes, _) = super::seal::object(&place, None, [Manifest { version, ..Manifest::default() }.encode_to_vec()]).unwrap();
+        target.put(&place, bytes).await.unwrap();
+        let refusal = Stored::open(&target, id(1)).await.err().unwrap().to_string();
+        assert!(refusal.contains(&format!("has format {version}")) && refusal.ends_with("the version that created it"), "{refusal}");
+    }
 }
 
 /// Copying large snapshots takes minutes. A restore must not lose what was sold meanwhile.

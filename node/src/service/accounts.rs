@@ -114,7 +114,7 @@ impl Service {
         if role == Role::Admin && !self.claimed(cx).await? {
             self.end_claim(cx, caller, follows(request)).await?;
         }
-        let command = AccountCommand::SetRole { request, user, role, actor: Some(caller.user) };
+        let command = AccountCommand::SetRole { request, user, role, actor: caller.user };
         let applied = self.write_account(cx, user, &AccountCommand::Audited(asked(cx, caller, command))).await?;
         match applied.outcome {
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => return Err(Failure::LoggedOut),

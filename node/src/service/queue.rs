@@ -15,7 +15,6 @@ use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, Request, UserId};
-use boxoffice_ledger::level::ACCOUNT_PASSES;
 use boxoffice_ledger::merkle::{Hash, TILE};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::queue::{
@@ -177,10 +176,6 @@ impl Queues for Service {
             return Err(Failure::Forbidden("this account was opened, or got its e-mail address, too late to join the queue"));
         }
         Ok(email)
-    }
-
-    fn has_account_passes(&self, event: EventId) -> bool {
-        self.level(self.event_group(event)) >= ACCOUNT_PASSES
     }
 
     fn can_mail_queue_code(&self) -> Answer<()> {

@@ -40,8 +40,7 @@ impl Transfers for Service {
             return Err(invalid("/to", "own_address", "the ticket already belongs to you"));
         }
         let event = self.event_of_ticket(cx, ticket).await?;
-        let is_silent = (!notify).then_some(true);
-        let action = TicketAction::Offer { ticket, user: caller.user, to: to.clone(), is_silent };
+        let action = TicketAction::Offer { ticket, user: caller.user, to: to.clone(), is_silent: !notify };
         let applied = self.ticket_write(cx, event, request, action).await?;
         match applied.outcome {
             TicketOutcome::Moved { until: Some(until), .. } => {

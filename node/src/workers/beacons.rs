@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use boxoffice_api::backend::Answer;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::queue::drand;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Now};
@@ -55,7 +54,7 @@ fn due(service: &Service) -> Vec<(EventId, u64)> {
 
 fn due_in(ledger: &SeatLedger, now: Now) -> Vec<(EventId, u64)> {
     let due = |sale: &EventSale| {
-        let queue = sale.queue().filter(|_| sale.queue_step(now, ledger.level()) == Some(QueueStep::Draw))?;
+        let queue = sale.queue().filter(|_| sale.queue_step(now) == Some(QueueStep::Draw))?;
         let round = drand::round(queue.terms().beacon.as_deref()?, queue.closing()?.at)?;
         (drand::published(round).plus(PUBLICATION) <= now.clock).then_some((sale.id(), round))
     };

@@ -8,7 +8,6 @@ use boxoffice_api::backend::Answer;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Now, Timestamp};
 use boxoffice_raft::histogram::Durations;
@@ -64,7 +63,7 @@ fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
         if queue.incarnation().0 < incarnation {
             return Some((sale.id(), Due::Restored));
         }
-        let step = sale.queue_step(now, ledger.level())?;
+        let step = sale.queue_step(now)?;
         // The draw takes place with the beacon's value: see `beacons.rs`, or staff enter it.
         let waits = step == QueueStep::Draw && queue.terms().beacon.is_some();
         (!waits).then_some((sale.id(), Due::Step(step)))

@@ -17,8 +17,6 @@ async fn staff_run_a_queue_from_the_command_line() {
     let stranger = Caller { endpoint: cluster.url(2), ..Caller::default() };
     let client = cluster.anyone(1).with_token(&staff.token);
     let event = shop::put_on_sale(&client, &Terms::free(4)).await;
-    // Queues need the same feature level as sale rounds.
-    let _ = shop::sale_round(&client, &event).await;
     let end = at_second(3600);
     let create = ["queue", "create", &event, "--closes-at", &end, "--active-max", "50", "--rate-max", "50"];
     let made = staff.json(&[&create[..], &["--identities", "partner,mail", "--session", "300"]].concat());

@@ -79,8 +79,6 @@ impl Script<'_, '_> {
     pub async fn queues(&mut self, venue: &str) {
         let (staff, visitor, buyer) = (self.coordinator.clone(), self.visitor.clone(), self.buyer.clone());
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
-        // Before that, the cluster does not support queues.
-        let _ = shop::sale_round(&visitor, &event).await;
         let path = [("id", event.as_str())];
         let terms = json!({"closes_at": "2031-04-01T09:50:00Z", "identities": ["mail", "partner"], "active_max": 100, "rate_max": 10});
         self.call(&staff, "createQueue", &path, terms).await;
@@ -108,8 +106,6 @@ impl Script<'_, '_> {
     pub async fn waitlists(&mut self, venue: &str) {
         let (buyer, fan) = (self.buyer.clone(), self.cluster.client(1, Role::Customer));
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
-        // Before that, the cluster does not support waiting lists.
-        let _ = shop::sale_round(&buyer, &event).await;
         let path = [("id", event.as_str())];
         let seats: Vec<u32> = (0..SEATS).collect();
         let hold = id(&self.call(&buyer, "createHold", &path, json!({"seats": seats})).await);

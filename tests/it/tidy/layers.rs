@@ -71,7 +71,7 @@ fn modules_import_only_lower_layers() {
         for (path, text) in files(folder, &["rs"]) {
             let inside = path.strip_prefix(folder).unwrap_or_default().trim_start_matches('/');
             let module = inside.split(['/', '.']).next().unwrap_or_default();
-            let is_test = inside.split(['/', '.']).any(|part| part == "tests" || part == "tables");
+            let is_test = inside.split(['/', '.']).any(|part| ["tests", "tables", "testing"].contains(&part));
             if module == "lib" || is_test || EXEMPT.iter().any(|(exempt, _)| *exempt == path) {
                 continue;
             }

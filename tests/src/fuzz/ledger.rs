@@ -10,8 +10,10 @@ use boxoffice_ledger::plan::{decode_plan, encode_plan};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 
-/// Later than all timestamps in the golden files.
+/// Later than all timestamps in the seeds.
 const LATE_US: u64 = 4_000_000_000_000_000;
+
+const OUTDATED: &str = "the encoding changed: run `UPDATE_SEEDS=1 cargo test -p boxoffice-ledger --lib`";
 
 /// Decodes a command, encodes it again, and applies it to an empty ledger and to one with data.
 fn command<M: Machine>(bytes: &[u8], lived: &M) -> bool {
@@ -64,22 +66,22 @@ fn snapshot<M: Machine>(bytes: &[u8]) -> bool {
 /// See [`command`].
 pub fn catalog_command(bytes: &[u8]) -> bool {
     static LIVED: OnceLock<CatalogLedger> = OnceLock::new();
-    let golden = include_bytes!("../../../ledger/tests/golden/catalog-snapshot.bin");
-    command(bytes, LIVED.get_or_init(|| machine(golden).expect("the golden file can be read")))
+    let seed = include_bytes!("../../../fuzz/seeds/catalog_snapshot/basic-00");
+    command(bytes, LIVED.get_or_init(|| machine(seed).expect(OUTDATED)))
 }
 
 /// See [`command`].
 pub fn seat_command(bytes: &[u8]) -> bool {
     static LIVED: OnceLock<SeatLedger> = OnceLock::new();
-    let golden = include_bytes!("../../../ledger/tests/golden/seat-snapshot-decided.bin");
-    command(bytes, LIVED.get_or_init(|| machine(golden).expect("the golden file can be read")))
+    let seed = include_bytes!("../../../fuzz/seeds/seat_snapshot/basic-00");
+    command(bytes, LIVED.get_or_init(|| machine(seed).expect(OUTDATED)))
 }
 
 /// See [`command`].
 pub fn account_command(bytes: &[u8]) -> bool {
     static LIVED: OnceLock<AccountLedger> = OnceLock::new();
-    let golden = include_bytes!("../../../ledger/tests/golden/account-snapshot.bin");
-    command(bytes, LIVED.get_or_init(|| machine(golden).expect("the golden file can be read")))
+    let seed = include_bytes!("../../../fuzz/seeds/account_snapshot/basic-00");
+    command(bytes, LIVED.get_or_init(|| machine(seed).expect(OUTDATED)))
 }
 
 /// An answer of the catalog group.

@@ -6,18 +6,14 @@ use std::fs;
 use boxoffice_import::demo;
 use serde_json::{Value, json};
 
-use super::{TARGETS, Target};
 use crate::binary;
 
-/// The seeds of all targets, by name.
+/// The seeds of all targets but the ledger's, by name. The ledger's own tests write those.
 pub fn real() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
     let mut all: BTreeMap<&'static str, Vec<Vec<u8>>> = BTreeMap::new();
     let mut add = |name: &'static str, bytes: Vec<u8>| all.entry(name).or_default().push(bytes);
     for (name, bytes) in boxoffice_raft::fuzz::seeds().into_iter().chain(boxoffice_api::fuzz::seeds()).chain(boxoffice_node::fuzz::seeds()?)
     {
-        add(name, bytes);
-    }
-    for (name, bytes) in golden()? {
         add(name, bytes);
     }
     let root = binary::source_tree();
@@ -74,23 +70,4 @@ fn first(text: &str, count: usize) -> std::io::Result<Vec<u8>> {
         entries.truncate(count);
     }
     Ok(serde_json::to_vec(&value)?)
-}
-
-/// The ledger's golden files, each for the first target of its kind that accepts it.
-fn golden() -> anyhow::Result<Vec<(&'static str, Vec<u8>)>> {
-    let mut files = fs::read_dir(binary::source_tree().join("ledger/tests/golden"))?
-        .map(|file| Ok(file?.path()))
-        .collect::<std::io::Result<Vec<_>>>()?;
-    files.sort();
-    let mut found = Vec::new();
-    for file in files {
-        let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        let kind = ["command", "answer", "snapshot", "journal_row", "plan"].into_iter().find(|kind| name.replace('-', "_").contains(kind));
-        let bytes = fs::read(&file)?;
-        let accepts = |target: &&Target| kind.is_some_and(|kind| target.name.ends_with(kind)) && (target.run)(&bytes);
-        if let Some(target) = TARGETS[..11].iter().find(accepts) {
-            found.push((target.name, bytes));
-        }
-    }
-    Ok(found)
 }

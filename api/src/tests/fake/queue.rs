@@ -112,10 +112,6 @@ impl Queues for Fake {
         self.read(cx, Page { items: vec![], next: None })
     }
 
-    fn has_account_passes(&self, _: EventId) -> bool {
-        true
-    }
-
     async fn queue_email(&self, _: Context, _: Caller, _: Option<Timestamp>) -> Answer<String> {
         self.enter("queue_email")?;
         Ok("ada@example.org".into())

@@ -85,8 +85,6 @@ pub async fn put_on_sale(staff: &mut Client, sale: &Sale) -> anyhow::Result<Even
     let (real, least) = HOLD_S;
     let more = json!({"hold_ttl_s": (real / sale.speed).max(least) as u64});
     let event = setup::put_on_sale_with(staff, sale.seats, PRICE, more).await?;
-    // Queues need the same feature level.
-    setup::sale_round(staff, &event).await?;
     event.parse().context("the event's id is not valid")
 }
 

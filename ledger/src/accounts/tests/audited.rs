@@ -4,14 +4,15 @@ use alloc::boxed::Box;
 use alloc::string::ToString;
 use alloc::vec;
 
-use super::{frames, full};
+use super::full;
 use crate::accounts::AccountLedger;
 use crate::audit::{self, AuditAction};
-use crate::codec::{CodecError, golden};
+use crate::codec::CodecError;
 use crate::command::{AccountCommand, Audited, Role};
 use crate::ids::{Request, RequestId, UserId};
 use crate::machine::Machine;
 use crate::outcome::{AccountOutcome, Rejection};
+use crate::testing::{check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn asked(command: AccountCommand) -> AccountCommand {
@@ -33,7 +34,7 @@ pub(super) fn wrapped(command: AccountCommand, key: u64) -> AccountCommand {
 
 fn promoted() -> AccountCommand {
     let request = Request { id: RequestId(7000), fingerprint: 1 };
-    AccountCommand::SetRole { request, user: UserId(1), role: Role::Gate, actor: Some(UserId(9)) }
+    AccountCommand::SetRole { request, user: UserId(1), role: Role::Gate, actor: UserId(9) }
 }
 
 #[test]
@@ -42,8 +43,7 @@ fn the_audit_trail_has_the_network_address() {
     assert_eq!(ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]).outcome, AccountOutcome::Done);
     let noted = audit::page(ledger.audit(), None, 100).into_iter().last().unwrap();
     assert_eq!((noted.action, noted.actor, &*noted.address), (AuditAction::RoleChanged, Some(UserId(9)), "2001:db8::7"));
-    let back = AccountLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
-    assert_eq!((back.digest(), ledger.check_invariants()), (ledger.digest(), Ok(())));
+    restore(&ledger);
 }
 
 #[test]
@@ -59,8 +59,7 @@ fn denied_requests_do_not_displace_other_entries() {
     let last = ledger.denied().entry(100).unwrap();
     assert_eq!((last.action, &*last.object, &*last.detail), (AuditAction::RequestDenied, "POST /event", "2 times"));
     assert_eq!(ledger.check_invariants(), Ok(()));
-    let back = AccountLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
-    assert_eq!((back.digest(), frames(&back)), (ledger.digest(), frames(&ledger)));
+    restore(&ledger);
 }
 
 #[test]
@@ -72,15 +71,8 @@ fn an_audited_command_holds_no_other() {
 }
 
 #[test]
-fn golden_bytes_of_audited_and_denied_commands() {
-    for (number, command) in [asked(promoted()), denied(3)].iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("account-audited-{number:02}"), &AccountLedger::encode_command(command));
-        assert_eq!(AccountLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
-    let mut ledger = full();
-    ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]);
-    ledger.apply(Timestamp(501), &denied(3), &mut vec![]);
-    let snapshot = golden::check("account-audited-snapshot", &golden::join(&frames(&ledger)));
-    let back = AccountLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!(back.digest(), ledger.digest());
+fn audited_and_denied_commands_survive_encoding() {
+    let (mut ledger, commands) = (full(), [asked(promoted()), denied(3)]);
+    commands.iter().for_each(|command| drop(ledger.apply(Timestamp(500), command, &mut vec![])));
+    check_round_trips("audited", &commands, &[], &ledger);
 }

@@ -3,7 +3,6 @@
 use super::*;
 use crate::command::{EmailCommand, KeyCommand, Mail, PasswordCommand, Scope, Scopes, SessionCommand};
 use crate::ids::{HoldId, KeyId, SessionId, WebhookId};
-use crate::level::QUEUES;
 use crate::tickets::TicketOffer;
 
 const ADA: u64 = 1;
@@ -52,16 +51,12 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
 #[test]
 fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
     let mut ledger = AccountLedger::default();
-    let held = |hold| Delivery::SeatsHeld { user: UserId(ADA.into()), event: EventId(900), hold: HoldId(hold), is_revoked: None };
+    let held = |hold| Delivery::SeatsHeld { user: UserId(ADA.into()), event: EventId(900), hold: HoldId(hold), is_revoked: false };
     assert_eq!(deliver(&mut ledger, vec![held(7)]), [(ADA, News::SeatsHeld(HoldId(7)))]);
     assert_eq!(deliver(&mut ledger, vec![held(7), held(8)]), [(ADA, News::SeatsHeld(HoldId(8)))]);
     ledger.check_invariants().unwrap();
     let command = AccountCommand::Deliver { records: vec![held(7)] };
-    assert_eq!(AccountLedger::needed_level(&command), QUEUES);
-    golden::check("notice-seats-command", &AccountLedger::encode_command(&command));
-    let snapshot = golden::check("notice-seats-snapshot", &golden::join(&frames(&ledger)));
-    let restored = AccountLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!((restored.digest(), emails(&restored)), (ledger.digest(), emails(&ledger)));
+    assert_eq!(emails(&check_round_trips("seats-held", &[command], &[], &ledger)), emails(&ledger));
 }
 
 #[test]
@@ -75,7 +70,7 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
     }
     let changed = Notice { user: UserId(ADA.into()), event: Some(EventId(900)), news: News::Changed { known_start, starts_at }, to: None };
     assert_eq!(ledger.notices().oldest(Mail::Bulk, 99), [(0, changed.clone())]);
-    let copy = AccountLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
+    let copy = restore(&ledger);
     let received = ledger.notices().oldest(Mail::Transactional, 99);
     assert_eq!(
         (copy.notices().oldest(Mail::Bulk, 99), copy.notices().oldest(Mail::Transactional, 99)),
@@ -83,8 +78,7 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
     );
     ledger.apply(Timestamp(11), &AccountCommand::Mailed { mail: Mail::Bulk, last: 0 }, &mut vec![]);
     assert_eq!((ledger.notices().oldest(Mail::Bulk, 99), ledger.notices().oldest(Mail::Transactional, 99)), (vec![], received));
-    let copy = AccountLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
-    assert_eq!(copy.digest(), ledger.digest());
+    restore(&ledger);
     ledger.check_invariants().unwrap();
 }
 
@@ -103,7 +97,7 @@ fn registered() -> AccountLedger {
     ledger
 }
 
-fn offered(epoch: u64, to: &str, is_silent: Option<bool>) -> Delivery {
+fn offered(epoch: u64, to: &str, is_silent: bool) -> Delivery {
     let Delivery::Ticket(record) = ticket(ADA, 10, epoch, false) else { unreachable!("a ticket") };
     Delivery::Ticket(TicketRecord { offer: Some(TicketOffer { to: to.into(), until: Timestamp(50), is_silent }), ..record })
 }
@@ -116,29 +110,28 @@ fn offers_of_tickets_queue_notices_to_both_sides() {
     deliver(&mut ledger, vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false)]);
     let mut expected = emails(&ledger);
     for _ in 0..2 {
-        deliver(&mut ledger, vec![offered(2, &ben, None)]);
+        deliver(&mut ledger, vec![offered(2, &ben, false)]);
     }
     expected.extend([made(&ben), (ben.clone(), News::Offered(id))]);
     assert_eq!(emails(&ledger), expected);
     deliver(&mut ledger, vec![ticket(ADA, 10, 3, false)]);
     expected.push((ben.clone(), News::OfferWithdrawn(id)));
     assert_eq!(emails(&ledger), expected);
-    deliver(&mut ledger, vec![offered(4, &ben, Some(true)), ticket(ADA, 10, 5, false)]);
+    deliver(&mut ledger, vec![offered(4, &ben, true), ticket(ADA, 10, 5, false)]);
     expected.push(made(&ben));
     assert_eq!(emails(&ledger), expected, "only the owner hears of an offer whose recipient got too many e-mails");
-    deliver(&mut ledger, vec![offered(6, &ben, None), moved(ticket(ADA, 10, 7, false))]);
+    deliver(&mut ledger, vec![offered(6, &ben, false), moved(ticket(ADA, 10, 7, false))]);
     expected.extend([made(&ben), (ben.clone(), News::Offered(id)), (String::new(), News::Given(id))]);
     assert_eq!(emails(&ledger), expected, "an accepted offer was not withdrawn");
-    let again = (8..2000).map(|epoch| if epoch % 2 == 0 { offered(epoch, &ben, None) } else { ticket(ADA, 10, epoch, false) });
+    let again = (8..2000).map(|epoch| if epoch % 2 == 0 { offered(epoch, &ben, false) } else { ticket(ADA, 10, epoch, false) });
     deliver(&mut ledger, again.collect());
     assert_eq!(emails(&ledger).len(), expected.len() + 7 * 3 + 1, "offered and withdrawn seven times, and received back once");
     ledger.check_invariants().unwrap();
 }
 
-/// A ledger at the feature level of these notices, with a ticket that is offered until 50.
-fn offering(is_silent: Option<bool>) -> AccountLedger {
+/// A ledger with a ticket that is offered until 50.
+fn offering(is_silent: bool) -> AccountLedger {
     let mut ledger = registered();
-    ledger.apply(Timestamp(8), &AccountCommand::Raise(crate::level::EXPIRED_OFFERS), &mut vec![]);
     deliver(&mut ledger, vec![offered(2, "ben@b", is_silent)]);
     ledger
 }
@@ -150,11 +143,11 @@ fn expired(ledger: &AccountLedger) -> Vec<String> {
 
 #[test]
 fn both_sides_are_notified_once_when_an_offer_expires() {
-    let mut ledger = offering(None);
+    let mut ledger = offering(false);
     assert_eq!(ledger.next_deadline(), Some(Steady(50)));
     ledger.apply(Timestamp(49), &AccountCommand::Pulse, &mut vec![]);
     assert_eq!(expired(&ledger), Vec::<String>::new());
-    let mut copy = AccountLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
+    let mut copy = restore(&ledger);
     for ledger in [&mut ledger, &mut copy] {
         for at in [50, 50, 51, 40, 49] {
             ledger.apply(Timestamp(at), &AccountCommand::Pulse, &mut vec![]);
@@ -175,14 +168,10 @@ fn offers_that_end_in_another_way_do_not_expire() {
         ledger.check_invariants().unwrap();
         expired(&ledger)
     };
-    assert_eq!(after(Some(true), vec![]), [""], "the other person got no e-mail about the offer");
-    assert_eq!(after(None, vec![ticket(ADA, 10, 3, false)]), Vec::<String>::new(), "withdrawn");
-    assert_eq!(after(None, vec![ticket(ADA, 10, 3, true)]), Vec::<String>::new(), "refunded");
-    assert_eq!(after(None, vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)]), Vec::<String>::new(), "accepted");
-    let mut old = registered();
-    deliver(&mut old, vec![offered(2, "ben@b", None)]);
-    old.apply(Timestamp(60), &AccountCommand::Pulse, &mut vec![]);
-    assert_eq!(expired(&old), Vec::<String>::new(), "builds that do not know this notice may apply the same entry");
+    assert_eq!(after(true, vec![]), [""], "the other person got no e-mail about the offer");
+    assert_eq!(after(false, vec![ticket(ADA, 10, 3, false)]), Vec::<String>::new(), "withdrawn");
+    assert_eq!(after(false, vec![ticket(ADA, 10, 3, true)]), Vec::<String>::new(), "refunded");
+    assert_eq!(after(false, vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)]), Vec::<String>::new(), "accepted");
 }
 
 /// One command for each kind of access to the account, then those that end all access.
@@ -204,7 +193,7 @@ fn takeover() -> Vec<AccountCommand> {
         AccountCommand::Key { user, command: key },
         AccountCommand::Email { user, command: EmailCommand::Ask { email: "eve@b".to_string(), token: hash("e") } },
         AccountCommand::Password { user, command: PasswordCommand::AskReset { token: hash("r") } },
-        AccountCommand::Deliver { records: vec![offered(2, "eve@b", Some(true))] },
+        AccountCommand::Deliver { records: vec![offered(2, "eve@b", true)] },
         AccountCommand::Session { user, command: SessionCommand::EndAll { request: request(3) } },
         open(8, 1),
         AccountCommand::Password { user, command: set },
@@ -247,21 +236,11 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
 }
 
 #[test]
-fn the_encodings_of_notices_are_the_same_for_ever() {
+fn notices_survive_encoding() {
     let mut ledger = registered();
-    for command in takeover() {
-        let bytes = AccountLedger::encode_command(&command);
-        assert_eq!(AccountLedger::decode_command(&bytes), Ok(command.clone()));
-        ledger.apply(Timestamp(9), &command, &mut vec![]);
-    }
-    let last = takeover().remove(9);
-    golden::check("notice-command", &AccountLedger::encode_command(&last));
-    let snapshot = golden::check("notice-snapshot", &golden::join(&frames(&ledger)));
-    let restored = AccountLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!((restored.digest(), emails(&restored)), (ledger.digest(), emails(&ledger)));
-    let mut ledger = offering(None);
+    takeover().iter().for_each(|command| drop(ledger.apply(Timestamp(9), command, &mut vec![])));
+    assert_eq!(emails(&check_round_trips("notices", &takeover(), &[], &ledger)), emails(&ledger));
+    let mut ledger = offering(false);
     ledger.apply(Timestamp(60), &AccountCommand::Pulse, &mut vec![]);
-    let snapshot = golden::check("notice-expired-snapshot", &golden::join(&frames(&ledger)));
-    let restored = AccountLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!((restored.digest(), expired(&restored)), (ledger.digest(), expired(&ledger)));
+    assert_eq!(expired(&check_round_trips("expired", &[], &[], &ledger)), expired(&ledger));
 }

@@ -5,14 +5,15 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{commands, frames, full};
+use super::{commands, full};
 use crate::audit;
 use crate::catalog::CatalogLedger;
-use crate::codec::{CodecError, golden};
+use crate::codec::CodecError;
 use crate::command::{Audited, CatalogCommand};
 use crate::ids::UserId;
 use crate::machine::Machine;
 use crate::outcome::{CatalogOutcome, Rejection};
+use crate::testing::check_round_trips;
 use crate::time::Timestamp;
 
 pub(super) fn asked(command: CatalogCommand) -> CatalogCommand {
@@ -40,8 +41,7 @@ fn changes_by_staff_are_in_the_audit_trail_once() {
     let words: Vec<String> = noted.iter().filter_map(|entry| entry.detail.split(':').next().map(ToString::to_string)).collect();
     assert!(words.contains(&"created".to_string()) && words.contains(&"changed".to_string()), "{words:?}");
     assert_eq!(ledger.check_invariants(), Ok(()));
-    let back = CatalogLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
-    assert_eq!((back.digest(), frames(&back)), (ledger.digest(), frames(&ledger)));
+    check_round_trips("audited", &[asked(commands()[4].clone())], &[], &ledger);
     assert_eq!(full().audit().range(), (0, 0), "the system's own steps are not noted");
 }
 
@@ -51,13 +51,4 @@ fn an_audited_command_holds_no_other() {
     let answer = CatalogLedger::default().apply(Timestamp(5), &nested, &mut vec![]);
     assert!(matches!(answer.outcome, CatalogOutcome::Rejected(Rejection::Malformed { .. })), "{answer:?}");
     assert!(matches!(CatalogLedger::decode_command(&CatalogLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
-}
-
-#[test]
-fn golden_bytes_of_audited_commands() {
-    let bytes = golden::check("catalog-audited-command", &CatalogLedger::encode_command(&asked(commands()[4].clone())));
-    assert_eq!(CatalogLedger::decode_command(&bytes), Ok(asked(commands()[4].clone())));
-    let snapshot = golden::check("catalog-audited-snapshot", &golden::join(&frames(&lived().0)));
-    let back = CatalogLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!(back.digest(), lived().0.digest());
 }

@@ -3,15 +3,15 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::{audited, frames};
+use super::audited;
 use crate::backups::{BackupCommand, BackupNote, Recovery};
 use crate::catalog::CatalogLedger;
-use crate::codec::golden;
 use crate::command::CatalogCommand;
 use crate::ids::{BackupId, Request, RequestId};
 use crate::machine::Machine;
 use crate::members::{Founder, MemberCommand};
 use crate::outcome::CatalogOutcome;
+use crate::testing::{check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn ask(request: u128, backup: u128) -> CatalogCommand {
@@ -45,8 +45,7 @@ fn apply(ledger: &mut CatalogLedger, command: &CatalogCommand) -> CatalogOutcome
     let at = Timestamp(ledger.at().0 + 1);
     let answer = ledger.apply(at, command, &mut Vec::new());
     ledger.check_invariants().unwrap();
-    let back = CatalogLedger::read_snapshot(&mut frames(ledger).into_iter()).unwrap();
-    assert_eq!((back.digest(), back.backup_status()), (ledger.digest(), ledger.backup_status()));
+    assert_eq!(restore(ledger).backup_status(), ledger.backup_status());
     assert_eq!(CatalogLedger::decode_command(&CatalogLedger::encode_command(command)).as_ref(), Ok(command));
     answer.outcome
 }
@@ -126,15 +125,9 @@ fn a_restore_removes_the_members_of_the_previous_life() {
 }
 
 #[test]
-fn golden_bytes_of_backups() {
+fn backups_survive_encoding() {
     let commands = [ask(1, 10), audited::asked(ask(2, 11)), note(10, ""), note(10, "the disk is full"), restored(), reconciled(30)];
-    let encoded: Vec<Vec<u8>> = commands.iter().map(CatalogLedger::encode_command).collect();
-    let golden = golden::check("catalog-backup-commands", &golden::join(&encoded));
-    let read: Vec<CatalogCommand> = golden::split(&golden).iter().map(|bytes| CatalogLedger::decode_command(bytes).unwrap()).collect();
-    assert_eq!(read, commands);
     let mut ledger = CatalogLedger::default();
     [restored(), note(9, ""), ask(1, 10), note(8, "no room")].iter().for_each(|command| drop(apply(&mut ledger, command)));
-    let golden = golden::check("catalog-backup-snapshot", &golden::join(&frames(&ledger)));
-    let back = CatalogLedger::read_snapshot(&mut golden::split(&golden).into_iter()).unwrap();
-    assert_eq!((back.digest(), back.backup_status()), (ledger.digest(), ledger.backup_status()));
+    check_round_trips("backups", &commands, &[], &ledger);
 }

@@ -5,16 +5,16 @@ use alloc::vec;
 use alloc::vec::Vec;
 use proptest::prelude::*;
 
-use super::{audited, frames, words};
+use super::{apply, audited};
 use crate::audit;
 use crate::catalog::CatalogLedger;
-use crate::codec::golden;
 use crate::command::CatalogCommand;
 use crate::ids::SecretHash;
 use crate::ids::{Request, RequestId};
 use crate::level::Level;
 use crate::machine::Machine;
 use crate::members::{Founder, INVITATION_MAX, INVITATION_MIN, MemberCommand, MemberState};
+use crate::testing::{check_replay, check_round_trips, ledger_after};
 use crate::time::{Millis, Timestamp};
 
 fn request(number: u128) -> Request {
@@ -53,18 +53,8 @@ fn commands() -> Vec<CatalogCommand> {
     vec![found(), invite(1, 4), join(2, 4), change(0, 3, 4), change(3, 0, 1), change(4, 1, 1), invite(5, 5), change(6, 2, 2)]
 }
 
-fn apply(ledger: &mut CatalogLedger, at: u64, command: &CatalogCommand) -> String {
-    let answer = ledger.apply(Timestamp(at), command, &mut vec![]);
-    ledger.check_invariants().unwrap();
-    words(&answer)
-}
-
 fn lived() -> CatalogLedger {
-    let mut ledger = CatalogLedger::default();
-    for (step, command) in commands().iter().enumerate() {
-        apply(&mut ledger, step as u64 + 1, command);
-    }
-    ledger
+    ledger_after(&commands())
 }
 
 fn states(ledger: &CatalogLedger) -> Vec<(u64, MemberState)> {
@@ -182,14 +172,8 @@ fn membership_changes_by_staff_are_in_the_audit_trail() {
 }
 
 #[test]
-fn the_encodings_of_nodes_are_the_same_for_ever() {
-    for (number, command) in commands().iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("member-command-{number:02}"), &CatalogLedger::encode_command(command));
-        assert_eq!(CatalogLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
-    let snapshot = golden::check("member-snapshot", &golden::join(&frames(&lived())));
-    let ledger = CatalogLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!((ledger.digest(), states(&ledger)), (lived().digest(), states(&lived())));
+fn members_survive_encoding() {
+    assert_eq!(states(&check_round_trips("members", &commands(), &[], &lived())), states(&lived()));
 }
 
 proptest! {
@@ -199,13 +183,7 @@ proptest! {
     fn random_commands_about_nodes_keep_the_invariants_and_replay_to_the_same_digest(
         steps in proptest::collection::vec((0_u8..10, 0_u64..7, 0_u64..90_000_000), 1..60), cut in 0_usize..60
     ) {
-        let (mut ledger, mut other, mut restored) = (CatalogLedger::default(), CatalogLedger::default(), CatalogLedger::default());
-        let (cut, mut at) = (cut % steps.len(), 0);
-        for (number, (choice, node, later)) in steps.into_iter().enumerate() {
-            if number == cut {
-                restored = CatalogLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
-            }
-            at += later;
+        check_replay(steps, cut, |_: &CatalogLedger, number, (choice, node, later)| {
             let id = number as u128 + 1;
             let command = match choice {
                 0 => found(),
@@ -214,16 +192,7 @@ proptest! {
                 5 => audited::asked(change(id, 2, node)),
                 choice => change(id, choice - 6, node),
             };
-            prop_assert_eq!(&CatalogLedger::decode_command(&CatalogLedger::encode_command(&command)), &Ok(command.clone()));
-            let answer = ledger.apply(Timestamp(at), &command, &mut vec![]);
-            prop_assert_eq!(&other.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            if number >= cut {
-                prop_assert_eq!(&restored.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            }
-            prop_assert_eq!(ledger.check_invariants(), Ok(()));
-        }
-        prop_assert_eq!(ledger.digest(), other.digest());
-        prop_assert_eq!(ledger.digest(), restored.digest());
-        prop_assert_eq!(frames(&ledger), frames(&restored));
+            (later, command)
+        });
     }
 }

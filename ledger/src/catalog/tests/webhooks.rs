@@ -5,13 +5,12 @@ use alloc::vec;
 use alloc::vec::Vec;
 use proptest::prelude::*;
 
-use super::{audited, frames, words};
+use super::{apply, audited};
 use crate::catalog::CatalogLedger;
 use crate::change::ChangeId;
-use crate::codec::golden;
 use crate::command::CatalogCommand;
 use crate::ids::{EventId, Request, RequestId, UserId, WebhookId};
-use crate::machine::Machine;
+use crate::testing::{check_replay, check_round_trips, ledger_after};
 use crate::time::Timestamp;
 use crate::webhooks::{
     GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, Webhook, WebhookCommand, WebhookDelivery, WebhookReport, Webhooks,
@@ -90,18 +89,8 @@ fn commands() -> Vec<CatalogCommand> {
     ]
 }
 
-fn apply(ledger: &mut CatalogLedger, at: u64, command: &CatalogCommand) -> String {
-    let answer = ledger.apply(Timestamp(at), command, &mut vec![]);
-    ledger.check_invariants().unwrap();
-    words(&answer)
-}
-
 fn lived() -> CatalogLedger {
-    let mut ledger = CatalogLedger::default();
-    for (step, command) in commands().iter().enumerate() {
-        apply(&mut ledger, step as u64 + 1, command);
-    }
-    ledger
+    ledger_after(&commands())
 }
 
 fn cursor(hooks: &Webhooks) -> (u64, u32, u64, usize) {
@@ -195,16 +184,8 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
 }
 
 #[test]
-fn the_encodings_of_webhooks_are_the_same_for_ever() {
-    for (number, command) in commands().iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("webhook-command-{number:02}"), &CatalogLedger::encode_command(command));
-        assert_eq!(CatalogLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
-    let bytes = golden::check("webhook-command-told", &CatalogLedger::encode_command(&told(5)));
-    assert_eq!(CatalogLedger::decode_command(&bytes), Ok(told(5)));
-    let snapshot = golden::check("webhook-snapshot", &golden::join(&frames(&lived())));
-    let ledger = CatalogLedger::read_snapshot(&mut golden::split(&snapshot).into_iter()).unwrap();
-    assert_eq!(ledger.digest(), lived().digest());
+fn webhooks_survive_encoding() {
+    check_round_trips("webhooks", &[commands(), vec![told(5)]].concat(), &[], &lived());
 }
 
 proptest! {
@@ -214,14 +195,7 @@ proptest! {
     fn random_webhook_commands_keep_the_invariants_and_replay_to_the_same_digest(
         steps in proptest::collection::vec((0_usize..9, 0_u64..20, 0_u64..8, 0_u64..100_000_000_000), 1..60), cut in 0_usize..60
     ) {
-        let (mut ledger, mut other, mut restored) = (CatalogLedger::default(), CatalogLedger::default(), CatalogLedger::default());
-        let cut = cut % steps.len();
-        let mut at = 0;
-        for (number, (choice, place, further, later)) in steps.into_iter().enumerate() {
-            if number == cut {
-                restored = CatalogLedger::read_snapshot(&mut frames(&ledger).into_iter()).unwrap();
-            }
-            at += later;
+        check_replay(steps, cut, |ledger: &CatalogLedger, number, (choice, place, further, later)| {
             let version = ledger.webhooks().get(WebhookId(1)).map_or(0, |hook| hook.version);
             let command = match choice {
                 0 | 1 => put(number as u128, Webhook { active: further % 2 == 0, ..hook(1, version) }),
@@ -230,16 +204,7 @@ proptest! {
                 7 => report(ledger.webhooks().cursor(WebhookId(1), 1).map_or(0, |cursor| cursor.after.index), 30, further > 4),
                 _ => audited::asked(asked(place.into(), further as u8 % 3, 1)),
             };
-            prop_assert_eq!(&CatalogLedger::decode_command(&CatalogLedger::encode_command(&command)), &Ok(command.clone()));
-            let answer = ledger.apply(Timestamp(at), &command, &mut vec![]);
-            prop_assert_eq!(&other.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            if number >= cut {
-                prop_assert_eq!(&restored.apply(Timestamp(at), &command, &mut vec![]), &answer);
-            }
-            prop_assert_eq!(ledger.check_invariants(), Ok(()));
-        }
-        prop_assert_eq!(ledger.digest(), other.digest());
-        prop_assert_eq!(ledger.digest(), restored.digest());
-        prop_assert_eq!(frames(&ledger), frames(&restored));
+            (later, command)
+        });
     }
 }

@@ -128,7 +128,7 @@ fn hostile_plans_are_refused_cheaply() {
 }
 
 #[test]
-fn the_encoding_is_the_same_for_ever() {
-    let golden = crate::codec::golden::check("plan-small", &encode_plan(&small()));
-    assert_eq!(decode_plan(&golden), Ok(small()));
+fn a_plan_survives_encoding() {
+    assert_eq!(decode_plan(&encode_plan(&small())), Ok(small()));
+    crate::testing::write_seeds("plan", "small", alloc::vec![encode_plan(&small())]);
 }

@@ -77,9 +77,7 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
         given += moved;
         kept += cost - moved;
     }
-    // Older builds kept no records of refunds, and refunded the full price of voided tickets.
-    let older = order.tickets.iter().zip(0_u16..).filter(|(ticket, ordinal)| ticket.void && !voided.contains(ordinal));
-    given += older.map(|(ticket, _)| i128::from(ticket.price)).sum::<i128>();
+    must!(voided.len() == order.tickets.iter().filter(|ticket| ticket.void).count(), "a ticket is void without a refund");
     must!(given == i128::from(order.refunded), "{} refunded, but its refunds add up to {given}", order.refunded);
     must!(i128::from(order.total) - given == value(false) + kept, "the amount kept, {kept}, does not add up");
     must!(order.state == order.state_by_refunds(), "{:?} does not match its refunds", order.state);

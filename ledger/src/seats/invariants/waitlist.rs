@@ -10,7 +10,7 @@ use crate::seats::waitlist::NO_PLACE;
 
 pub(super) fn check(sale: &EventSale) -> Check {
     let (list, buyers) = (&sale.waitlist, sale.waitlist.buyers.sorted());
-    let is_offer = |hold: &Hold| hold.is_offer == Some(true) && hold.is_live();
+    let is_offer = |hold: &Hold| hold.is_offer && hold.is_live();
     for (&user, entry) in buyers.iter().copied() {
         must!(entry.waiting.user == user, "{user} is on the waiting list as {}", entry.waiting.user);
         let Some(hold) = entry.offer else { continue };

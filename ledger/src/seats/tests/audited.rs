@@ -5,9 +5,9 @@ use alloc::string::ToString;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{BEFORE_MONEY, EVENT, frames, life, lived_through, order_id, read, request};
+use super::{BEFORE_MONEY, EVENT, life, lived_through, order_id, request};
 use crate::audit::{self, AuditAction};
-use crate::codec::{CodecError, golden};
+use crate::codec::CodecError;
 use crate::command::{Audited, BlockAction, MoneyCommand, SaleAction, SeatCommand};
 use crate::ids::{RefundId, Slot, UserId};
 use crate::machine::Machine;
@@ -15,6 +15,7 @@ use crate::orders::Actor;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::plan::SeatIndex;
 use crate::seats::SeatLedger;
+use crate::testing::check_round_trips;
 use crate::time::Timestamp;
 
 const STAFF: UserId = UserId::new(5, Slot::new(10), 8);
@@ -69,8 +70,7 @@ fn actions_of_staff_are_recorded_once() {
     assert!(noted.iter().all(|entry| entry.actor == Some(STAFF) && entry.address == "192.0.2.7"));
     assert_eq!(noted[2].object, order_id(1).to_string());
     assert_eq!(ledger.check_invariants(), Ok(()));
-    let again = read(frames(&ledger)).unwrap();
-    assert_eq!((again.digest(), again.audit().range()), (ledger.digest(), (0, 3)));
+    assert_eq!(check_round_trips("audited", &deeds(), &[], &ledger).audit().range(), (0, 3));
 }
 
 #[test]
@@ -79,18 +79,6 @@ fn an_audited_command_holds_no_other() {
     let answer = lived_through(BEFORE_MONEY).apply(Timestamp(99_000_000), &nested, &mut Vec::new());
     assert!(matches!(answer.outcome, SeatOutcome::Rejected(Rejection::Malformed { .. })), "{answer:?}");
     assert!(matches!(SeatLedger::decode_command(&SeatLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
-}
-
-#[test]
-fn golden_bytes_of_audited_commands_stay_as_they_are() {
-    let mut ledger = lived_through(BEFORE_MONEY);
-    for (number, command) in deeds().iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("seat-audited-command-{number:02}"), &SeatLedger::encode_command(command));
-        assert_eq!(SeatLedger::decode_command(&bytes).as_ref(), Ok(command));
-        ledger.apply(Timestamp(40_000_000), command, &mut Vec::new());
-    }
-    let snapshot = golden::check("seat-audited-snapshot", &golden::join(&frames(&ledger)));
-    assert_eq!(read(golden::split(&snapshot)).unwrap().digest(), ledger.digest());
 }
 
 /// The time between `begun_at` and `decided_at` is how long the seats were pinned.

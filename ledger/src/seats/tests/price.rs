@@ -1,4 +1,4 @@
-//! Golden files of prices that change, and detection of damaged records.
+//! Round trips of prices that change, and detection of damaged records.
 
 use super::*;
 use crate::plan::LevelIndex;
@@ -49,77 +49,38 @@ fn price_life() -> Vec<SeatCommand> {
 }
 
 fn priced() -> SeatLedger {
-    let mut ledger = SeatLedger::default();
-    let opened = life().into_iter().take(3).map(|command| match command {
-        SeatCommand::CreateEvent { event, plan, terms } => {
-            SeatCommand::CreateEvent { event, plan, terms: SaleTerms { pricing: pricing(), ..terms } }
-        }
-        other => other,
-    });
-    for (number, command) in (10_u64..).zip(opened.chain(price_life())) {
-        let answer = ledger.apply(Timestamp(number * 1_000_000), &command, &mut Vec::new());
-        assert!(!matches!(answer.outcome, SeatOutcome::Rejected(_)), "{command:?}: {answer:?}");
-        assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?}");
-    }
-    ledger
+    on_sale(SaleTerms { pricing: pricing(), ..terms() }, 10, 1, price_life())
 }
 
 #[test]
-fn golden_bytes_of_prices_stay_as_they_are() {
+fn prices_survive_encoding() {
     let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms: SaleTerms { pricing: pricing(), ..terms() } };
-    for (number, command) in price_life().iter().chain([&create]).enumerate() {
-        let bytes = golden::check(&alloc::format!("seat-price-command-{number:02}"), &SeatLedger::encode_command(command));
-        assert_eq!(SeatLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
-    let ledger = priced();
-    let snapshot = golden::check("seat-price-snapshot", &golden::join(&frames(&ledger)));
-    let restored = read(golden::split(&snapshot)).unwrap();
-    assert_eq!((restored.digest(), restored.check_invariants()), (ledger.digest(), Ok(())));
+    check_round_trips("prices", &[price_life(), vec![create]].concat(), &[], &priced());
 }
 
 #[test]
 fn a_damaged_snapshot_of_prices_is_refused() {
-    let whole = frames(&priced());
-    for place in 0..whole.len() {
-        for byte in 0..whole[place].len() {
-            let mut flipped = whole.clone();
-            flipped[place][byte] ^= 0x11;
-            if let Ok(ledger) = read(flipped) {
-                let same = frames(&ledger) == whole;
-                assert!(same || ledger.requests.limit() != priced().requests.limit(), "frame {place}, byte {byte}");
-            }
-        }
-    }
+    check_flipped_bytes(&priced());
 }
 
 #[test]
 fn damage_to_prices_in_memory_is_noticed() {
-    let wound = |hurt: fn(&mut crate::seats::EventSale)| {
-        let mut ledger = priced();
-        hurt(alloc::sync::Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()));
-        ledger.check_invariants().unwrap_err()
-    };
-    let found = [
-        wound(|sale| sale.prices.levels[0].now.price += 1),
-        wound(|sale| sale.prices.levels[0].bounds.1 = 2600),
-        wound(|sale| sale.prices.levels[0].root.price -= 1),
-        wound(|sale| sale.prices.levels[0].smooth += 1),
-        wound(|sale| sale.prices.levels[1].tier = 1),
-        wound(|sale| sale.prices.levels[1].changes = crate::cow::CowQueue::new()),
-        wound(|sale| sale.prices.levels.truncate(1)),
-        wound(|sale| sale.prices.uses[0].sold += 1),
-        wound(|sale| sale.prices.uses[0].weighted += 1),
-        wound(|sale| assert!(sale.prices.holders.remove(&(0, USER)).is_some())),
-    ];
-    assert!(found.iter().all(|what| !what.is_empty()), "{found:?}");
+    let wound = |hurt: fn(&mut EventSale)| damage(priced(), hurt);
+    wound(|sale| sale.prices.levels[0].now.price += 1);
+    wound(|sale| sale.prices.levels[0].bounds.1 = 2600);
+    wound(|sale| sale.prices.levels[0].root.price -= 1);
+    wound(|sale| sale.prices.levels[0].smooth += 1);
+    wound(|sale| sale.prices.levels[1].tier = 1);
+    wound(|sale| sale.prices.levels[1].changes = crate::cow::CowQueue::new());
+    wound(|sale| sale.prices.levels.truncate(1));
+    wound(|sale| sale.prices.uses[0].sold += 1);
+    wound(|sale| sale.prices.uses[0].weighted += 1);
+    wound(|sale| assert!(sale.prices.holders.remove(&(0, USER)).is_some()));
 }
 
 #[test]
 fn the_oldest_changes_are_forgotten_and_the_rest_still_follows() {
-    let mut ledger = SeatLedger::default();
-    for command in life().into_iter().take(3) {
-        ledger.apply(Timestamp(10_000_000), &command, &mut Vec::new());
-    }
+    let mut ledger = on_sale(terms(), 10, 1, vec![]);
     // A fixed price of zero can be set to fixed again any number of times.
     let count = CHANGES_MAX as u128 + 5;
     for number in 0..count {
@@ -133,7 +94,6 @@ fn the_oldest_changes_are_forgotten_and_the_rest_still_follows() {
     assert_eq!((view.root.version, changes.len(), changes[0].version), (5, CHANGES_MAX, 6));
     assert_eq!(sale.price_changes(LevelIndex(1), 7, 2).iter().map(|change| change.version).collect::<Vec<_>>(), [8, 9]);
     assert!(changes.iter().all(|change| matches!(change.cause, PriceCause::Policy { .. })));
-    let restored = read(frames(&ledger)).unwrap();
-    assert_eq!(restored.digest(), ledger.digest());
+    let restored = restore(&ledger);
     assert_eq!(restored.event(EVENT).unwrap().price_changes(LevelIndex(1), 7, 2), sale.price_changes(LevelIndex(1), 7, 2));
 }

@@ -1,11 +1,10 @@
-//! Golden files of queues, and detection of damaged records.
+//! Round trips of queues, and detection of damaged records.
 
 use super::*;
 use crate::command::QueueCommand;
 use crate::ids::PersonId;
 use crate::merkle::Hash;
 use crate::queue::{Commitment, Identity, QueueAction, QueueReason, QueueTerms, commitment};
-use alloc::sync::Arc;
 
 const SECRET: Hash = Hash([7; 32]);
 
@@ -49,35 +48,18 @@ fn queue_life() -> Vec<SeatCommand> {
 }
 
 fn queue_lived() -> SeatLedger {
-    let mut ledger = SeatLedger::default();
-    for (number, command) in (1_u64..).zip(life().into_iter().take(3).chain(queue_life())) {
-        let answer = ledger.apply(Timestamp(number * 20_000_000), &command, &mut Vec::new());
-        assert!(!matches!(answer.outcome, SeatOutcome::Rejected(_)), "{command:?}: {answer:?}");
-        assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?}");
-    }
-    ledger
+    on_sale(terms(), 20, 20, queue_life())
 }
 
 #[test]
-fn golden_bytes_of_queues_stay_as_they_are() {
-    for (number, command) in queue_life().iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("seat-queue-command-{number:02}"), &SeatLedger::encode_command(command));
-        assert_eq!(SeatLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
+fn queues_survive_encoding() {
     let ledger = queue_lived();
     let queue = ledger.event(EVENT).unwrap().queue().unwrap();
     assert_eq!([0, 1, 2, u32::MAX].map(|from| queue.entries(from).count()), [2, 1, 0, 0]);
     let session = queue.session(USER, ledger.now()).unwrap();
     let refusal = Rejection::QueueRefused { reason: QueueReason::NotYourTurn };
     let outcomes = [SeatOutcome::Joined { first: 300, early: true }, SeatOutcome::Entered(session), SeatOutcome::Rejected(refusal)];
-    for (number, outcome) in outcomes.into_iter().enumerate() {
-        let answer = Answer { outcome, replayed: false };
-        let bytes = golden::check(&alloc::format!("seat-queue-answer-{number:02}"), &SeatLedger::encode_answer(&answer));
-        assert_eq!(SeatLedger::decode_answer(&bytes), Ok(answer));
-    }
-    let snapshot = golden::check("seat-queue-snapshot", &golden::join(&frames(&ledger)));
-    let restored = read(golden::split(&snapshot)).unwrap();
-    assert_eq!((restored.digest(), restored.check_invariants()), (ledger.digest(), Ok(())));
+    check_round_trips("queue", &queue_life(), &outcomes, &ledger);
 }
 
 /// 16 bytes for each person, and a few for the command.
@@ -136,41 +118,23 @@ fn a_person_keeps_their_place_while_their_session_is_open() {
 
 #[test]
 fn a_damaged_snapshot_of_a_queue_is_refused() {
-    let whole = frames(&queue_lived());
-    for place in 0..whole.len() {
-        for byte in 0..whole[place].len() {
-            let mut flipped = whole.clone();
-            flipped[place][byte] ^= 0x11;
-            if let Ok(ledger) = read(flipped) {
-                let same = frames(&ledger) == whole;
-                assert!(same || ledger.requests.limit() != queue_lived().requests.limit(), "frame {place}, byte {byte}");
-            }
-        }
-    }
+    check_flipped_bytes(&queue_lived());
 }
 
 #[test]
 fn damage_to_a_queue_in_memory_is_noticed() {
-    let wound = |hurt: fn(&mut crate::seats::Queue)| {
-        let mut ledger = queue_lived();
-        let sale = Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap());
-        hurt(Arc::make_mut(sale.queue.as_mut().unwrap()));
-        ledger.check_invariants().unwrap_err()
-    };
-    let found = [
-        wound(|queue| queue.list.push(PersonId(1))),
-        wound(|queue| queue.incarnations.clear()),
-        wound(|queue| queue.commitment.hash = SECRET),
-        wound(|queue| queue.closing.as_mut().unwrap().early = 7),
-        wound(|queue| queue.draw.as_mut().unwrap().distinct = 0),
-        wound(|queue| queue.draw = None),
-        wound(|queue| queue.admission.threshold = 1),
-        wound(|queue| queue.admission.enter()),
-        wound(|queue| assert!(queue.bypasses.insert(PersonId(1)))),
-        wound(|queue| queue.entries.get_mut(&0).unwrap().is_bypass = false),
-        wound(|queue| queue.entries.get_mut(&1).unwrap().number = 5),
-        wound(|queue| queue.entries.get_mut(&1).unwrap().has_held = true),
-        wound(|queue| assert!(queue.entries.remove(&0).is_some())),
-    ];
-    assert!(found.iter().all(|what| !what.is_empty()), "{found:?}");
+    let wound = |hurt: fn(&mut crate::seats::Queue)| damage(queue_lived(), |sale| hurt(Arc::make_mut(sale.queue.as_mut().unwrap())));
+    wound(|queue| queue.list.push(PersonId(1)));
+    wound(|queue| queue.incarnations.clear());
+    wound(|queue| queue.commitment.hash = SECRET);
+    wound(|queue| queue.closing.as_mut().unwrap().early = 7);
+    wound(|queue| queue.draw.as_mut().unwrap().distinct = 0);
+    wound(|queue| queue.draw = None);
+    wound(|queue| queue.admission.threshold = 1);
+    wound(|queue| queue.admission.enter());
+    wound(|queue| assert!(queue.bypasses.insert(PersonId(1))));
+    wound(|queue| queue.entries.get_mut(&0).unwrap().is_bypass = false);
+    wound(|queue| queue.entries.get_mut(&1).unwrap().number = 5);
+    wound(|queue| queue.entries.get_mut(&1).unwrap().has_held = true);
+    wound(|queue| assert!(queue.entries.remove(&0).is_some()));
 }

@@ -1,10 +1,8 @@
-//! Golden files of waiting lists, a full list, and detection of damaged records.
+//! Round trips of waiting lists, a full list, and detection of damaged records.
 
 use super::*;
 use crate::command::QueueCommand;
-use crate::seats::EventSale;
 use crate::seats::waitlist::BUYERS_MAX;
-use alloc::sync::Arc;
 
 fn buyer(number: u128) -> UserId {
     UserId::new(5, Slot::new(9), number)
@@ -39,31 +37,17 @@ fn waiting_life() -> Vec<SeatCommand> {
 
 /// A ledger after the first commands of [`waiting_life`].
 fn waited(count: usize) -> SeatLedger {
-    let mut ledger = SeatLedger::default();
-    let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms: SaleTerms { prices: vec![2500, 9000], ..terms() } };
-    let sale = [life()[0].clone(), create, life()[2].clone()];
-    for (number, command) in (10_u64..).zip(sale.into_iter().chain(waiting_life().into_iter().take(count))) {
-        let answer = ledger.apply(Timestamp(number * 1_000_000), &command, &mut Vec::new());
-        assert!(!matches!(answer.outcome, SeatOutcome::Rejected(_)), "{command:?}: {answer:?}");
-        assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?}");
-    }
-    ledger
+    on_sale(SaleTerms { prices: vec![2500, 9000], ..terms() }, 10, 1, waiting_life().into_iter().take(count).collect())
 }
 
 #[test]
-fn golden_bytes_of_waiting_lists_stay_as_they_are() {
-    for (number, command) in waiting_life()[1..6].iter().enumerate() {
-        let bytes = golden::check(&alloc::format!("seat-waitlist-command-{number:02}"), &SeatLedger::encode_command(command));
-        assert_eq!(SeatLedger::decode_command(&bytes).as_ref(), Ok(command));
-    }
+fn waiting_lists_survive_encoding() {
     let ledger = waited(usize::MAX);
     let entry = |number| ledger.event(EVENT).unwrap().waitlist_entry(buyer(number), ledger.now());
     assert_eq!(entry(1).map(|entry| entry.position), Some(Some(1)));
     assert_eq!(entry(2).and_then(|entry| entry.offer).map(|offer| offer.seats), Some(vec![SeatIndex(1), SeatIndex(2)]));
     assert_eq!(entry(3), None);
-    let snapshot = golden::check("seat-waitlist-snapshot", &golden::join(&frames(&ledger)));
-    let restored = read(golden::split(&snapshot)).unwrap();
-    assert_eq!((restored.digest(), restored.check_invariants()), (ledger.digest(), Ok(())));
+    check_round_trips("waitlist", &waiting_life(), &[], &ledger);
 }
 
 #[test]
@@ -85,21 +69,14 @@ fn a_full_list_takes_nobody_else_until_somebody_leaves() {
 
 #[test]
 fn damage_to_a_waiting_list_in_memory_is_noticed() {
-    let wound = |hurt: fn(&mut EventSale)| {
-        let mut ledger = waited(usize::MAX);
-        hurt(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()));
-        ledger.check_invariants().unwrap_err()
-    };
-    let found = [
-        wound(|sale| assert!(sale.waitlist.buyers.remove(&buyer(1)).is_some())),
-        wound(|sale| assert!(sale.waitlist.buyers.remove(&buyer(2)).is_some())),
-        wound(|sale| sale.waitlist.buyers.get_mut(&buyer(2)).unwrap().offer = None),
-        wound(|sale| sale.waitlist.buyers.get_mut(&buyer(1)).unwrap().offer = Some(hold_id(1))),
-        wound(|sale| sale.waitlist.buyers.get_mut(&buyer(1)).unwrap().bounds.is_confirmed = false),
-        wound(|sale| sale.waitlist.lines.clear()),
-        wound(|sale| assert!(sale.waitlist.places.remove(&5).is_some())),
-        wound(|sale| sale.waitlist.sales_end = None),
-        wound(|sale| sale.waitlist.is_outdated = true),
-    ];
-    assert!(found.iter().all(|what| !what.is_empty()), "{found:?}");
+    let wound = |hurt: fn(&mut EventSale)| damage(waited(usize::MAX), hurt);
+    wound(|sale| assert!(sale.waitlist.buyers.remove(&buyer(1)).is_some()));
+    wound(|sale| assert!(sale.waitlist.buyers.remove(&buyer(2)).is_some()));
+    wound(|sale| sale.waitlist.buyers.get_mut(&buyer(2)).unwrap().offer = None);
+    wound(|sale| sale.waitlist.buyers.get_mut(&buyer(1)).unwrap().offer = Some(hold_id(1)));
+    wound(|sale| sale.waitlist.buyers.get_mut(&buyer(1)).unwrap().bounds.is_confirmed = false);
+    wound(|sale| sale.waitlist.lines.clear());
+    wound(|sale| assert!(sale.waitlist.places.remove(&5).is_some()));
+    wound(|sale| sale.waitlist.sales_end = None);
+    wound(|sale| sale.waitlist.is_outdated = true);
 }

@@ -80,7 +80,7 @@ impl Service {
             AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
             _ => return Err(Failure::Unknown),
         }
-        let command = AccountCommand::SetRole { request: follows(request), user, role: Role::Admin, actor: Some(user) };
+        let command = AccountCommand::SetRole { request: follows(request), user, role: Role::Admin, actor: user };
         let applied = self.write_account(cx, user, &AccountCommand::Audited(asked(cx, caller, command))).await?;
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);

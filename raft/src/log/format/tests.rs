@@ -116,18 +116,18 @@ fn no_cut_or_changed_body_is_taken_for_records_beyond_its_end() {
 }
 
 #[test]
-fn the_first_version_stays_readable() {
+fn a_frame_has_the_documented_layout() {
     let mut builder = FrameBuilder::default();
     builder.start(5);
     builder.vote(1, vote());
     builder.entries(1, &entries()[..1], false);
     let hex: String = builder.finish(77, FrameKind::Records).iter().map(|byte| format!("{byte:02x}")).collect();
     // Header, vote, entry, padding. The three checksums were also computed independently.
-    let golden = concat!(
+    let expected = concat!(
         "42584c314500000005000000000000004d0000000000000002000000d97fd5b0384634f3",
         "03010000000600000000000000020000000000000001",
         "0101000000040000000000000001000000000000000900000000000000010000000a00000002000000b9cf96d16162",
         "0000000000000000000000000000000000000000000000",
     );
-    assert_eq!(hex, golden);
+    assert_eq!(hex, expected);
 }

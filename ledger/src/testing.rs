@@ -1,0 +1,102 @@
+//! Checks that the tests of all three machines share: round trips through the encoding, snapshots, and replays.
+//!
+//! With `UPDATE_SEEDS` set, the round trips also write their bytes to `fuzz/seeds`.
+
+use alloc::format;
+use alloc::vec::Vec;
+use core::fmt::Debug;
+use std::path::Path;
+use std::{env, fs};
+
+use crate::machine::Machine;
+use crate::outcome::Answer;
+use crate::time::Timestamp;
+
+/// The snapshot of a ledger.
+pub(crate) fn frames<M: Machine>(ledger: &M) -> Vec<Vec<u8>> {
+    let mut frames = Vec::new();
+    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
+    frames
+}
+
+/// A ledger that was read from this one's snapshot. Checks that it is sound, and has the same digest and snapshot.
+pub(crate) fn restore<M: Machine>(ledger: &M) -> M {
+    let written = frames(&ledger.clone());
+    let copy = M::read_snapshot(&mut written.iter().cloned()).unwrap();
+    assert_eq!((copy.digest(), copy.check_invariants()), (ledger.digest(), Ok(())));
+    assert!(frames(&copy) == written, "the copy has another snapshot");
+    copy
+}
+
+/// A new ledger after these commands, one each microsecond.
+pub(crate) fn ledger_after<M: Machine>(commands: &[M::Command]) -> M {
+    let mut ledger = M::default();
+    for (at, command) in (1..).zip(commands) {
+        ledger.apply(Timestamp(at), command, &mut Vec::new());
+        ledger.check_invariants().unwrap();
+    }
+    ledger
+}
+
+/// Checks that commands, outcomes and a ledger are decoded as they were encoded. Returns the restored ledger. `name` is that of the seeds.
+pub(crate) fn check_round_trips<M>(name: &str, commands: &[M::Command], outcomes: &[M::Outcome], ledger: &M) -> M
+where
+    M: Machine<Command: Debug + PartialEq, Outcome: Clone + Debug + PartialEq>,
+{
+    let machine = core::any::type_name::<M>().rsplit("::").next().unwrap().replace("Ledger", "").to_lowercase();
+    write_seeds(&format!("{machine}_command"), name, commands.iter().map(encode_command::<M>).collect());
+    let answers = outcomes.iter().enumerate().map(|(number, outcome)| Answer { outcome: outcome.clone(), replayed: number % 2 == 1 });
+    write_seeds(&format!("{machine}_answer"), name, answers.map(|answer| encode_answer::<M>(&answer)).collect());
+    // In a seed, each frame follows its length in four bytes.
+    let snapshot = frames(ledger).iter().flat_map(|frame| [&(frame.len() as u32).to_be_bytes(), &**frame].concat()).collect();
+    write_seeds(&format!("{machine}_snapshot"), name, Vec::from([snapshot]));
+    restore(ledger)
+}
+
+/// Applies commands to two ledgers, and from step `cut` on also to one that was restored from a snapshot. Checks that all three agree.
+/// `next` returns the microseconds that pass before a step, and its command.
+pub(crate) fn check_replay<M, S>(steps: Vec<S>, cut: usize, mut next: impl FnMut(&M, usize, S) -> (u64, M::Command))
+where
+    M: Machine<Command: Debug + PartialEq, Outcome: Debug + PartialEq>,
+{
+    let (cut, mut at) = (cut % steps.len(), Timestamp(1_790_000_000_000_000));
+    let (mut ledger, mut others) = (M::default(), Vec::from([M::default()]));
+    for (number, step) in steps.into_iter().enumerate() {
+        if number == cut {
+            others.push(restore(&ledger));
+        }
+        let (wait, command) = next(&ledger, number, step);
+        at.0 += wait;
+        encode_command::<M>(&command);
+        let answer = ledger.apply(at, &command, &mut Vec::new());
+        encode_answer::<M>(&answer);
+        others.iter_mut().for_each(|other| assert_eq!(other.apply(at, &command, &mut Vec::new()), answer));
+        assert_eq!(ledger.check_invariants(), Ok(()));
+    }
+    others.iter().for_each(|other| assert_eq!((other.digest(), frames(other)), (ledger.digest(), frames(&ledger))));
+}
+
+/// Encodes a command, and checks that it is decoded to the same value.
+fn encode_command<M: Machine<Command: Debug + PartialEq>>(command: &M::Command) -> Vec<u8> {
+    let bytes = M::encode_command(command);
+    assert_eq!(M::decode_command(&bytes).as_ref(), Ok(command));
+    bytes
+}
+
+fn encode_answer<M: Machine<Outcome: Debug + PartialEq>>(answer: &Answer<M::Outcome>) -> Vec<u8> {
+    let bytes = M::encode_answer(answer);
+    assert_eq!(M::decode_answer(&bytes).as_ref(), Ok(answer));
+    bytes
+}
+
+/// Replaces the seeds of a fuzz target that have this name, if `UPDATE_SEEDS` is set.
+pub(crate) fn write_seeds(target: &str, name: &str, seeds: Vec<Vec<u8>>) {
+    if env::var_os("UPDATE_SEEDS").is_none() {
+        return;
+    }
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fuzz/seeds").join(target);
+    let path = |number: usize| folder.join(format!("{name}-{number:02}"));
+    fs::create_dir_all(&folder).unwrap();
+    seeds.iter().enumerate().for_each(|(number, seed)| fs::write(path(number), seed).unwrap());
+    (seeds.len()..).map(path).take_while(|path| path.exists()).for_each(|path| fs::remove_file(path).unwrap());
+}
