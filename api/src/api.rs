@@ -1,12 +1,15 @@
-//! The HTTP API of a node. It is set up once at start and answers every request.
+//! The HTTP API of a node. It is set up once at start and responds to every request.
 
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::body::Body;
+use axum::Router;
 use axum::extract::Request;
-use axum::http::Response;
+use axum::http::{StatusCode, header};
+use axum::response::Response;
+use futures::FutureExt;
+use tower_service::Service;
 
 use crate::audit_denials::Denials;
 use crate::auth::{KeyError, Tokens};
@@ -15,8 +18,8 @@ use crate::client_address::client;
 use crate::compression::Packed;
 use crate::config::ApiConfig;
 use crate::cursor::Cursors;
-use crate::dispatch;
-use crate::edge::{Edge, RequestIds};
+use crate::endpoint::Class;
+use crate::extract::ClientAddress;
 use crate::idempotency::Requests;
 use crate::layout::Offers;
 use crate::limits::Limits;
@@ -27,12 +30,17 @@ use crate::page_cache::PageCache;
 use crate::pass::Passes;
 use crate::queue_page::QueuePages;
 use crate::request_log::RequestLog;
-use crate::route::site;
+use crate::route::{ROUTES, site};
+use crate::state::{App, AppState, RequestIds};
+use crate::{fast_path, router, shedding};
 
-/// The HTTP API, ready to serve. Clones share one [`Edge`].
+/// The HTTP API, ready to serve. Clones share one [`AppState`].
 #[derive(Clone)]
 pub struct Api {
-    edge: Arc<Edge>,
+    app: App,
+    router: Router,
+    /// The router of the port for probes, which serves no other routes.
+    probes: Router,
 }
 
 /// An error of [`Api::new`].
@@ -53,7 +61,7 @@ impl Api {
         let mut process = [0_u8; 16];
         getrandom::fill(&mut process).map_err(SetupError::Random)?;
         hub.bind(Arc::clone(&backend));
-        let edge = Arc::new(Edge {
+        let app = Arc::new(AppState {
             tokens: Tokens::new(&config.cluster_id, &config.secret)?,
             policy: site::policy(&config.media_base),
             requests: Requests::new(&config.secret, process),
@@ -73,27 +81,47 @@ impl Api {
             config,
             hub,
         });
-        Ok(Self { edge })
+        let probes = router::new(&app, ROUTES.all.iter().filter(|route| route.class == Class::Probe));
+        Ok(Self { router: router::new(&app, ROUTES.all.iter()), probes, app })
     }
 
-    /// Answers a request that arrived on a connection from this address.
-    pub fn answer(&self, request: Request, from: IpAddr) -> impl Future<Output = Response<Body>> + use<> {
-        let from = client(request.headers(), from, &self.edge.config.proxies);
-        dispatch::answer(&self.edge, request, from)
+    /// Responds to a request that arrived on a connection from this address. Joins, polls and the holds that an overload sheds do not
+    /// reach the router.
+    pub fn respond(&self, request: Request, from: IpAddr) -> impl Future<Output = Response> + use<> {
+        let from = client(request.headers(), from, &self.app.config.proxies);
+        if let Some(response) = fast_path::respond(&self.app, &request, from) {
+            return response.left_future();
+        }
+        // Boxed, because every open connection reserves memory for the largest of these futures.
+        match shedding::reason(&self.app, &request) {
+            Some(reason) => shedding::refuse(&self.app, request, from, reason).boxed().right_future(),
+            None => route(&self.router, request, from).boxed().right_future(),
+        }
     }
 
-    /// Answers a request at the port for probes, which serves no other routes.
-    pub async fn answer_probe(&self, request: Request, from: IpAddr) -> Response<Body> {
-        dispatch::answer_probe(&self.edge, request, from).await
+    /// Responds to a request at the port for probes.
+    pub async fn respond_to_probe(&self, request: Request, from: IpAddr) -> Response {
+        route(&self.probes, request, from).await
     }
 
     /// The state that all routes share.
-    pub fn edge(&self) -> &Arc<Edge> {
-        &self.edge
+    pub fn state(&self) -> &App {
+        &self.app
     }
 
     /// Issues an access token for this caller that belongs to no session. A development cluster prints such tokens.
     pub fn issue_token(&self, caller: Caller, ttl: Duration) -> Result<String, KeyError> {
-        self.edge.tokens.issue(caller, ttl, self.edge.config.now_us())
+        self.app.tokens.issue(caller, ttl, self.app.config.now_us())
     }
+}
+
+fn route(router: &Router, mut request: Request, from: IpAddr) -> impl Future<Output = Response> + use<> {
+    request.extensions_mut().insert(ClientAddress(from));
+    router.clone().call(request).map(|Ok(mut response)| {
+        // axum sets the length 0, but that of a 304 would have to be the length of the client's copy (RFC 9110, section 8.6).
+        if response.status() == StatusCode::NOT_MODIFIED {
+            response.headers_mut().remove(header::CONTENT_LENGTH);
+        }
+        response
+    })
 }

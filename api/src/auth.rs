@@ -79,7 +79,7 @@ impl Tokens {
         validation.set_issuer(&[cluster]);
         validation.set_audience(&[cluster]);
         validation.set_required_spec_claims(&["iss", "aud", "sub", "exp"]);
-        validation.validate_exp = false; // Checked below, against the edge's own clock and without leeway.
+        validation.validate_exp = false; // Checked below, against the app's own clock and without leeway.
         Ok(Self {
             cluster: cluster.into(),
             secret: *secret,

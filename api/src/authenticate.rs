@@ -1,7 +1,6 @@
-//! Identifies the caller of a request and checks its rights: access tokens, API keys, the page's cookie. A request can do only what the
-//! table of routes allows.
+//! Identifies the caller of a request and checks its rights: access tokens, API keys, the page's cookie. A request can do only what its
+//! route allows.
 
-use std::sync::Arc;
 use std::time::Instant;
 
 use axum::http::request::Parts;
@@ -11,10 +10,9 @@ use boxoffice_ledger::ids::UserId;
 
 use crate::api_key;
 use crate::backend::{Caller, Context, Freshness, Grant, Standing};
-use crate::call;
-use crate::edge::Edge;
 use crate::endpoint::{Access, Route, Verb};
 use crate::error::{Code, HttpProblem};
+use crate::state::{App, AppState};
 
 /// Name of the cookie that carries the page's access token.
 pub const SESSION_COOKIE: &str = "boxoffice_session";
@@ -57,10 +55,10 @@ impl Who {
 ///
 /// # Errors
 /// 401 for invalid credentials, 403 for insufficient rights.
-pub async fn identify(edge: &Arc<Edge>, route: &Route, parts: &Parts, cx: &Context) -> Result<Who, HttpProblem> {
-    let who = find(edge, route.method, &parts.headers, cx).await?;
+pub async fn identify(app: &App, route: &Route, parts: &Parts, cx: &Context) -> Result<Who, HttpProblem> {
+    let who = find(app, route.method, &parts.headers, cx).await?;
     if let Err(problem) = allow(route, &who) {
-        note_denied(edge, route, &who, *cx);
+        note_denied(app, route, &who, *cx);
         return Err(problem);
     }
     // Where no account is required, a key without the route's scope counts as no key: the program does not act for the key's owner.
@@ -68,15 +66,15 @@ pub async fn identify(edge: &Arc<Edge>, route: &Route, parts: &Parts, cx: &Conte
     Ok(if matches!(&who, Who::Program(_, scopes) if !acts(scopes)) { Who::Visitor } else { who })
 }
 
-async fn find(edge: &Edge, method: Verb, headers: &HeaderMap, cx: &Context) -> Result<Who, HttpProblem> {
+async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -> Result<Who, HttpProblem> {
     Ok(match bearer(headers)? {
         Some(text) if api_key::is_key(text) => {
-            let (caller, scopes) = Box::pin(api_key::holder(&*edge.backend, *cx, text)).await?.ok_or_else(call::unauthenticated)?;
+            let (caller, scopes) = Box::pin(api_key::holder(&*app.backend, *cx, text)).await?.ok_or_else(HttpProblem::unauthenticated)?;
             Who::Program(caller, scopes)
         }
-        Some(token) => Who::Person(edge.grant_of(token).ok_or_else(call::unauthenticated)?),
+        Some(token) => Who::Person(app.grant_of(token).ok_or_else(HttpProblem::unauthenticated)?),
         // An expired cookie makes the caller a visitor. It is not an error.
-        None => match cookie(headers, SESSION_COOKIE).and_then(|token| edge.grant_of(token)) {
+        None => match cookie(headers, SESSION_COOKIE).and_then(|token| app.grant_of(token)) {
             None => Who::Visitor,
             Some(_) if method != Verb::Get && !same_origin(headers) => return Err(cross_site()),
             Some(grant) => Who::Person(grant),
@@ -85,17 +83,17 @@ async fn find(edge: &Edge, method: Verb, headers: &HeaderMap, cx: &Context) -> R
 }
 
 /// Whether the credentials of a stream's reader are still valid. A stream can stay open longer than its access token is valid.
-pub async fn still_is(edge: &Edge, caller: Caller, headers: &HeaderMap, cx: Context) -> bool {
-    let Ok(who) = find(edge, Verb::Get, headers, &cx).await else { return false };
-    who.caller() == Some(caller) && check_standing(edge, &who, &cx, Proof::OfReader).await.is_ok()
+pub async fn still_is(app: &AppState, caller: Caller, headers: &HeaderMap, cx: Context) -> bool {
+    let Ok(who) = find(app, Verb::Get, headers, &cx).await else { return false };
+    who.caller() == Some(caller) && check_standing(app, &who, &cx, Proof::OfReader).await.is_ok()
 }
 
 /// Records a denied request in the audit trail, in the background.
-fn note_denied(edge: &Arc<Edge>, route: &Route, who: &Who, cx: Context) {
+fn note_denied(app: &App, route: &Route, who: &Who, cx: Context) {
     let Some(caller) = who.caller() else { return };
-    let Some(times) = edge.denials.note(caller.user, (route.method.name(), route.path), Instant::now()) else { return };
-    let (edge, what) = (Arc::clone(edge), format!("{} {}", route.method.name(), route.path));
-    tokio::spawn(async move { edge.backend.note_denied(cx, caller, what, times).await });
+    let Some(times) = app.denials.note(caller.user, (route.method.name(), route.path), Instant::now()) else { return };
+    let (app, what) = (app.clone(), format!("{} {}", route.method.name(), route.path));
+    tokio::spawn(async move { app.backend.note_denied(cx, caller, what, times).await });
 }
 
 /// Which nodes must confirm that a token may still be used.
@@ -121,11 +119,11 @@ pub fn must_be_proved(route: &Route) -> bool {
 ///
 /// # Errors
 /// 401 on all other routes.
-pub async fn with_access(edge: &Edge, route: &Route, who: Who, cx: &Context, proof: Proof) -> Result<Who, HttpProblem> {
+pub async fn with_access(app: &AppState, route: &Route, who: Who, cx: &Context, proof: Proof) -> Result<Who, HttpProblem> {
     if route.access == Access::Public {
         return Ok(Who::Visitor);
     }
-    match check_standing(edge, &who, cx, proof).await {
+    match check_standing(app, &who, cx, proof).await {
         Err(problem) if route.access == Access::Optional && problem.code == Code::Unauthenticated => Ok(Who::Visitor),
         checked => checked.map(|()| who),
     }
@@ -135,21 +133,21 @@ pub async fn with_access(edge: &Edge, route: &Route, who: Who, cx: &Context, pro
 ///
 /// # Errors
 /// 401 if it may not.
-async fn check_standing(edge: &Edge, who: &Who, cx: &Context, proof: Proof) -> Result<(), HttpProblem> {
+async fn check_standing(app: &AppState, who: &Who, cx: &Context, proof: Proof) -> Result<(), HttpProblem> {
     let Who::Person(grant) = who else { return Ok(()) };
-    let mut standing = edge.backend.standing(grant);
+    let mut standing = app.backend.standing(grant);
     // Tokens issued with the cluster's secret have no account version that a quorum could confirm.
     let is_proved = proof != Proof::ByQuorum || grant.version.is_none();
     if standing == Standing::Unsure || (standing == Standing::Good && !is_proved) {
-        let confirmed = edge.backend.confirmed_standing(Context { freshness: Freshness::Linearizable, ..*cx }, grant).await;
+        let confirmed = app.backend.confirmed_standing(Context { freshness: Freshness::Linearizable, ..*cx }, grant).await;
         standing = if proof == Proof::OfReader { confirmed.unwrap_or(Standing::Good) } else { confirmed? };
     }
-    if standing == Standing::Good { Ok(()) } else { Err(call::unauthenticated()) }
+    if standing == Standing::Good { Ok(()) } else { Err(HttpProblem::unauthenticated()) }
 }
 
 fn allow(route: &Route, who: &Who) -> Result<(), HttpProblem> {
     let Access::Role(least) = route.access else { return Ok(()) };
-    let caller = who.caller().ok_or_else(call::unauthenticated)?;
+    let caller = who.caller().ok_or_else(HttpProblem::unauthenticated)?;
     if caller.role < least {
         return Err(HttpProblem::new(Code::Forbidden, format!("This requires the role {} or higher.", least.into_str())));
     }
@@ -168,16 +166,16 @@ pub fn cross_site() -> HttpProblem {
 
 fn bearer(headers: &HeaderMap) -> Result<Option<&str>, HttpProblem> {
     let Some(value) = headers.get(header::AUTHORIZATION) else { return Ok(None) };
-    let text = value.to_str().map_err(|_| call::unauthenticated())?;
+    let text = value.to_str().map_err(|_| HttpProblem::unauthenticated())?;
     match text.split_once(' ') {
         Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Ok(Some(token.trim())),
-        _ => Err(call::unauthenticated()),
+        _ => Err(HttpProblem::unauthenticated()),
     }
 }
 
 /// The account that has logged in with its password in this browser, by the device cookie.
-pub fn known_device(edge: &Edge, headers: &HeaderMap) -> Option<UserId> {
-    cookie(headers, DEVICE_COOKIE).and_then(|device| edge.backend.owner_of_device(device))
+pub fn known_device(app: &AppState, headers: &HeaderMap) -> Option<UserId> {
+    cookie(headers, DEVICE_COOKIE).and_then(|device| app.backend.owner_of_device(device))
 }
 
 /// The value of a cookie. `None` if it is missing or empty.

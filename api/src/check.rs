@@ -88,6 +88,14 @@ impl Check {
         }
     }
 
+    /// Parses a query parameter that is `true` or absent.
+    pub fn flag(&mut self, pointer: &str, text: Option<&str>) -> bool {
+        if text.is_some_and(|text| text != "true") {
+            self.wrong(pointer, "invalid", "must be true if present");
+        }
+        text.is_some()
+    }
+
     /// Parses an RFC 3339 time with its offset from UTC, from 1970 to 9999.
     pub fn moment(&mut self, pointer: &str, text: &str) -> Timestamp {
         match moment(text) {

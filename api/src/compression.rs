@@ -117,7 +117,7 @@ impl Coding {
     }
 
     /// The coding that the client rates highest. Zstandard is preferred to gzip if both have the same rating.
-    pub fn asked(headers: &HeaderMap) -> Self {
+    pub fn accepted(headers: &HeaderMap) -> Self {
         let Some(text) = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()) else { return Self::Identity };
         let (mut zstd, mut gzip, mut any) = (None, None, 0);
         for part in text.split(',') {
@@ -192,9 +192,9 @@ mod tests {
         ] {
             let mut headers = HeaderMap::new();
             headers.insert(header::ACCEPT_ENCODING, HeaderValue::from_static(text));
-            assert_eq!(Coding::asked(&headers), coding, "{text}");
+            assert_eq!(Coding::accepted(&headers), coding, "{text}");
         }
-        assert_eq!(Coding::asked(&HeaderMap::new()), Coding::Identity);
+        assert_eq!(Coding::accepted(&HeaderMap::new()), Coding::Identity);
     }
 
     #[test]

@@ -7,6 +7,9 @@ use std::time::Duration;
 use boxoffice_cluster_config::payment::ProviderKind;
 use boxoffice_tls::clients::Clients;
 
+/// Shortest lifetime of a hold, in seconds, unless the configuration has another one.
+pub(crate) const HOLD_TTL_S_MIN: u64 = 120;
+
 /// A clock that returns microseconds since the Unix epoch.
 pub type WallClock = Arc<dyn Fn() -> u64 + Send + Sync>;
 
@@ -88,7 +91,7 @@ impl ApiConfig {
             token_ttl: Duration::from_secs(15 * 60),
             secure_cookies: false,
             seats_per_hold_max: 50,
-            hold_ttl_min_s: crate::bounds::HOLD_TTL_S_MIN,
+            hold_ttl_min_s: HOLD_TTL_S_MIN,
             clock: Arc::new(system_clock),
         }
     }

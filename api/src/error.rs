@@ -7,6 +7,7 @@ use std::borrow::Cow;
 
 use axum::body::Body;
 use axum::http::{HeaderName, HeaderValue, Response, StatusCode, header};
+use axum::response::IntoResponse;
 use serde::Serializer as _;
 use serde::ser::SerializeMap;
 use serde_json::{Value, json};
@@ -22,7 +23,7 @@ pub use table::Code;
 const RETRY_AFTER_MAX_MS: u64 = 3_600_000;
 
 /// A problem to report to the client.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct HttpProblem {
     /// Determines status, title and advice.
     pub code: Code,
@@ -32,7 +33,7 @@ pub struct HttpProblem {
 }
 
 /// The optional parts of a problem.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct More {
     /// Further members of the JSON object.
     pub members: Vec<(&'static str, Value)>,
@@ -99,6 +100,11 @@ impl HttpProblem {
         Self::new(Code::NotFound, format!("This {what} does not exist, or you have no access to it."))
     }
 
+    /// 401 with the challenge that HTTP requires.
+    pub fn unauthenticated() -> Self {
+        Self::new(Code::Unauthenticated, "Send a valid access token.").header(header::WWW_AUTHENTICATE, headers::BEARER)
+    }
+
     /// The HTTP response. `instance` is the request's path.
     pub fn response(self, instance: &str, request_id: &str) -> Response<Body> {
         let entry = self.code.entry();
@@ -149,19 +155,29 @@ impl HttpProblem {
     }
 }
 
-/// The help page of a code, or `None` if there is no such code.
-pub fn help_page(name: &str) -> Option<String> {
-    let entry = Code::by_name(name)?.entry();
+/// The body needs the request's path and id, so the problem travels to the middleware as an extension of an empty response.
+impl IntoResponse for HttpProblem {
+    fn into_response(self) -> Response<Body> {
+        let mut response = Response::default();
+        *response.status_mut() = StatusCode::INTERNAL_SERVER_ERROR;
+        response.extensions_mut().insert(self);
+        response
+    }
+}
+
+/// The help page of a code, in HTML.
+pub fn help_page(code: Code) -> String {
+    let entry = code.entry();
     let retry =
         if entry.retryable { "Yes. Send the same request with the same Idempotency-Key." } else { "No. The same request fails again." };
-    Some(format!(
+    format!(
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>{name}</title>\
          <h1>{title}</h1><p><code>{name}</code>, HTTP status {status}</p><p>{help}</p><h2>Try again?</h2><p>{retry}</p></html>\n",
         name = entry.name,
         title = entry.title,
         status = entry.status,
         help = entry.help,
-    ))
+    )
 }
 
 #[cfg(test)]
@@ -172,7 +188,7 @@ mod tests {
     fn every_code_has_a_page_and_its_own_name() {
         let mut names: Vec<&str> = Code::all().map(|code| code.entry().name).collect();
         for name in &names {
-            let page = help_page(name).unwrap();
+            let page = help_page(Code::by_name(name).unwrap());
             assert!(page.contains(name) && page.len() > 150, "{name}");
             assert!(name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_'), "{name}");
         }
@@ -180,7 +196,7 @@ mod tests {
         names.sort_unstable();
         names.dedup();
         assert_eq!(names.len(), count);
-        assert_eq!(help_page("nonsense"), None);
+        assert_eq!(Code::by_name("nonsense"), None);
     }
 
     #[test]

@@ -12,9 +12,9 @@ use futures::FutureExt;
 
 use crate::backend::{Context, Freshness};
 use crate::cors;
-use crate::edge::{Edge, REQUEST_ID};
 use crate::endpoint::{Class, Verb};
 use crate::error::{Code, HttpProblem};
+use crate::state::{AppState, REQUEST_ID};
 
 type Outcome = Result<Response<Body>, HttpProblem>;
 
@@ -29,13 +29,13 @@ pub struct Exchange {
 }
 
 impl Exchange {
-    pub fn begin(edge: &Edge, method: Verb, class: Class, headers: &HeaderMap) -> Self {
-        Self { id: edge.ids.take(headers), origin: cors::allowed(&edge.config, headers), started: Instant::now(), method, class }
+    pub fn begin(app: &AppState, method: Verb, class: Class, headers: &HeaderMap) -> Self {
+        Self { id: app.ids.take(headers), origin: cors::allowed(&app.config, headers), started: Instant::now(), method, class }
     }
 
     /// The context of calls to the backend, before the caller is known.
-    pub fn context(&self, edge: &Edge, from: IpAddr) -> Context {
-        let deadline = self.started + if self.method == Verb::Get { edge.config.read_deadline } else { edge.config.write_deadline };
+    pub fn context(&self, app: &AppState, from: IpAddr) -> Context {
+        let deadline = self.started + if self.method == Verb::Get { app.config.read_deadline } else { app.config.write_deadline };
         Context { deadline, freshness: Freshness::Local, from: Some(from), request: RequestTag::of(self.id.as_bytes()), grant: None }
     }
 
@@ -50,29 +50,29 @@ impl Exchange {
     }
 
     /// Counts and logs the outcome, and returns the complete answer.
-    pub fn end(self, edge: &Edge, path: &dyn Display, outcome: Outcome) -> Response<Body> {
+    pub fn end(self, app: &AppState, path: &dyn Display, outcome: Outcome) -> Response<Body> {
         let Self { id, origin, started, method, class } = self;
         let mut response = outcome.unwrap_or_else(|problem| {
-            edge.metrics.refused(problem.code);
-            problem.at(edge.config.now_us()).response(&path.to_string(), id.to_str().unwrap_or_default())
+            app.metrics.refused(problem.code);
+            problem.at(app.config.now_us()).response(&path.to_string(), id.to_str().unwrap_or_default())
         });
         let (status, took) = (response.status().as_u16(), started.elapsed());
-        edge.metrics.answered(method == Verb::Get, status, took);
+        app.metrics.answered(method == Verb::Get, status, took);
         tracing::debug!(target: LOG_TARGET, request_id = ?id, ?method, %path, status, us = took.as_micros(), "answered");
         if class != Class::Probe
-            && let Some(left_out) = edge.request_log.should_log(status, took, started + took)
+            && let Some(left_out) = app.request_log.should_log(status, took, started + took)
         {
             tracing::info!(request_id = ?id, ?method, %path, status, us = took.as_micros(), left_out, "request failed or was slow");
         }
-        set_headers(edge, response.headers_mut(), id);
+        set_headers(app, response.headers_mut(), id);
         cors::allow(response.headers_mut(), origin);
         response
     }
 }
 
 /// Sets the headers of every answer.
-pub fn set_headers(edge: &Edge, headers: &mut HeaderMap, id: HeaderValue) {
-    if edge.config.secure_cookies {
+pub fn set_headers(app: &AppState, headers: &mut HeaderMap, id: HeaderValue) {
+    if app.config.secure_cookies {
         headers.insert(header::STRICT_TRANSPORT_SECURITY, HeaderValue::from_static("max-age=31536000"));
     }
     headers.insert(REQUEST_ID, id);

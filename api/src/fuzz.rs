@@ -4,25 +4,20 @@
 use axum::http::{HeaderName, HeaderValue, Request, Uri};
 use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::ids::{EventId, HoldId, MediaHash, OrderId, PerformerId, PersonId, TicketId, UserId, VenueId};
-use serde::de::DeserializeOwned;
 
 use crate::auth::Tokens;
 use crate::backend::{Caller, Revision};
 use crate::check::{self, Check};
 use crate::config::Network;
 use crate::cursor::Cursors;
-use crate::json::{self, PricePolicyBody};
+use crate::json;
 use crate::pass::{Pass, Passes};
-use crate::{api_key, authenticate, call, idempotency};
+use crate::route::ROUTES;
+use crate::route::price_policy::PricePolicyBody;
+use crate::{api_key, authenticate, extract, idempotency};
 
 const SECRET: [u8; 32] = [7; 32];
 const NOW_US: u64 = 1_790_000_000_000_000;
-
-type Reader = fn(&[u8]) -> bool;
-
-fn read<T: DeserializeOwned>(body: &[u8]) -> bool {
-    json::parse::<T>(body).is_ok()
-}
 
 fn policy(body: &[u8]) -> bool {
     let Ok(body) = json::parse::<PricePolicyBody>(body) else { return false };
@@ -31,56 +26,16 @@ fn policy(body: &[u8]) -> bool {
     check.done().is_ok()
 }
 
-/// The parsers, one for each type of body. The first byte of the input selects one by its index.
-const BODIES: [Reader; 42] = [
-    read::<json::HoldBody>,
-    read::<json::EventBody>,
-    policy,
-    read::<json::PricePatchBody>,
-    read::<json::PricePreviewBody>,
-    read::<json::PayBody>,
-    read::<json::BlockBody>,
-    read::<json::EventPatchBody>,
-    read::<json::VenueBody>,
-    read::<json::RefundBody>,
-    read::<json::PromoBody>,
-    read::<json::PromoPatchBody>,
-    read::<json::AllocationBody>,
-    read::<json::GuestBody>,
-    read::<json::GuestClaimBody>,
-    read::<json::HandOverBody>,
-    read::<json::WebhookBody>,
-    read::<json::WebhookPatchBody>,
-    read::<json::ReplayBody>,
-    read::<json::ScanBody>,
-    read::<json::OfflineBody>,
-    read::<json::TransferBody>,
-    read::<json::LoginBody>,
-    read::<json::RegisterBody>,
-    read::<json::ImportBody>,
-    read::<json::AvailabilityBody>,
-    read::<json::InviteBody>,
-    read::<json::JoinBody>,
-    read::<json::KeyBody>,
-    read::<json::PerformerBody>,
-    read::<json::PostponeBody>,
-    read::<json::CancelBody>,
-    read::<json::RoleBody>,
-    read::<json::PasswordBody>,
-    read::<json::EmailBody>,
-    read::<json::ClaimBody>,
-    read::<json::QueueBody>,
-    read::<json::QueuePassBody>,
-    read::<json::QueueReasonBody>,
-    read::<json::BypassBody>,
-    read::<json::BeaconBody>,
-    read::<json::WaitlistBody>,
-];
+/// The parsers of bodies: that of a price policy with its checks, then one for each route that takes JSON.
+fn parsers() -> Vec<(&'static str, fn(&[u8]) -> bool)> {
+    let routes = ROUTES.all.iter().filter_map(|route| Some((route.operation.id, route.operation.body.as_ref()?.parses)));
+    [("policy", policy as _)].into_iter().chain(routes).collect()
+}
 
-/// Parses a request body. The first byte selects its type.
+/// Parses a request body. The first byte selects its parser.
 pub fn request_body(bytes: &[u8]) -> bool {
-    let Some((kind, body)) = bytes.split_first() else { return false };
-    BODIES[usize::from(*kind) % BODIES.len()](body)
+    let (Some((kind, body)), parsers) = (bytes.split_first(), parsers()) else { return false };
+    parsers[usize::from(*kind) % parsers.len()].1(body)
 }
 
 /// Parses the head of a request: the target in the first line, and headers in the others.
@@ -103,8 +58,8 @@ pub fn request_head(bytes: &[u8]) -> bool {
         assert!((1..=255).contains(&key.len()));
     }
     let _ = authenticate::cookie(&parts.headers, "session");
-    let Ok(query) = call::query(&parts, &["limit", "cursor", "q", "from", "to", "city"]) else { return false };
-    key.is_ok() && call::freshness(&parts.headers, &query).is_ok()
+    let query = extract::check_query(&parts.uri, &["limit", "cursor", "q", "from", "to", "city"]);
+    key.is_ok() && query.is_ok() && extract::requested_freshness(&parts.headers, parts.uri.query()).is_ok()
 }
 
 /// Asserts that the text form of a parsed value parses to the same value. Returns whether the text was accepted.
@@ -118,7 +73,7 @@ fn same<T: ToString, E>(text: &str, read: impl Fn(&str) -> Result<T, E>) -> bool
 /// Parses a text that identifies something: an id, a revision, a time, an address.
 pub fn word(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
-    let _ = (check::moment(text), check::moment_or_day(text), api_key::is_key(text), call::number::<u64>(text));
+    let _ = (check::moment(text), check::moment_or_day(text), api_key::is_key(text), extract::number::<u64>(text));
     let named = [
         same(text, EventId::parse),
         same(text, HoldId::parse),
@@ -153,19 +108,19 @@ pub fn sealed(bytes: &[u8]) -> bool {
 
 /// Valid input, with the name of the function that parses it.
 pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
-    let bodies: [(u8, &str); 9] = [
-        (0, r#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"},"promo":"EARLY"}"#),
-        (0, r#"{"areas":[{"area":"Floor","quantity":2}]}"#),
-        (0, r#"{"best":{"quantity":2,"section":0,"max_price":5000,"split":true}}"#),
-        (1, r#"{"name":"A","venue":"ven_1","starts_at":"2031-01-01T19:00:00Z","currency":"EUR","prices":{"Floor":1},"hold_ttl_s":480}"#),
-        (2, r#"{"type":"tiers","tiers":[{"places":2,"price":1000},{"price":1500}]}"#),
-        (2, r#"{"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"floor":800,"ceiling":2000,"step_max":50}"#),
-        (3, r#"{"level":0,"policy":{"type":"fixed"},"reason":"enough"}"#),
-        (5, r#"{"payment_method":"pm_test_ok"}"#),
-        (22, r#"{"email":"ada@example.com","password":"correct horse battery"}"#),
+    let bodies: [(&str, &str); 9] = [
+        ("createHold", r#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"},"promo":"EARLY"}"#),
+        ("createHold", r#"{"areas":[{"area":"Floor","quantity":2}]}"#),
+        ("createHold", r#"{"best":{"quantity":2,"section":0,"max_price":5000,"split":true}}"#),
+        ("createEvent", r#"{"name":"A","venue":"ven_1","starts_at":"2031-01-01T19:00:00Z","currency":"EUR","prices":{"Floor":1}}"#),
+        ("policy", r#"{"type":"tiers","tiers":[{"places":2,"price":1000},{"price":1500}]}"#),
+        ("policy", r#"{"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"floor":800,"ceiling":2000,"step_max":50}"#),
+        ("changePricePolicy", r#"{"level":0,"policy":{"type":"fixed"},"reason":"enough"}"#),
+        ("payHold", r#"{"payment_method":"pm_test_ok"}"#),
+        ("logIn", r#"{"email":"ada@example.com","password":"correct horse battery"}"#),
     ];
-    let mut all: Vec<(&'static str, Vec<u8>)> =
-        bodies.iter().map(|(kind, body)| ("request_body", [&[*kind][..], body.as_bytes()].concat())).collect();
+    let kind = |id| parsers().iter().position(|parser| parser.0 == id).expect("a route with this id takes JSON") as u8;
+    let mut all: Vec<_> = bodies.iter().map(|&(id, body)| ("request_body", [&[kind(id)], body.as_bytes()].concat())).collect();
     let heads = [
         "/event?limit=5&consistency=linearizable\nIdempotency-Key: a-key\nX-Request-Id: 7",
         "/event/search/evening?q=a%20b&from=2031-01-01&min_index=3:81263\nCookie: session=abc; other=1",

@@ -1,12 +1,12 @@
-//! Headers that describe the state behind an answer: its revision, its age, and whether it repeats an earlier answer.
+//! The headers that many routes share: revision and age, ETags, caching, and links to the next page.
 
 use std::fmt;
 use std::io::Write;
 
-use axum::body::Body;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Response, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri, header};
 
 use crate::backend::{Reach, Revision, Written};
+use crate::compression::plain_tag;
 
 /// Header of the revision that an answer reflects.
 pub const REVISION: HeaderName = HeaderName::from_static("boxoffice-revision");
@@ -14,6 +14,17 @@ pub const REVISION: HeaderName = HeaderName::from_static("boxoffice-revision");
 pub const AGE_MS: HeaderName = HeaderName::from_static("boxoffice-age-ms");
 /// Header of an answer that repeats the outcome of an earlier request with the same key.
 pub const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
+/// Header with the oldest revision that a response may reflect.
+pub const MIN_REVISION: HeaderName = HeaderName::from_static("boxoffice-min-revision");
+
+/// The `WWW-Authenticate` challenge of every 401.
+pub const BEARER: HeaderValue = HeaderValue::from_static("Bearer");
+/// Lets any client or cache reuse a response for a second. The middleware removes it if the client requested a certain freshness.
+pub const CACHE_BRIEFLY: HeaderValue = HeaderValue::from_static("public, max-age=1, stale-while-revalidate=5");
+/// For what never changes.
+pub const CACHE_FOREVER: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
+/// Content security policy of an image that is opened as a page: it can load and run nothing.
+pub const SANDBOX: HeaderValue = HeaderValue::from_static("default-src 'none'; sandbox");
 
 /// Capacity for the headers of most answers, so that their table is allocated once.
 pub const HEADERS_USUAL: usize = 12;
@@ -59,9 +70,24 @@ pub fn set_revision(headers: &mut HeaderMap, revision: Revision) {
     }
 }
 
-/// Sets the header with the path of a new object.
-pub fn set_location(response: &mut Response<Body>, location: &str) {
-    if let Ok(value) = HeaderValue::try_from(location) {
-        response.headers_mut().insert(header::LOCATION, value);
-    }
+/// Sets the ETag to this version, in quotes. The middleware responds to a GET with 304 if the client already has it.
+pub fn set_etag(headers: &mut HeaderMap, version: impl fmt::Display) {
+    headers.extend(short_value(format_args!("\"{version}\"")).map(|tag| (header::ETAG, tag)));
+}
+
+/// A version for content that has none: the start of its hash.
+pub fn content_version(content: &[u8]) -> String {
+    blake3::hash(content).to_hex()[..16].to_owned()
+}
+
+/// Whether `If-None-Match` lists this ETag, in any content coding.
+pub fn lists_tag(if_none_match: Option<&HeaderValue>, tag: &[u8]) -> bool {
+    if_none_match.is_some_and(|tags| tags.as_bytes().split(|&byte| byte == b',').any(|one| plain_tag(one.trim_ascii()) == plain_tag(tag)))
+}
+
+/// The `Link` header for the next page: `uri` with another value of one query parameter. `value` must be percent-encoded.
+pub fn next_link(uri: &Uri, name: &str, value: &str) -> Option<HeaderValue> {
+    let pairs = uri.query().unwrap_or_default().split('&');
+    let kept: String = pairs.filter(|pair| !pair.is_empty() && pair.split('=').next() != Some(name)).flat_map(|pair| [pair, "&"]).collect();
+    HeaderValue::try_from(format!("<{}?{kept}{name}={value}>; rel=\"next\"", uri.path())).ok()
 }

@@ -49,6 +49,11 @@ impl Requests {
     }
 }
 
+/// 400 for a write without an Idempotency-Key.
+pub fn key_required() -> HttpProblem {
+    HttpProblem::new(Code::IdempotencyKeyRequired, "Send an Idempotency-Key header, so that a retry cannot execute twice.")
+}
+
 /// The Idempotency-Key of a request, if it has one.
 ///
 /// # Errors

@@ -1,71 +1,36 @@
-//! The JSON of the API: shared parts. Request bodies are in `request`, answers in the other modules. The ledger's own types are never
-//! serialised.
+//! The JSON that several resources share, and the parser of request bodies. The types of one resource are in its file in `route/`. The
+//! ledger's own types are never serialized.
 
-mod availability;
-mod catalog;
-mod entry;
-mod identity;
-mod import;
-mod linked;
-mod local;
-mod media;
-mod member;
-mod money;
-mod node;
 mod price;
-mod promo;
-mod queue;
 mod request;
-mod sale;
-mod search;
-mod ticket;
 mod total;
-mod waitlist;
-mod webhook;
 
-use std::cell::Cell;
-
-use axum::body::Body;
-use axum::http::{HeaderValue, Response, StatusCode, header};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::states::SeatState;
-use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
 use strum::VariantNames;
 
-use crate::backend::{Read, Written};
-use crate::headers;
 use crate::layout::Offer;
 
 pub use crate::wire::{MoneyOut, Named, Rfc3339, Text, money};
-pub use availability::*;
-pub use catalog::*;
-pub use entry::*;
-pub use identity::*;
-pub use import::*;
-pub use linked::*;
-pub use local::*;
-pub use media::*;
-pub use member::*;
-pub use money::*;
-pub use node::*;
 pub use price::*;
-pub use promo::*;
-pub use queue::*;
 pub use request::*;
-pub use sale::*;
-pub use search::*;
-pub use ticket::*;
 pub use total::*;
-pub use waitlist::*;
-pub use webhook::*;
 
 /// An amount with its currency, as a JSON value.
 pub fn money_value(amount: u64, currency: Currency) -> Value {
     serde_json::to_value(money(amount, currency)).unwrap_or_default()
+}
+
+/// The references that are expanded to whole objects.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Expand {
+    pub venue: bool,
+    pub performers: bool,
+    pub event: bool,
 }
 
 /// A page of a list.
@@ -98,71 +63,6 @@ impl<T> ListOut<T> {
     pub fn next_cursor(&self) -> Option<&str> {
         self.next_cursor.as_deref()
     }
-}
-
-/// Longest answer that is copied out of [`BUFFER`], in bytes.
-const COPIED_BYTES_MAX: usize = 16 * 1024;
-
-thread_local! {
-    /// The empty buffer into which this thread serialises its next answer.
-    static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
-}
-
-/// An answer with a JSON body.
-pub fn answer<T: Serialize>(status: StatusCode, value: &T) -> Response<Body> {
-    let mut buffer = BUFFER.take();
-    if let Err(error) = serde_json::to_writer(&mut buffer, value) {
-        tracing::error!(%error, "failed to serialize a response");
-    }
-    answer_bytes(status, take_bytes(buffer))
-}
-
-/// The content of a buffer. A short one is copied with a single allocation, and the buffer serves the thread's next answer.
-fn take_bytes(mut buffer: Vec<u8>) -> Bytes {
-    if buffer.len() > COPIED_BYTES_MAX {
-        return buffer.into();
-    }
-    let bytes = Bytes::copy_from_slice(&buffer);
-    buffer.clear();
-    BUFFER.set(buffer);
-    bytes
-}
-
-/// An answer with a body that is already serialised as JSON.
-pub fn answer_bytes(status: StatusCode, bytes: Bytes) -> Response<Body> {
-    let mut response = Response::new(Body::from(bytes));
-    *response.status_mut() = status;
-    response.headers_mut().reserve(headers::HEADERS_USUAL);
-    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    response
-}
-
-/// The answer to a read, with revision and age.
-pub fn read<T, O: Serialize>(read: &Read<T>, value: &O) -> Response<Body> {
-    let mut response = answer(StatusCode::OK, value);
-    headers::set_read(response.headers_mut(), read.revision, read.age_ms);
-    response
-}
-
-/// The answer to a write, with its revision and whether it is a replay.
-pub fn written<T, O: Serialize>(status: StatusCode, written: &Written<T>, value: &O) -> Response<Body> {
-    let mut response = answer(status, value);
-    headers::set_written(response.headers_mut(), written);
-    response
-}
-
-/// An answer without a body.
-pub fn no_content() -> Response<Body> {
-    let mut response = Response::new(Body::empty());
-    *response.status_mut() = StatusCode::NO_CONTENT;
-    response
-}
-
-/// The answer to a write without a result, with its revision and whether it is a replay.
-pub fn done<T>(written: &Written<T>) -> Response<Body> {
-    let mut response = no_content();
-    headers::set_written(response.headers_mut(), written);
-    response
 }
 
 /// A seat by index and label, as a member of problems.

@@ -2,10 +2,9 @@
 //! groups or forwarding.
 //!
 //! ```text
-//! server -> dispatch (by the table in router) -> pipeline (limits, authentication, role, body, idempotency) -> route -> dyn Backend
-//!                                                                                                  live <- Hub <- changes of the node
+//! server -> api -> router (axum) -> middleware (limits, authentication, role, body) -> route/<resource> -> dyn Backend
+//!            `--> fast_path (joins, polls), shedding                                       live <- Hub <- changes of the node
 //! ```
-//! axum provides types, WebSockets and server-sent events. Routing and checks are done here, on top of hyper.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -19,7 +18,6 @@ pub mod changes;
 #[cfg(feature = "client")]
 pub mod client;
 pub mod config;
-pub mod edge;
 pub mod error;
 #[cfg(feature = "fuzz")]
 pub mod fuzz;
@@ -27,24 +25,23 @@ pub mod live;
 pub mod openapi;
 pub mod pass;
 pub mod server;
+pub mod state;
 pub mod wire;
 
 mod api_key;
 mod audit_denials;
 mod authenticate;
-mod bounds;
 mod calendar;
-mod call;
 mod check;
 mod client_address;
 mod compression;
 mod connections;
 mod cors;
 mod cursor;
-mod dispatch;
 mod endpoint;
 mod event_version;
 mod exchange;
+mod extract;
 mod fast_path;
 mod headers;
 mod idempotency;
@@ -52,14 +49,16 @@ mod json;
 mod layout;
 mod limits;
 mod metrics;
+mod middleware;
 mod page_cache;
+mod page_response;
 mod password;
-mod pipeline;
 mod poster;
 mod proxy_protocol;
 mod queue_page;
 mod refusal;
 mod request_log;
+mod response;
 mod route;
 mod router;
 mod shedding;

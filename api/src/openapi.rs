@@ -1,23 +1,19 @@
-//! The OpenAPI 3.1 document of this build. It is generated from the table of routes (paths, parameters, keys, roles, limits), the types of
-//! bodies and answers (schemas) and the table of problems. The descriptions are in `describe/`, one entry for each route.
+//! The OpenAPI 3.1 document of this build. It is generated from the routes, the types that their handlers take and return, and the table
+//! of problems.
 
-mod describe;
-mod operation;
 mod parameters;
 mod problems;
-mod schemas;
+mod responses;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use serde_json::{Map, Value, json};
 
-use crate::endpoint::{Access, Key, Route, Verb};
+use crate::endpoint::schemas::Schemas;
+use crate::endpoint::{Access, BodyKind, Key, Route, Verb};
 use crate::error::Code;
-use crate::router::ROUTES;
-use describe::Tag;
-use operation::Operation;
-use schemas::Schemas;
+use crate::route::ROUTES;
 
 const ABOUT: &str = "Events, seats, holds, orders and tickets of a boxoffice cluster. Send requests to any node.\n\n\
     * Most writes take an `Idempotency-Key`. A retry with the same key never executes twice.\n\
@@ -36,10 +32,8 @@ pub fn document() -> Value {
     let mut schemas = Schemas::default();
     let mut shared = BTreeMap::new();
     let mut paths: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
-    let tags = describe::tags();
-    for route in ROUTES {
-        let Some((tag, operation)) = find(&tags, route) else { continue };
-        let described = describe(&mut schemas, &mut shared, route, tag, operation);
+    for route in &ROUTES.all {
+        let described = describe(&mut schemas, &mut shared, route);
         paths.entry(route.path).or_default().insert(route.method.name().to_lowercase(), described);
     }
     json!({
@@ -50,56 +44,56 @@ pub fn document() -> Value {
             "license": {"name": "Apache-2.0", "identifier": "Apache-2.0"},
         },
         "servers": [{"url": "/", "description": "The node that served this document."}],
-        "tags": tags.iter().map(|tag| json!({"name": tag.name, "description": tag.text})).collect::<Vec<_>>(),
+        "tags": ROUTES.tags.iter().map(|(name, text)| json!({"name": name, "description": text})).collect::<Vec<_>>(),
         "paths": paths,
         "components": {
             "schemas": schemas.finish(),
             "responses": shared,
             "parameters": parameters::shared(),
-            "headers": operation::headers(),
+            "headers": responses::headers(),
             "securitySchemes": security_schemes(),
         },
     })
 }
 
-/// The description of a route.
-fn find<'a>(tags: &'a [Tag], route: &Route) -> Option<(&'a Tag, &'a Operation)> {
-    let is = |operation: &&Operation| operation.verb == route.method && operation.path == route.path;
-    tags.iter().find_map(|tag| Some((tag, tag.operations.iter().find(is)?)))
-}
-
-fn describe(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, route: &Route, tag: &Tag, operation: &Operation) -> Value {
-    let mut responses = operation.success(schemas);
-    let codes: BTreeSet<Code> = always(route, operation).into_iter().chain(operation.problems.iter().copied()).collect();
+fn describe(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, route: &Route) -> Value {
+    let operation = &route.operation;
+    let mut responses = Map::new();
+    for response in &operation.responses {
+        responses.insert(response.status.to_string(), responses::success(schemas, response));
+    }
+    let codes: BTreeSet<Code> = common_problems(route).into_iter().chain(operation.problems.iter().copied()).collect();
     for (status, response) in problems::responses(schemas, shared, &codes) {
         responses.insert(status.to_string(), response);
     }
     let mut described = json!({
-        "operationId": operation.id, "tags": [tag.name], "summary": operation.summary,
-        "parameters": parameters::of(route, operation), "responses": responses, "security": security(route, operation),
+        "operationId": operation.id, "tags": [operation.tag], "summary": operation.summary,
+        "parameters": parameters::of(route), "responses": responses, "security": security(route),
     });
-    if !operation.text.is_empty() {
-        described["description"] = operation.text.into();
+    if !operation.description.is_empty() {
+        described["description"] = operation.description.into();
     }
-    if let Some((schema, example)) = &operation.body {
-        let schema = schema(schemas);
-        let required = schemas.requires_something(&schema);
-        described["requestBody"] = json!({
-            "required": required, "description": format!("At most {} bytes.", route.body_max),
-            "content": {"application/json": {"schema": schema, "example": example}},
-        });
-    }
-    if !operation.uploads.is_empty() {
-        let kinds = operation.uploads.iter().map(|&kind| (kind.to_owned(), json!({})));
-        described["requestBody"] = json!({
-            "required": true, "description": format!("At most {} bytes.", route.body_max), "content": kinds.collect::<Map<String, Value>>(),
-        });
+    if let Some((required, content)) = request_body(schemas, route) {
+        let description = format!("At most {} bytes.", route.body_max);
+        described["requestBody"] = json!({"required": required, "description": description, "content": content});
     }
     described
 }
 
-/// The problems that follow from a route's entry in the table.
-fn always(route: &Route, operation: &Operation) -> Vec<Code> {
+/// Whether the route's request body is required, and its schemas by media type.
+fn request_body(schemas: &mut Schemas, route: &Route) -> Option<(bool, Value)> {
+    Some(match route.body_kind {
+        BodyKind::Json => {
+            let schema = (route.operation.body.as_ref()?.schema)(schemas);
+            (schemas.requires_something(&schema), json!({"application/json": {"schema": schema, "example": route.operation.example}}))
+        }
+        BodyKind::Form => (true, json!({"application/x-www-form-urlencoded": {}})),
+        BodyKind::Image => (true, json!({"image/jpeg": {}, "image/png": {}, "image/webp": {}})),
+    })
+}
+
+/// The problems that follow from a route's method, access and path.
+fn common_problems(route: &Route) -> Vec<Code> {
     use Code::*;
     let mut codes =
         vec![MalformedRequest, Unauthenticated, UriTooLong, ValidationFailed, RateLimited, Internal, NoQuorum, Overloaded, OutcomeUnknown];
@@ -115,19 +109,19 @@ fn always(route: &Route, operation: &Operation) -> Vec<Code> {
     if route.path.contains('{') {
         codes.push(NotFound);
     }
-    if operation.has_freshness() {
+    if route.has_freshness() {
         codes.push(RevisionGone);
     }
     codes
 }
 
 /// The ways to authenticate. Each is sufficient by itself.
-fn security(route: &Route, operation: &Operation) -> Value {
+fn security(route: &Route) -> Value {
     let mut ways = Vec::new();
     match route.access {
         Access::Public | Access::Optional => {
             ways.push(json!({}));
-            ways.extend(operation.cookie.map(|cookie| json!({cookie: []})));
+            ways.extend(route.operation.cookie.map(|cookie| json!({cookie: []})));
         }
         Access::Role(role) => {
             let role = role.into_str();

@@ -7,12 +7,11 @@ use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, Response, StatusCode, header};
 use boxoffice_ledger::ids::EventId;
 use bytes::Bytes;
+use serde::Serialize;
 
 use crate::auth::{KeyError, Tokens};
 use crate::cache::Cache;
-use crate::call::has_tag;
-use crate::headers::HEADERS_USUAL;
-use crate::json::QueueOut;
+use crate::headers::{self, HEADERS_USUAL};
 
 /// Queues in the cache.
 const QUEUES_MAX: usize = 1024;
@@ -46,13 +45,13 @@ impl QueuePages {
     }
 
     /// Renders a queue, signs it and keeps the page.
-    pub fn put(&self, event: EventId, queue: &QueueOut, tokens: &Tokens, now_us: u64) -> Result<Arc<QueuePage>, KeyError> {
+    pub fn put(&self, event: EventId, queue: &impl Serialize, tokens: &Tokens, now_us: u64) -> Result<Arc<QueuePage>, KeyError> {
         let mut body = serde_json::to_vec(queue).unwrap_or_default();
         // The signature covers everything before it.
         body.pop();
         let signature = tokens.sign_text(&body)?;
         body.extend_from_slice(format!(",\"signature\":\"{signature}\"}}").as_bytes());
-        let tag = format!("\"{}\"", &blake3::hash(&body).to_hex()[..16]);
+        let tag = format!("\"{}\"", headers::content_version(&body));
         let tag = HeaderValue::try_from(tag).unwrap_or(HeaderValue::from_static("\"\""));
         let page = Arc::new(QueuePage { body: body.into(), tag, rendered_us: now_us });
         self.0.put(event, Arc::clone(&page));
@@ -62,8 +61,8 @@ impl QueuePages {
 
 impl QueuePage {
     /// The response to a request with these headers.
-    pub fn response(&self, asked: &HeaderMap) -> Response<Body> {
-        let is_known = has_tag(asked, self.tag.as_bytes());
+    pub fn response(&self, request: &HeaderMap) -> Response<Body> {
+        let is_known = headers::lists_tag(request.get(header::IF_NONE_MATCH), self.tag.as_bytes());
         let mut response = Response::new(if is_known { Body::empty() } else { Body::from(self.body.clone()) });
         let headers = response.headers_mut();
         headers.reserve(HEADERS_USUAL);

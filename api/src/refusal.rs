@@ -9,8 +9,8 @@ use boxoffice_ledger::tickets::{LastScan, ScanReason};
 use serde_json::{Value, json};
 
 use crate::backend::{Failure, Problem, SaleRound, SaleStage};
-use crate::call::BEARER;
 use crate::error::{Code, HttpProblem};
+use crate::headers::BEARER;
 use crate::json::{self, Rfc3339};
 use crate::layout::Offer;
 
@@ -39,12 +39,8 @@ pub fn from_failure(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
             problem.more.replayed = true;
             problem
         }
-        Failure::Declined { code, hold } => {
-            let detail = format!("The provider declined the payment: {code}.");
-            let hold = json::HoldOut::new(&hold, offer, None);
-            HttpProblem::new(Code::PaymentDeclined, detail)
-                .with("decline_code", code.into())
-                .with("hold", serde_json::to_value(&hold).unwrap_or(Value::Null))
+        Failure::Declined { code, .. } => {
+            HttpProblem::new(Code::PaymentDeclined, format!("The provider declined the payment: {code}.")).with("decline_code", code.into())
         }
         Failure::NotFound(what) => HttpProblem::not_found(what),
         Failure::EmailUnconfirmed => HttpProblem::new(Code::EmailUnconfirmed, "Confirm your e-mail address first."),
@@ -56,7 +52,7 @@ pub fn from_failure(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
             problem.more.retry_at = Some(retry_at);
             problem
         }
-        Failure::LoggedOut => crate::call::unauthenticated(),
+        Failure::LoggedOut => HttpProblem::unauthenticated(),
         Failure::LinkOver => HttpProblem::new(Code::LinkOver, "The link is invalid, has expired, or was already used."),
         Failure::NotAdmitted(reason) => ticket_refused(reason, None),
         Failure::Invalid(problems) => HttpProblem::invalid(&problems),

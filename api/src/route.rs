@@ -1,24 +1,32 @@
-//! The handlers of the routes. Each reads the request, calls the backend and writes the answer.
+//! The resources of the API, one in each file: its routes with their descriptions, then its handlers, then its JSON types. `promo.rs` is
+//! a typical one.
 
 pub mod admin;
+pub mod allocation;
 pub mod backup;
 pub mod change;
 pub mod event;
+pub mod event_edit;
+pub mod event_list;
+pub mod gate;
 pub mod guest;
 pub mod hold;
 pub mod import;
 pub mod inspection;
 pub mod key;
-pub mod list;
 pub mod media;
 pub mod member;
-pub mod page;
-pub mod payment_webhook;
+pub mod node;
+pub mod order;
+pub mod payment;
 pub mod performer;
 pub mod price;
+pub mod price_policy;
 pub mod promo;
 pub mod queue;
 pub mod queue_control;
+pub mod queue_draw;
+pub mod queue_pass;
 pub mod refund;
 pub mod sale;
 pub mod scan;
@@ -27,6 +35,7 @@ pub mod seat;
 pub mod session;
 pub mod site;
 pub mod ticket;
+pub mod transfer;
 pub mod user;
 pub mod venue;
 pub mod wait;
@@ -35,55 +44,41 @@ pub mod watch_socket;
 pub mod watch_stream;
 pub mod webhook;
 
-use axum::body::Body;
-use axum::http::{HeaderValue, Response, StatusCode, header};
+use std::sync::LazyLock;
 
-use crate::call::Call;
-use crate::error::HttpProblem;
+use crate::endpoint::Routes;
 
-/// The result of a handler.
-pub type Outcome = Result<Response<Body>, HttpProblem>;
-
-/// Lets any client or cache reuse an answer for a second.
-pub const PUBLIC_FOR_A_MOMENT: HeaderValue = HeaderValue::from_static("public, max-age=1, stale-while-revalidate=5");
-
-fn cacheable(response: &mut Response<Body>) {
-    response.headers_mut().insert(header::CACHE_CONTROL, PUBLIC_FOR_A_MOMENT);
-}
-
-/// Sets an answer's ETag. Answers 304 if the client already has this version.
-fn tagged(call: &Call, mut response: Response<Body>, tag: &str) -> Response<Body> {
-    if call.has_tag(tag.as_bytes()) {
-        *response.status_mut() = StatusCode::NOT_MODIFIED;
-        *response.body_mut() = Body::empty();
-        response.headers_mut().remove(header::CONTENT_TYPE);
-    }
-    if let Ok(value) = HeaderValue::try_from(tag) {
-        response.headers_mut().insert(header::ETAG, value);
-    }
-    response
-}
-
-/// Sets the `Link` header to the next page.
-fn linked(call: &Call, response: &mut Response<Body>, next: Option<&str>) {
-    let Some(next) = next else { return };
-    let mut link = format!("<{}?", call.parts.uri.path());
-    for pair in call.parts.uri.query().unwrap_or_default().split('&') {
-        if !pair.is_empty() && !pair.starts_with("cursor=") {
-            link.push_str(pair);
-            link.push('&');
-        }
-    }
-    link.push_str("cursor=");
-    for byte in next.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
-            link.push(char::from(byte));
-        } else {
-            link.push_str(&format!("%{byte:02X}"));
-        }
-    }
-    link.push_str(">; rel=\"next\"");
-    if let Ok(value) = HeaderValue::try_from(link) {
-        response.headers_mut().insert(header::LINK, value);
-    }
-}
+/// All routes, in the sections of the OpenAPI document.
+pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
+    let mut routes = Routes::default();
+    routes.tag(
+        "Events",
+        "Events, their sales and their seats, with live updates.",
+        &[event::routes, event_list::routes, event_edit::routes, sale::routes, seat::routes, watch_socket::routes, watch_stream::routes],
+    );
+    routes.tag("Search", "Full-text search, suggestions, and imports of events.", &[search::routes, import::routes]);
+    routes.tag("Booking", "Holds, payments, orders and refunds.", &[hold::routes, payment::routes, order::routes, refund::routes]);
+    routes.tag(
+        "Queues",
+        "Waiting rooms of events with more interest than seats, the draw of the order, and waiting lists of sold-out events.",
+        &[queue::routes, queue_pass::routes, queue_draw::routes, queue_control::routes, wait::routes, waitlist::routes],
+    );
+    routes.tag("Promotions", "Promo codes, and allocations: seats that require a promo code.", &[promo::routes, allocation::routes]);
+    routes.tag("Prices", "Current prices, price policies, and the history of price changes.", &[price::routes, price_policy::routes]);
+    routes.tag("Tickets", "The caller's tickets, and their transfer to other people.", &[ticket::routes, transfer::routes]);
+    routes.tag("Gates", "Online and offline scans of tickets, and their statistics.", &[scan::routes, gate::routes]);
+    routes.tag("Catalog", "Venues with their seating plans, and performers.", &[venue::routes, performer::routes]);
+    routes.tag("Images", "Images and posters of events.", &[media::routes]);
+    routes.tag("Accounts", "Accounts with their password, e-mail address and role, and API keys.", &[user::routes, key::routes]);
+    routes.tag("Guests", "Purchases with an e-mail address and without a password.", &[guest::routes]);
+    routes.tag("Sessions", "Log-in, refresh and log-out.", &[session::routes]);
+    routes.tag("Changes", "The change feed, and webhooks.", &[change::routes, webhook::routes]);
+    routes.tag("Cluster", "Nodes of the cluster, and leadership of its groups.", &[member::routes]);
+    routes.tag("Backups", "Full backups, and their status.", &[backup::routes]);
+    routes.tag(
+        "Nodes",
+        "Health, metrics and diagnostics of a node, the audit trail, and web pages.",
+        &[node::routes, inspection::routes, admin::routes, site::routes],
+    );
+    routes
+});

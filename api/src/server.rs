@@ -50,7 +50,7 @@ pub fn serve(listener: TcpListener, api: Api, shutdown: BoxFuture<'static, ()>) 
 }
 
 async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static, ()>) -> io::Result<()> {
-    let config = &api.edge().config;
+    let config = &api.state().config;
     let mut http = http1::Builder::new();
     http.header_read_timeout(None).max_headers(HEADERS_MAX).max_buf_size(HEAD_BYTES_MAX);
     let http = Arc::new(http);
@@ -61,7 +61,7 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
     loop {
         tokio::select! {
             () = &mut shutdown => break,
-            _ = tidy.tick() => api.edge().limits.tidy(),
+            _ = tidy.tick() => api.state().limits.tidy(),
             accepted = listener.accept() => match accepted {
                 Ok((stream, from)) => if let Some(place) = connections.take() {
                     let (http, api, ended, connections) = (Arc::clone(&http), api.clone(), ended.clone(), Arc::clone(&connections));
@@ -78,7 +78,7 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
     drop(ended);
     ending.send_replace(true);
     // WebSockets have left their connections' tasks, so the hub waits for them. The last requests can still open some.
-    let hub = &api.edge().hub;
+    let hub = &api.state().hub;
     let _ = tokio::time::timeout(config.drain_timeout, join(hub.drain(), ending.closed()).then(|_| hub.drain())).await;
     Ok(())
 }
@@ -96,12 +96,12 @@ impl Connection {
     /// Performs the TLS handshake, if TLS is configured. `None` if it fails or takes too long. Clients that send plain HTTP are
     /// disconnected.
     async fn handshake(&mut self, stream: TcpStream) -> Option<Stream> {
-        let config = &self.api.edge().config;
+        let config = &self.api.state().config;
         let Some(tls) = &config.tls else { return Some(Stream::Plain(stream)) };
         match unless_ended(&mut self.ended, tokio::time::timeout(config.header_timeout, tls.accept(stream))).await? {
             Ok(Ok(stream)) => Some(stream),
             Ok(Err(_)) | Err(_) => {
-                self.api.edge().metrics.handshake_failed();
+                self.api.state().metrics.handshake_failed();
                 None
             }
         }
@@ -109,18 +109,18 @@ impl Connection {
 
     /// Serves until the client disconnects, or is idle for too long.
     async fn serve(mut self, mut stream: TcpStream, from: SocketAddr) {
-        let edge = Arc::clone(self.api.edge());
-        if stream.set_nodelay(true).is_err() || cut_when_stalled(&stream, edge.config.stalled_timeout).is_err() {
+        let app = Arc::clone(self.api.state());
+        if stream.set_nodelay(true).is_err() || cut_when_stalled(&stream, app.config.stalled_timeout).is_err() {
             return; // The client has already disconnected.
         }
         let mut from = from.ip().to_canonical();
-        if edge.config.proxy_protocol && edge.limits.is_proxy(from) {
-            let header = tokio::time::timeout(edge.config.header_timeout, read_client(&mut stream));
+        if app.config.proxy_protocol && app.limits.is_proxy(from) {
+            let header = tokio::time::timeout(app.config.header_timeout, read_client(&mut stream));
             let Some(Ok(Ok(client))) = unless_ended(&mut self.ended, header).await else { return };
             from = client.unwrap_or(from);
         }
         // Proxies have thousands of clients, so the limits per address do not apply to them.
-        let _share = match edge.limits.trusts(from) {
+        let _share = match app.limits.trusts(from) {
             true => None,
             false => match self.connections.take_share(&self.place, from) {
                 None => return,
@@ -134,20 +134,20 @@ impl Connection {
             let work = tracker.begin(has_body);
             let request =
                 request.map(|body| if has_body { Body::new(Arriving { body, tracker: Arc::clone(&tracker) }) } else { Body::empty() });
-            api.answer(request, from).map(|answer| {
+            api.respond(request, from).map(|answer| {
                 let is_long = is_long(answer.body());
                 Ok::<_, Infallible>(if is_long { answer.map(|body| Body::new(Long { body, _work: work.sending() })) } else { answer })
             })
         });
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
         let ended = pin!(async { self.ended.wait_for(|ended| *ended).await.is_ok() });
-        let idle = pin!(self.place.tracker().idle(|| self.connections.idle_timeout(edge.config.header_timeout)));
+        let idle = pin!(self.place.tracker().idle(|| self.connections.idle_timeout(app.config.header_timeout)));
         let connection = pin!(connection);
         // The client causes these errors: it disconnected, or did not send HTTP (hyper has answered 400 or 431).
         if let Either::Right((ended, mut connection)) = select(connection, poll_when_woken(select(ended, idle))).await {
             connection.as_mut().graceful_shutdown();
             // An idle client may have sent an incomplete head. The server waits only briefly for the rest.
-            let rest = if let Either::Left(_) = ended { edge.config.drain_timeout } else { IDLE_REST };
+            let rest = if let Either::Left(_) = ended { app.config.drain_timeout } else { IDLE_REST };
             let _ = tokio::time::timeout(rest, connection).await;
         }
     }
@@ -179,7 +179,7 @@ async fn accept_probes(listener: TcpListener, api: Api) {
             let _place = place;
             let service = service_fn(move |request: Request<Incoming>| {
                 let api = api.clone();
-                async move { Ok::<_, Infallible>(api.answer_probe(request.map(|_| Body::empty()), from).await) }
+                async move { Ok::<_, Infallible>(api.respond_to_probe(request.map(|_| Body::empty()), from).await) }
             });
             let connection = http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
             let _ = tokio::time::timeout(PROBE_TIME, connection).await;

@@ -2,36 +2,35 @@
 //! missing for those that are accepted. This includes holds that would have had another answer without a log entry, such as 401 or 409.
 
 use std::net::IpAddr;
-use std::sync::Arc;
 
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Method, Response};
 
 use crate::backend::Failure;
-use crate::edge::Edge;
 use crate::endpoint::{Class, Verb};
 use crate::exchange::Exchange;
-use crate::pipeline;
-use crate::route::queue::PASS;
+use crate::middleware;
+use crate::route::queue_pass::PASS;
+use crate::state::{App, AppState};
 
 /// Why a request is refused at once; `None` for all but holds in an overloaded group. A hold with a pass takes the usual path, because
 /// people with a queue session are never refused.
-pub fn reason(edge: &Edge, request: &Request) -> Option<Failure> {
+pub fn reason(app: &AppState, request: &Request) -> Option<Failure> {
     let event = request.uri().path().strip_suffix("/hold")?.strip_prefix("/event/")?;
     if request.method() != Method::POST || request.headers().contains_key(PASS) {
         return None;
     }
-    edge.backend.can_take_hold(event.parse().ok()?).err()
+    app.backend.can_take_hold(event.parse().ok()?).err()
 }
 
 /// Answers with the refusal. It has the same limits per address, headers, metrics and logs as other requests.
-pub fn refuse(edge: &Arc<Edge>, request: Request, from: IpAddr, reason: Failure) -> impl Future<Output = Response<Body>> + use<> {
-    let exchange = Exchange::begin(edge, Verb::Post, Class::Normal, request.headers());
-    let mut response = exchange.end(edge, &request.uri().path(), edge.limits.address(from).and(Err(reason.into())));
-    let (edge, asks_first, body) = (Arc::clone(edge), pipeline::asks_first(request.headers()), request.into_body());
+pub fn refuse(app: &App, request: Request, from: IpAddr, reason: Failure) -> impl Future<Output = Response<Body>> + use<> {
+    let exchange = Exchange::begin(app, Verb::Post, Class::Normal, request.headers());
+    let mut response = exchange.end(app, &request.uri().path(), app.limits.address(from).and(Err(reason.into())));
+    let (app, expects_continue, body) = (app.clone(), middleware::expects_continue(request.headers()), request.into_body());
     async move {
-        pipeline::discard(&edge, body, asks_first, &mut response).await;
+        middleware::discard(&app, body, expects_continue, &mut response).await;
         response
     }
 }

@@ -134,23 +134,23 @@ pub struct MoneyOut {
     /// Amount in minor units.
     pub amount: u64,
     /// ISO 4217 code.
-    pub currency: Text<Code>,
+    pub currency: Text<CurrencyCode>,
     /// Decimal places of the currency. 2 means that the amount is in hundredths.
     pub decimals: u32,
 }
 
 /// A currency's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Code(pub Currency);
+pub struct CurrencyCode(pub Currency);
 
-impl Display for Code {
+impl Display for CurrencyCode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.0.code())
     }
 }
 
 pub fn money(amount: u64, currency: Currency) -> MoneyOut {
-    MoneyOut { amount, currency: Text(Code(currency)), decimals: decimals(currency) }
+    MoneyOut { amount, currency: Text(CurrencyCode(currency)), decimals: decimals(currency) }
 }
 
 pub fn decimals(currency: Currency) -> u32 {
@@ -215,7 +215,7 @@ impl TextForm for PersonId {
     }
 }
 
-impl TextForm for Code {
+impl TextForm for CurrencyCode {
     fn pattern() -> String {
         "^[A-Z]{3}$".into()
     }

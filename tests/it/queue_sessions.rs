@@ -4,7 +4,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use boxoffice_api::backend::{Backend, Caller, Freshness, HoldInput, Payment, WaitlistInput};
+use boxoffice_api::backend::{Backend, Caller, Freshness, HoldInput, Payment, WaitlistInput, WriteContext};
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
 use boxoffice_ledger::plan::SeatIndex;
@@ -78,7 +78,8 @@ async fn open_queue(world: &World) -> EventId {
     let cx = || context(&rng, Freshness::Local);
     let request = fresh_request(&rng);
     eventually("a drained queue", TIMEOUT, async || {
-        backend.control_queue(cx(), stage::coordinator(), request, event, QueueAction::Drain, "Test.".to_owned()).await.ok()
+        let write = WriteContext { cx: cx(), caller: stage::coordinator(), request };
+        backend.control_queue(write, event, QueueAction::Drain, "Test.".to_owned()).await.ok()
     })
     .await;
     eventually("a place", TIMEOUT, async || backend.join_queue(cx(), event, PERSON).await.ok()).await;
@@ -123,10 +124,11 @@ fn isolate_node_3(world: &World) {
 /// Buys all seats through node 1. That ends the session of the account, and uses up the place.
 async fn buy_all(world: &World, event: EventId, user: UserId) {
     let (backend, rng) = (world.look(1, Node::backend).expect("the node runs"), Rng::new(1, "buying"));
-    let (cx, caller, [holding, paying]) = (|| context(&rng, Freshness::Local), customer(user), [(); 2].map(|()| fresh_request(&rng)));
-    let hold = async || backend.hold(cx(), caller, holding, event, hold_of(0..world.options.seats)).await.ok();
+    let write = |request| WriteContext { cx: context(&rng, Freshness::Local), caller: customer(user), request };
+    let [holding, paying] = [(); 2].map(|()| fresh_request(&rng));
+    let hold = async || backend.hold(write(holding), event, hold_of(0..world.options.seats)).await.ok();
     let hold = eventually("a hold", TIMEOUT, hold).await.value.hold;
-    let pay = async || backend.pay(cx(), caller, paying, event, hold, "card".to_owned()).await.ok();
+    let pay = async || backend.pay(write(paying), event, hold, "card".to_owned()).await.ok();
     eventually("a purchase", TIMEOUT, async || pay().await.filter(|paid| matches!(paid.value, Payment::Confirmed(_)))).await;
 }
 
@@ -156,7 +158,8 @@ async fn join_the_waiting_list_at_a_node_with_a_full_disk(world: &World) {
     eventually("a full disk", TIMEOUT, async || world.look(3, |node| node.raft().status().writable).filter(|has_room| !has_room)).await;
     buy_all(world, event, buyer).await;
     let (rng, input) = (Rng::new(1, "waiting list"), WaitlistInput { quantity: 1, max_price: None, person: Some(PERSON) });
-    let answer = behind.join_waitlist(context(&rng, Freshness::Local), customer(second), fresh_request(&rng), event, input).await;
+    let write = WriteContext { cx: context(&rng, Freshness::Local), caller: customer(second), request: fresh_request(&rng) };
+    let answer = behind.join_waitlist(write, event, input).await;
     let current = world.look(1, Node::backend).expect("the node runs");
     let entries = async || current.waitlists(context(&rng, Freshness::Linearizable), customer(second)).await.ok();
     assert_eq!(eventually("the entries of the second account", TIMEOUT, entries).await, [], "{answer:?}");
@@ -167,11 +170,11 @@ async fn hold_during_an_overload(world: &World) {
     enter(world, 1, event, ended).await;
     enter(world, 1, event, open).await;
     let (backend, rng) = (world.look(1, Node::backend).expect("the node runs"), Rng::new(1, "holds"));
-    let cx = || context(&rng, Freshness::Local);
+    let write = |user, request| WriteContext { cx: context(&rng, Freshness::Local), caller: customer(user), request };
     world.look(1, |node| node.overload(world.event_group(event))).expect("the node runs");
     let shed = backend.can_take_hold(event).expect_err("the node is overloaded");
     // Both accounts have a pass.
-    let hold = async |user, request, seat| backend.hold(cx(), customer(user), request, event, hold_of(seat..seat + 1)).await;
+    let hold = async |user, request, seat| backend.hold(write(user, request), event, hold_of(seat..seat + 1)).await;
     let request = fresh_request(&rng);
     eventually("a hold in the open session", TIMEOUT, async || hold(open, request, 0).await.ok()).await;
     assert_eq!(hold(ended, fresh_request(&rng), 1).await.err(), Some(shed));

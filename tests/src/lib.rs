@@ -36,4 +36,4 @@ pub mod sim;
 mod certificates;
 mod ports;
 mod readiness;
-mod requirements;
+pub mod requirements;

@@ -2,11 +2,11 @@
 
 use async_trait::async_trait;
 use boxoffice_ledger::backups::{BackupNote, Recovery};
-use boxoffice_ledger::ids::{BackupId, Request};
+use boxoffice_ledger::ids::BackupId;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Answer, Caller, Context, Read, Written};
+use super::{Answer, Context, Read, WriteContext, Written};
 use crate::wire::{Rfc3339, Text, object};
 
 /// A full backup.
@@ -120,7 +120,7 @@ impl RecoveryView {
 #[async_trait]
 pub trait Backups: Send + Sync + 'static {
     /// Requests a full backup. If one is requested already, returns that one.
-    async fn ask_backup(&self, cx: Context, caller: Caller, request: Request) -> Answer<Written<BackupId>>;
+    async fn ask_backup(&self, write: WriteContext) -> Answer<Written<BackupId>>;
     /// The state of the cluster's backups.
     async fn backups(&self, cx: Context) -> Answer<Read<BackupStatus>>;
     /// The state of one backup. The cluster remembers only the latest ones.

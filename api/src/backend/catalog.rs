@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_ledger::command::{Performer, Venue};
-use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, VenueId};
+use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, VenueId};
 use boxoffice_ledger::plan::Plan;
 
-use super::{Answer, Caller, Context, Page, PerformerInput, Read, SeatMap, VenueInput, Written};
+use super::{Answer, Caller, Context, Page, PerformerInput, Read, SeatMap, VenueInput, WriteContext, Written};
 
 #[async_trait]
 pub trait Catalog: Send + Sync + 'static {
@@ -19,27 +19,18 @@ pub trait Catalog: Send + Sync + 'static {
     async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<Arc<Venue>>>>;
     async fn venue(&self, cx: Context, venue: VenueId) -> Answer<Read<Arc<Venue>>>;
     /// Creates a venue (`target` is `None`), or changes the one that is at the given version.
-    async fn put_venue(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        target: Option<(VenueId, u64)>,
-        input: VenueInput,
-    ) -> Answer<Written<Arc<Venue>>>;
+    async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput) -> Answer<Written<Arc<Venue>>>;
     /// E-mails a proposed correction to the owner of a venue.
     async fn propose_correction(&self, cx: Context, caller: Caller, venue: VenueId, text: String) -> Answer<()>;
     /// Sets the seating plan of a venue.
-    async fn put_plan(&self, cx: Context, caller: Caller, request: Request, venue: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>>;
+    async fn put_plan(&self, write: WriteContext, venue: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>>;
     /// Performers, ordered by id.
     async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<Arc<Performer>>>>;
     async fn performer(&self, cx: Context, performer: PerformerId) -> Answer<Read<Arc<Performer>>>;
     /// Creates or changes a performer, like [`Catalog::put_venue`].
     async fn put_performer(
         &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
+        write: WriteContext,
         target: Option<(PerformerId, u64)>,
         input: PerformerInput,
     ) -> Answer<Written<Arc<Performer>>>;

@@ -2,12 +2,12 @@
 
 use async_trait::async_trait;
 use boxoffice_ledger::command::{BlockAction, SaleAction};
-use boxoffice_ledger::ids::{EventId, HoldId, Request};
+use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 
-use super::{Answer, Caller, Context, CreatedEvent, EventFilter, EventPatch, EventView, NewEvent, Page, Read, Written};
+use super::{Answer, Caller, Context, CreatedEvent, EventFilter, EventPatch, EventView, NewEvent, Page, Read, WriteContext, Written};
 
 #[allow(clippy::too_many_arguments)] // Each is a field of the request.
 #[async_trait]
@@ -17,51 +17,20 @@ pub trait Events: Send + Sync + 'static {
     /// One event. Only its owner and operators see a draft.
     async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> Answer<Read<EventView>>;
     /// Creates an event. Returns when its seats can be held, or earlier with `ready: false`.
-    async fn create_event(&self, cx: Context, caller: Caller, request: Request, event: NewEvent) -> Answer<Written<CreatedEvent>>;
+    async fn create_event(&self, write: WriteContext, event: NewEvent) -> Answer<Written<CreatedEvent>>;
     /// Changes an event, if it is still at `version`.
-    async fn update_event(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        version: u64,
-        patch: EventPatch,
-    ) -> Answer<Written<EventView>>;
+    async fn update_event(&self, write: WriteContext, event: EventId, version: u64, patch: EventPatch) -> Answer<Written<EventView>>;
     /// Publishes a draft and waits until its seats can be held. `open` determines whether the sale opens now; `None` = as the event's terms
     /// say.
-    async fn publish_event(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        open: Option<bool>,
-    ) -> Answer<Written<EventView>>;
+    async fn publish_event(&self, write: WriteContext, event: EventId, open: Option<bool>) -> Answer<Written<EventView>>;
     /// Moves a published event to another start and stores the previous one. Tickets stay valid, and the refund policy does not change.
-    async fn postpone_event(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        starts_at: Timestamp,
-    ) -> Answer<Written<EventView>>;
+    async fn postpone_event(&self, write: WriteContext, event: EventId, starts_at: Timestamp) -> Answer<Written<EventView>>;
     /// Opens, pauses, resumes, closes or cancels the sale of an event. Cancelling also removes the event from lists.
-    async fn move_sale(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        action: SaleAction,
-    ) -> Answer<Written<SaleState>>;
+    async fn move_sale(&self, write: WriteContext, event: EventId, action: SaleAction) -> Answer<Written<SaleState>>;
     /// Blocks, unblocks or kills seats. Returns the revoked holds.
     async fn block_seats(
         &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
+        write: WriteContext,
         event: EventId,
         seats: Vec<SeatIndex>,
         action: BlockAction,

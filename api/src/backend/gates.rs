@@ -1,18 +1,18 @@
 //! Gates and scans.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::tickets::TicketState;
 
 use super::{
     Answer, Caller, Context, EventTicket, GateInput, GateView, OfflineScan, Page, Read, ScanInput, ScanReport, ScanView, TicketKey,
-    Uploaded, Written,
+    Uploaded, WriteContext, Written,
 };
 
 #[async_trait]
 pub trait Gates: Send + Sync + 'static {
     /// Creates a gate of an event, changes who may scan there, or closes the gate.
-    async fn set_gate(&self, cx: Context, caller: Caller, request: Request, event: EventId, gate: GateInput) -> Answer<Written<()>>;
+    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> Answer<Written<()>>;
     /// Scans a ticket at a gate.
     async fn scan(&self, cx: Context, caller: Caller, scan: ScanInput) -> Answer<Written<ScanView>>;
     /// Records scans that a gate made while it was offline, in order. A repeated upload changes nothing.

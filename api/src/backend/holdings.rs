@@ -2,10 +2,10 @@
 
 use async_trait::async_trait;
 use boxoffice_ledger::command::OrderRecord;
-use boxoffice_ledger::ids::{Request, TicketId};
+use boxoffice_ledger::ids::TicketId;
 use bytes::Bytes;
 
-use super::{Answer, Caller, Context, Drawing, Page, Read, TicketFilter, TicketPage, TicketView, Transfer, Written};
+use super::{Answer, Caller, Context, Drawing, Page, Read, TicketFilter, TicketPage, TicketView, Transfer, WriteContext, Written};
 
 /// The caller's orders and tickets.
 #[async_trait]
@@ -32,21 +32,13 @@ pub trait Tickets: Send + Sync + 'static {
 pub trait Transfers: Send + Sync + 'static {
     /// Offers a ticket of the caller to an e-mail address. Its code stops working at once. `notify` = whether to send an e-mail to that
     /// address.
-    async fn offer_ticket(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        ticket: TicketId,
-        to: String,
-        notify: bool,
-    ) -> Answer<Written<Transfer>>;
+    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> Answer<Written<Transfer>>;
     /// Gives an unused ticket of the caller a new code, so that copies of the old one no longer admit.
-    async fn reissue_ticket(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>>;
+    async fn reissue_ticket(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>>;
     /// Withdraws an offer of the caller.
-    async fn withdraw_offer(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>>;
+    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>>;
     /// Tickets that other users offer to the caller.
     async fn offers(&self, cx: Context, caller: Caller) -> Answer<Read<TicketPage>>;
     /// Accepts a ticket that is offered to the caller.
-    async fn accept_offer(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<TicketView>>;
+    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<TicketView>>;
 }

@@ -9,7 +9,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Account, Answer, Caller, Context, NewAccount, Read, Written};
+use super::{Account, Answer, Caller, Context, NewAccount, Read, WriteContext, Written};
 use crate::wire::{Named, Rfc3339, Text, object};
 
 /// The content of an access token.
@@ -135,7 +135,7 @@ pub trait Identity: Send + Sync + 'static {
     async fn register(&self, cx: Context, request: Request, account: NewAccount) -> Answer<Written<Account>>;
     async fn account(&self, cx: Context, user: UserId) -> Answer<Read<Account>>;
     /// Changes an account's role. For admins.
-    async fn set_role(&self, cx: Context, caller: Caller, request: Request, user: UserId, role: Role) -> Answer<Written<Account>>;
+    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> Answer<Written<Account>>;
 
     /// Checks the credentials and opens a session. Takes the same time whether or not the account exists.
     async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> Answer<Opened>;
@@ -152,22 +152,14 @@ pub trait Identity: Send + Sync + 'static {
     async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> Answer<Written<()>>;
     /// Ends all sessions of the caller and revokes their access tokens. `device` is the credential of the caller's device. If the account
     /// had logged in there, returns a new one, because the present one is no longer valid.
-    async fn end_sessions(&self, cx: Context, caller: Caller, request: Request, device: Option<&str>) -> Answer<Written<Option<String>>>;
+    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>>;
     /// Whether a token may still be used, by what this node has applied. Cheap enough for every request.
     fn standing(&self, grant: &Grant) -> Standing;
     /// Like [`Identity::standing`], but confirmed by a quorum.
     async fn confirmed_standing(&self, cx: Context, grant: &Grant) -> Answer<Standing>;
 
     /// Sets a new password, given the present one. All sessions but `keep` end.
-    async fn change_password(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        keep: Option<SessionId>,
-        old: String,
-        new: String,
-    ) -> Answer<Written<Account>>;
+    async fn change_password(&self, write: WriteContext, keep: Option<SessionId>, old: String, new: String) -> Answer<Written<Account>>;
     /// E-mails a link to set a new password, if the account exists. Returns at once, whether or not it does.
     fn ask_password_reset(&self, email: String);
     /// Sets a new password, given the token of a mailed link. Returns the new device credential.
@@ -178,7 +170,7 @@ pub trait Identity: Send + Sync + 'static {
     async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> Answer<Account>;
 
     /// Creates an API key for the caller.
-    async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<KeyView>>;
+    async fn create_key(&self, write: WriteContext, new: NewKey) -> Answer<Written<KeyView>>;
     async fn keys(&self, cx: Context, user: UserId) -> Answer<Read<Vec<KeyView>>>;
     /// Revokes an API key of the caller.
     async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> Answer<Written<()>>;
@@ -188,7 +180,7 @@ pub trait Identity: Send + Sync + 'static {
     /// The valid signing keys in ascending order. The last one signs. Cheap.
     fn signing_epochs(&self) -> Vec<KeyEpoch>;
     /// Starts signing with a new key. The present one stays valid for `overlap`. Returns the new epoch.
-    async fn rotate_signing_key(&self, cx: Context, caller: Caller, request: Request, overlap: Millis) -> Answer<Written<u32>>;
+    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> Answer<Written<u32>>;
     /// Whether the first admin of the cluster has been created.
     async fn claimed(&self, cx: Context) -> Answer<bool>;
     /// Creates the first admin, given the token that the nodes print.

@@ -8,7 +8,7 @@ use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Answer, Caller, Context, Read, Written};
+use super::{Answer, Caller, Context, Read, WriteContext, Written};
 use crate::wire::{Named, Rfc3339, object};
 
 /// The state of a node.
@@ -131,22 +131,14 @@ pub trait Membership: Send + Sync + 'static {
     /// All members, including removed ones.
     async fn members(&self, cx: Context) -> Answer<Read<Vec<MemberView>>>;
     /// Assigns a number to a new node and creates its token.
-    async fn invite_member(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        peer: String,
-        http: String,
-        ttl: Millis,
-    ) -> Answer<Written<Invited>>;
+    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>>;
     /// Lets a node join with its token. `level` is the newest feature level that its build knows. A wrong node number does not use up the
     /// token.
     async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> Answer<Written<Joined>>;
     /// Stops a node from voting and leading, or lets it take part again.
-    async fn drain_member(&self, cx: Context, caller: Caller, request: Request, node: u64, drain: bool) -> Answer<Written<MemberView>>;
+    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> Answer<Written<MemberView>>;
     /// Removes a node permanently. Refused if a group would lose its quorum.
-    async fn remove_member(&self, cx: Context, caller: Caller, request: Request, node: u64) -> Answer<Written<MemberView>>;
+    async fn remove_member(&self, write: WriteContext, node: u64) -> Answer<Written<MemberView>>;
     /// Moves the leadership of a group to a node.
     async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> Answer<()>;
     /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.

@@ -1,21 +1,14 @@
 //! Orders, refunds and messages of the payment provider.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{EventId, OrderId, Request};
+use boxoffice_ledger::ids::{EventId, OrderId};
 
-use super::{Answer, Caller, Context, OrderView, Read, RefundInput, RefundView, SaleStatus, Written};
+use super::{Answer, Caller, Context, OrderView, Read, RefundInput, RefundView, SaleStatus, WriteContext, Written};
 
 #[async_trait]
 pub trait Orders: Send + Sync + 'static {
     /// Refunds an order or some of its tickets. The event's refund policy applies to the buyer, but not to staff of the event.
-    async fn refund(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        order: OrderId,
-        input: RefundInput,
-    ) -> Answer<Written<RefundView>>;
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> Answer<Written<RefundView>>;
     /// The state of a sale, for the event's coordinator.
     async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<SaleStatus>>;
     /// An order of the caller, or of an event of the caller.

@@ -1,13 +1,13 @@
 //! Prices and price policies.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::pricing::{Policy, PriceChange};
 use boxoffice_ledger::seats::PriceView;
 
-use super::{Answer, Caller, Context, Read, SaleStage, Written};
+use super::{Answer, Context, Read, SaleStage, WriteContext, Written};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PricesView {
@@ -45,14 +45,7 @@ pub trait Pricing: Send + Sync + 'static {
         limit: usize,
     ) -> Answer<Read<PriceHistory>>;
     /// Sets the price policy of a level, for an event of the caller. Returns the new prices.
-    async fn set_price_policy(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        change: PolicyChange,
-    ) -> Answer<Written<PricesView>>;
+    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> Answer<Written<PricesView>>;
 }
 
 /// A new price policy for a level.

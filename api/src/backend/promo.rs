@@ -1,14 +1,14 @@
 //! Promo codes and allocations.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::promos::{PromoAction, PromoTerms};
 use boxoffice_ledger::seats::{AllocationView, Tally};
 use boxoffice_ledger::time::Timestamp;
 
-use super::{Answer, Caller, Context, Page, Read, Written};
+use super::{Answer, Caller, Context, Page, Read, WriteContext, Written};
 
 /// A promo code as the event's coordinator sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,14 +38,7 @@ pub struct AllocationInput {
 #[async_trait]
 pub trait Promotions: Send + Sync + 'static {
     /// Creates, enables or disables a code. Returns its new state.
-    async fn put_promo(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        action: PromoAction,
-    ) -> Answer<Written<PromoView>>;
+    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> Answer<Written<PromoView>>;
     /// The codes, oldest first.
     async fn promos(
         &self,
@@ -58,14 +51,7 @@ pub trait Promotions: Send + Sync + 'static {
     /// One code. `code` is in its normal form.
     async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> Answer<Read<PromoView>>;
     /// Sets seats and places aside, or puts them back on sale. Returns the new state of the allocation.
-    async fn allocate(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        input: AllocationInput,
-    ) -> Answer<Written<AllocationView>>;
+    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> Answer<Written<AllocationView>>;
     /// The allocations, oldest first.
     async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<Vec<AllocationView>>>;
 }

@@ -4,7 +4,7 @@ use std::pin::Pin;
 use std::task::{self, Poll};
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{EventId, PersonId, Request, UserId};
+use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::queue::{QueueAction, QueueSession, QueueTerms};
@@ -16,7 +16,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::sync::oneshot;
 
-use super::{Answer, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, Written};
+use super::{Answer, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, WriteContext, Written};
 use crate::wire::{Text, object};
 
 /// What everyone may know about a queue at this moment.
@@ -124,24 +124,9 @@ pub struct QueueStatus {
 #[async_trait]
 pub trait Queues: Send + Sync + 'static {
     /// Gives an event a queue.
-    async fn create_queue(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        terms: QueueTerms,
-    ) -> Answer<Written<DrawView>>;
+    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> Answer<Written<DrawView>>;
     /// Pauses, resumes or drains a queue, or lets a person bypass it.
-    async fn control_queue(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        action: QueueAction,
-        reason: String,
-    ) -> Answer<Written<()>>;
+    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> Answer<Written<()>>;
     /// Performs the draw with the value of the public beacon.
     async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> Answer<Written<()>>;
     async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<QueueStatus>>;

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, EventStatus, Performer, Role, SaleTerms, Venue};
-use boxoffice_ledger::ids::{EventId, HoldId, MediaHash, OrderId, PerformerId, TicketId, UserId, VenueId};
+use boxoffice_ledger::ids::{EventId, HoldId, MediaHash, OrderId, PerformerId, Request, TicketId, UserId, VenueId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::Confirmation;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
@@ -97,6 +97,15 @@ pub struct Context {
     pub request: RequestTag,
     /// The grant of the caller's access token; `None` for visitors, API keys and the node's own work.
     pub grant: Option<super::Grant>,
+}
+
+/// The context of a write that takes an Idempotency-Key.
+#[derive(Clone, Copy, Debug)]
+pub struct WriteContext {
+    pub cx: Context,
+    pub caller: Caller,
+    /// Identifies the write: a retry with the same id gets the first outcome.
+    pub request: Request,
 }
 
 /// The result of a read.

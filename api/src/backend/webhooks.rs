@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_ledger::change::ChangeId;
-use boxoffice_ledger::ids::{EventId, Request, WebhookId};
+use boxoffice_ledger::ids::{EventId, WebhookId};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_ledger::webhooks::{Webhook, WebhookDelivery};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Answer, Caller, Context, Read, Written};
+use super::{Answer, Caller, Context, Read, WriteContext, Written};
 use crate::wire::{Text, object};
 
 /// The input for a new webhook.
@@ -95,25 +95,18 @@ impl Replayed {
 #[async_trait]
 pub trait WebhookAdmin: Send + Sync + 'static {
     /// Creates a webhook. That of an operator gets the changes of all events.
-    async fn create_webhook(&self, cx: Context, caller: Caller, request: Request, new: WebhookInput) -> Answer<Written<WebhookView>>;
+    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> Answer<Written<WebhookView>>;
     /// All webhooks, oldest first.
     async fn webhooks(&self, cx: Context, caller: Caller) -> Answer<Read<Vec<WebhookView>>>;
     async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<WebhookView>>;
-    async fn change_webhook(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        id: WebhookId,
-        patch: WebhookPatch,
-    ) -> Answer<Written<WebhookView>>;
+    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> Answer<Written<WebhookView>>;
     /// Creates a new secret for signatures. For one day, messages are also signed with the previous one.
-    async fn rotate_webhook(&self, cx: Context, caller: Caller, request: Request, id: WebhookId) -> Answer<Written<WebhookView>>;
-    async fn delete_webhook(&self, cx: Context, caller: Caller, request: Request, id: WebhookId) -> Answer<Written<()>>;
+    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<WebhookView>>;
+    async fn delete_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<()>>;
     /// Sends a message without data and returns the result.
     async fn test_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Replayed>;
     /// Sends changes again.
-    async fn replay_webhook(&self, cx: Context, caller: Caller, request: Request, id: WebhookId, replay: Replay) -> Answer<Replayed>;
+    async fn replay_webhook(&self, write: WriteContext, id: WebhookId, replay: Replay) -> Answer<Replayed>;
     /// The latest deliveries, newest first.
     async fn deliveries(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<Vec<DeliveryView>>>;
 }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::booking::typed;
 use super::{Client, ClientError};
 use crate::check::{Check, moment};
-use crate::json::PricePolicyBody;
+use crate::route::price_policy::PricePolicyBody;
 
 /// Price changes in a page.
 const PAGE: usize = 100;

@@ -5,12 +5,12 @@ use serde_json::Value;
 use super::POLL_TICKS;
 use super::feed::{Frame, Subscription};
 use crate::tests::fake::event_id;
-use crate::tests::harness::{Edge, config};
+use crate::tests::harness::{TestApp, config};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::states::SeatState;
 
-async fn watching(edge: &Edge) -> Subscription {
-    let mut subscription = edge.fake.hub.get().unwrap().subscribe(event_id(), None).await.unwrap();
+async fn watching(app: &TestApp) -> Subscription {
+    let mut subscription = app.fake.hub.get().unwrap().subscribe(event_id(), None).await.unwrap();
     assert_eq!(subscription.next().await.kind, "snapshot");
     subscription
 }
@@ -21,11 +21,11 @@ fn said(frame: &Frame) -> Value {
 
 #[tokio::test]
 async fn slow_readers_share_one_message_with_all_missed_changes() {
-    let edge = Edge::with(config());
-    let (mut quick, mut slow, mut slower) = (watching(&edge).await, watching(&edge).await, watching(&edge).await);
+    let app = TestApp::with(config());
+    let (mut quick, mut slow, mut slower) = (watching(&app).await, watching(&app).await, watching(&app).await);
     let mut rev = 0;
     for seat in 0..4 {
-        rev = edge.fake.move_seats(&[seat], SeatState::Held);
+        rev = app.fake.move_seats(&[seat], SeatState::Held);
         let frame = quick.next().await;
         assert_eq!((said(&frame)["rev"].as_u64(), said(&frame)["set"].to_string()), (Some(rev), format!("[[{seat},1]]")));
     }
@@ -34,7 +34,7 @@ async fn slow_readers_share_one_message_with_all_missed_changes() {
     assert_eq!((one.rev, said(&one)["set"].to_string()), (rev, "[[0,1],[1,1],[2,1],[3,1]]".into()));
     assert_eq!(one.text.as_str().as_ptr(), other.text.as_str().as_ptr(), "encoded once");
     // After that, all readers get the same deltas.
-    edge.fake.move_seats(&[0], SeatState::Sold);
+    app.fake.move_seats(&[0], SeatState::Sold);
     let (one, other) = (quick.next().await, slow.next().await);
     assert_eq!(one, other);
     assert_eq!(one.text.as_str().as_ptr(), other.text.as_str().as_ptr(), "encoded once");
@@ -43,12 +43,12 @@ async fn slow_readers_share_one_message_with_all_missed_changes() {
 /// Anyone can request the maps of invented events.
 #[tokio::test]
 async fn an_event_that_does_not_exist_is_read_once() {
-    let edge = Edge::with(config());
-    let hub = edge.fake.hub.get().unwrap();
+    let app = TestApp::with(config());
+    let hub = app.fake.hub.get().unwrap();
     assert!(hub.subscribe(EventId(1), None).await.is_err());
     for number in 0..=POLL_TICKS {
         hub.round(number);
         tokio::task::yield_now().await;
     }
-    assert_eq!(edge.fake.inner.lock().calls, ["seat_map"]);
+    assert_eq!(app.fake.inner.lock().calls, ["seat_map"]);
 }

@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde_json::{Map, Value, json};
 
-use super::operation::header;
-use super::schemas::{Schemas, answer};
+use super::responses::header;
 use crate::backend::SaleStage;
+use crate::endpoint::schemas::{self, Schemas};
 use crate::error::Code;
-use crate::json::{HoldOut, MoneyOut, Named, PublicSeatState, Rfc3339};
+use crate::json::{MoneyOut, Named, PublicSeatState, Rfc3339};
+use crate::route::hold::HoldOut;
 use boxoffice_ledger::promos::PromoReason;
 use boxoffice_ledger::queue::QueueReason;
 use boxoffice_ledger::states::{HoldState, SaleState};
@@ -93,33 +94,33 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
         Code::OrphanSeats => vec![("seats", true, list::<SeatSchema>(schemas))],
         Code::AddressLimit | Code::CardLimit => vec![("limit", true, count())],
         Code::LimitReached => vec![("limit", true, count()), ("have", true, count())],
-        Code::PriceChanged => vec![("total", true, answer::<MoneyOut>(schemas))],
+        Code::PriceChanged => vec![("total", true, schemas::response::<MoneyOut>(schemas))],
         Code::SaleNotOn => {
-            let opens_at = answer::<Rfc3339>(schemas);
-            vec![("state", true, answer::<Named<SaleStage>>(schemas)), ("opens_at", false, opens_at)]
+            let opens_at = schemas::response::<Rfc3339>(schemas);
+            vec![("state", true, schemas::response::<Named<SaleStage>>(schemas)), ("opens_at", false, opens_at)]
         }
-        Code::NotYourTurn | Code::JoinAgain => vec![("reason", true, answer::<Named<QueueReason>>(schemas))],
-        Code::SaleMoveRefused => vec![("state", true, answer::<Named<SaleState>>(schemas))],
-        Code::HoldExpired | Code::HoldEnded => vec![("state", true, answer::<Named<HoldState>>(schemas))],
+        Code::NotYourTurn | Code::JoinAgain => vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))],
+        Code::SaleMoveRefused => vec![("state", true, schemas::response::<Named<SaleState>>(schemas))],
+        Code::HoldExpired | Code::HoldEnded => vec![("state", true, schemas::response::<Named<HoldState>>(schemas))],
         Code::VersionMismatch => vec![("current", false, count())],
         Code::FieldFrozen => vec![("pointer", true, text())],
         Code::AmountMismatch => vec![("expected", true, count())],
-        Code::TooSoon => vec![("retry_at", true, answer::<Rfc3339>(schemas))],
-        Code::PaymentDeclined => vec![("decline_code", true, text()), ("hold", false, answer::<HoldOut>(schemas))],
+        Code::TooSoon => vec![("retry_at", true, schemas::response::<Rfc3339>(schemas))],
+        Code::PaymentDeclined => vec![("decline_code", true, text()), ("hold", false, schemas::response::<HoldOut>(schemas))],
         Code::PromoRefused => {
-            let reason = answer::<Named<PromoReason>>(schemas);
+            let reason = schemas::response::<Named<PromoReason>>(schemas);
             vec![("reason", true, reason), ("errors", true, list::<ErrorSchema>(schemas))]
         }
         Code::TicketRefused => {
-            let reason = answer::<Named<ScanReason>>(schemas);
-            vec![("reason", true, reason), ("used_at", false, answer::<Rfc3339>(schemas)), ("used_gate", false, text())]
+            let reason = schemas::response::<Named<ScanReason>>(schemas);
+            vec![("reason", true, reason), ("used_at", false, schemas::response::<Rfc3339>(schemas)), ("used_gate", false, text())]
         }
         _ => Vec::new(),
     }
 }
 
 fn list<T: JsonSchema>(schemas: &mut Schemas) -> Value {
-    json!({"type": "array", "items": answer::<T>(schemas)})
+    json!({"type": "array", "items": schemas::response::<T>(schemas)})
 }
 
 /// An invalid field.

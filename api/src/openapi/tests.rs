@@ -5,33 +5,17 @@ use std::collections::BTreeSet;
 use super::*;
 
 #[test]
-fn every_route_is_described_once() {
-    let tags = describe::tags();
-    let missing: Vec<String> = ROUTES
-        .iter()
-        .filter(|route| find(&tags, route).is_none())
-        .map(|route| format!("{} {}: add an entry in api/src/openapi/describe/", route.method.name(), route.path))
-        .collect();
-    assert!(missing.is_empty(), "{}", missing.join("\n"));
-    let operations: Vec<&Operation> = tags.iter().flat_map(|tag| &tag.operations).collect();
-    for operation in &operations {
-        let known = ROUTES.iter().filter(|route| route.method == operation.verb && route.path == operation.path).count();
-        assert_eq!(known, 1, "{} {} is no route", operation.verb.name(), operation.path);
-        assert!(!operation.summary.is_empty() && !operation.answers.is_empty(), "{}", operation.id);
-    }
-    let names: BTreeSet<&str> = operations.iter().map(|operation| operation.id).collect();
-    assert_eq!(names.len(), operations.len(), "operationIds are unique, and each route has one entry");
-}
-
-#[test]
-fn bodies_are_described_where_they_are_taken() {
-    let tags = describe::tags();
-    for route in ROUTES {
-        for name in route.query {
-            assert!(parameters::in_query(route.path, name).is_some(), "{}?{name}: describe it in parameters.rs", route.path);
+fn every_route_is_described() {
+    let mut ids = BTreeSet::new();
+    for route in &ROUTES.all {
+        let (operation, name) = (&route.operation, format!("{} {}", route.method.name(), route.path));
+        assert!(!operation.summary.is_empty() && !operation.responses.is_empty(), "{name}: add .summary() and .response()");
+        assert!(ids.insert(operation.id), "{name}: another route has the id {}", operation.id);
+        assert_eq!(operation.body.is_some(), !operation.example.is_null(), "{name}: a JSON body needs an example in .request()");
+        assert_eq!(operation.path.len(), parameters::path_names(route.path).count(), "{name}: take each parameter with Path");
+        for parameter in operation.query.iter().flat_map(|parameters| parameters()) {
+            assert!(!parameter.description.is_empty(), "{name}: give the field `{}` a doc comment", parameter.name);
         }
-        let (_, operation) = find(&tags, route).expect("every route is described");
-        assert!(operation.body.is_none() || route.body_max > 0, "{}", route.path);
     }
 }
 

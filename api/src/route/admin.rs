@@ -1,114 +1,223 @@
-//! Status, metrics and health checks of a node; the first admin, signing keys and the audit trail.
+//! The first admin, the keys that sign access tokens, and the audit trail.
 
-use std::sync::Arc;
-
-use axum::http::{HeaderValue, StatusCode, header};
-use boxoffice_ledger::command::Role;
+use axum::extract::State;
+use axum::http::StatusCode;
+use boxoffice_ledger::audit::{AuditAction, AuditEntry};
+use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
 use boxoffice_ledger::time::Millis;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use super::Outcome;
-use crate::backend::{Freshness, Measure, NodeView, Trail};
-use crate::call::{self, Call};
-use crate::edge::Edge;
-use crate::error::{Code, HttpProblem};
-use crate::json::{self, AccountOut, AuditOut, ClaimBody, ClaimOut, HealthOut, KeySetOut, ReadyOut, SigningKeyOut};
-use crate::metrics::CONTENT_TYPE;
-use crate::route::user::{new_account, request_of};
+use super::user::{AccountOut, new_account};
+use crate::backend::{AuditPage, Context, Trail, WriteContext};
+use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
+use crate::error::Code::{EmailTaken, LinkOver, NotFound, TooOften, TooSoon, WrongState};
+use crate::error::HttpProblem;
+use crate::extract::{AnonymousWrite, Json, Linearizable, Number, Paging, Query, number};
+use crate::json;
+use crate::json::{LINE, ListOut, Named, Rfc3339, Text};
+use crate::password;
+use crate::response::{JsonResponse, JsonResult};
+use crate::state::App;
 
 /// How long a replaced signing key stays valid after its last token has expired, in milliseconds. Clocks differ.
 const OVERLAP_MORE_MS: u64 = 60_000;
 
-/// `GET /admin/claim`: whether the first admin has been created.
-pub async fn claimed(edge: Arc<Edge>, call: Call) -> Outcome {
-    let claimed = edge.backend.claimed(call.context()).await?;
-    Ok(json::answer(StatusCode::OK, &ClaimOut::new(claimed)))
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/admin/claim", PUBLIC, NO_SCOPE, is_claimed)
+        .summary("getClaim", "Check whether the first admin exists")
+        .local()
+        .response(200, "Whether the first admin has been created.");
+    routes
+        .post("/admin/claim", PUBLIC, NO_SCOPE, claim)
+        .login_limits()
+        .summary("claimCluster", "Create the first admin")
+        .description("Requires the token from the link that the nodes print.")
+        .request(json!({"token": "from-the-link", "email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
+        .response(201, "The account.")
+        .written()
+        .problems(&[LinkOver, EmailTaken, WrongState]);
+    routes
+        .post("/admin/key/rotate", ADMIN, NO_SCOPE, rotate_key)
+        .summary("rotateSigningKey", "Rotate the signing key for access tokens")
+        .description("Tokens signed with the previous key stay valid until they expire.")
+        .response(200, "The new key.")
+        .written()
+        .problems(&[WrongState, TooSoon, TooOften]);
+    routes
+        .get("/admin/audit", OPERATOR, OPERATE, audit)
+        .summary("getAudit", "Read the audit trail of a group")
+        .response(200, "A page of the trail; each entry's hash covers the one before.")
+        .read()
+        .paged()
+        .problems(&[NotFound]);
+    routes
+        .get("/.well-known/jwks.json", PUBLIC, NO_SCOPE, public_keys)
+        .summary("getJwks", "Retrieve the public keys for access tokens")
+        .local()
+        .response(200, "A JWK set.");
 }
 
-/// `POST /admin/claim`: creates the first admin. The token is in the link that the nodes print.
-pub async fn claim(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: ClaimBody = json::parse(&call.body)?;
+async fn is_claimed(State(app): State<App>, cx: Context) -> JsonResult<ClaimOut> {
+    Ok(JsonResponse::new(ClaimOut::new(app.backend.claimed(cx).await?)))
+}
+
+async fn claim(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ClaimBody>) -> JsonResult<AccountOut<'static>> {
     let account = new_account(body.email, body.name, body.password)?;
-    let request = request_of(&edge, &call, account.email.as_bytes())?;
-    let done = edge.backend.claim(call.context(), request, &body.token, account).await?;
-    Ok(json::written(StatusCode::CREATED, &done, &AccountOut::new(&done.value, Some(done.revision))))
+    let done = app.backend.claim(write.cx, write.request(&account.email), &body.token, account).await?;
+    Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))).status(StatusCode::CREATED))
 }
 
-/// `POST /admin/key/rotate`
-pub async fn rotate_key(edge: Arc<Edge>, call: Call) -> Outcome {
-    let overlap = Millis(u64::try_from(edge.config.token_ttl.as_millis()).unwrap_or(u64::MAX).saturating_add(OVERLAP_MORE_MS));
-    let done = edge.backend.rotate_signing_key(call.context(), call.user()?, call.write()?, overlap).await?;
-    edge.follow_keys();
-    Ok(json::written(StatusCode::OK, &done, &SigningKeyOut::new(done.value)))
+async fn rotate_key(State(app): State<App>, write: WriteContext) -> JsonResult<SigningKeyOut> {
+    let overlap = Millis(u64::try_from(app.config.token_ttl.as_millis()).unwrap_or(u64::MAX).saturating_add(OVERLAP_MORE_MS));
+    let done = app.backend.rotate_signing_key(write, overlap).await?;
+    app.follow_keys();
+    Ok(JsonResponse::written(&done, SigningKeyOut::new(done.value)))
 }
 
-/// `GET /.well-known/jwks.json`
-pub async fn public_keys(edge: Arc<Edge>, _call: Call) -> Outcome {
-    edge.follow_keys();
-    Ok(json::answer(StatusCode::OK, &KeySetOut::new(edge.tokens.public_keys())))
+async fn public_keys(State(app): State<App>) -> JsonResponse<KeySetOut> {
+    app.follow_keys();
+    JsonResponse::new(KeySetOut::new(app.tokens.public_keys()))
 }
 
-/// `GET /admin/audit`
-pub async fn audit(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (limit, cursor) = call.page()?;
-    let number = |text: &str, place: &'static str| {
-        call::number::<u64>(text).ok_or_else(|| HttpProblem::field(place, "invalid", "must be a number from an earlier response"))
-    };
-    let group = call.asked("group").map(|text| number(text, "?group")).transpose()?;
-    let group = group.map(u32::try_from).transpose().map_err(|_| HttpProblem::not_found("group"))?;
-    let after = cursor.map(|text| number(text, "?cursor")).transpose()?;
-    let trail = match call.asked("trail") {
+#[derive(Deserialize, JsonSchema)]
+struct AuditQuery {
+    /// The group. The default is the first one with an audit trail.
+    group: Option<Number<u32>>,
+    /// Return performed actions (the default), or denied requests.
+    #[schemars(extend("enum" = ["done", "denied"]))]
+    trail: Option<String>,
+}
+
+async fn audit(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    Query(query): Query<AuditQuery>,
+    paging: Paging,
+) -> JsonResult<AuditOut<'static>> {
+    let trail = match query.trail.as_deref() {
         None | Some("done") => Trail::Done,
         Some("denied") => Trail::Denied,
         Some(_) => return Err(HttpProblem::field("?trail", "invalid", "must be done or denied")),
     };
-    let found = edge.backend.audit(call.fresh(Freshness::Linearizable), group, trail, after, limit).await?;
+    let found = app.backend.audit(cx, query.group.map(|group| group.0), trail, paging.position(number)?, paging.limit).await?;
     let page = AuditOut::new(&found.value);
-    let mut response = json::read(&found, &page);
-    super::linked(&call, &mut response, page.next_cursor());
-    Ok(response)
+    let next = page.next_cursor().map(str::to_owned);
+    Ok(JsonResponse::read(&found, page).next_page(&paging, next.as_deref()))
 }
 
-/// `GET /digest/{group}`
-pub async fn digest(edge: Arc<Edge>, call: Call) -> Outcome {
-    let group: u32 = call::number(call.param("group")).ok_or_else(|| HttpProblem::not_found("group"))?;
-    let index = match call.asked("index") {
-        None => None,
-        Some(text) => Some(call::number(text).ok_or_else(|| HttpProblem::field("?index", "invalid", "must be a log index"))?),
-    };
-    Ok(json::answer(StatusCode::OK, &edge.backend.digest(group, index)?))
+/// Body of `POST /admin/claim`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ClaimBody {
+    token: String,
+    #[schemars(email, length(max = 254))]
+    email: String,
+    #[schemars(length(max = PERSON_NAME_BYTES_MAX), pattern(LINE))]
+    name: String,
+    #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
+    password: String,
 }
 
-/// `GET /status`
-pub async fn status(edge: Arc<Edge>, _call: Call) -> Outcome {
-    let node = NodeView { live_sockets: edge.limits.sockets_open(), ..edge.backend.status() };
-    Ok(json::answer(StatusCode::OK, &node))
+/// A page of an audit trail.
+#[derive(Serialize, JsonSchema)]
+struct AuditOut<'a> {
+    #[serde(flatten)]
+    list: ListOut<AuditEntryOut<'a>>,
+    group: u32,
+    groups: &'a [u32],
+    first: u64,
+    root: String,
 }
 
-/// `GET /metrics`: for operators, and for callers from a network in `metrics_readers`.
-pub async fn metrics(edge: Arc<Edge>, call: Call) -> Outcome {
-    if !edge.config.metrics_readers.iter().any(|network| network.contains(call.address)) {
-        let caller = call.user()?;
-        if caller.role < Role::Operator {
-            return Err(HttpProblem::new(Code::Forbidden, "Metrics require the role operator."));
+#[derive(Serialize, JsonSchema)]
+struct AuditEntryOut<'a> {
+    #[schemars(extend("const" = "audit_entry"))]
+    object: &'static str,
+    number: u64,
+    at: Rfc3339,
+    actor: Option<Text<UserId>>,
+    action: Named<AuditAction>,
+    target: &'a str,
+    /// The client's address, if it is known.
+    address: Option<&'a str>,
+    detail: &'a str,
+    hash: String,
+}
+
+impl<'a> AuditOut<'a> {
+    fn new(page: &'a AuditPage) -> Self {
+        let next = if page.more { page.entries.last().map(|entry| entry.number.to_string()) } else { None };
+        let list = json::list(page.entries.iter().map(AuditEntryOut::new).collect(), next);
+        Self { list, group: page.group, groups: &page.groups, first: page.first, root: hex(&page.root) }
+    }
+
+    /// The cursor of the next page.
+    fn next_cursor(&self) -> Option<&str> {
+        self.list.next_cursor()
+    }
+}
+
+impl<'a> AuditEntryOut<'a> {
+    fn new(entry: &'a AuditEntry) -> Self {
+        Self {
+            object: "audit_entry",
+            number: entry.number,
+            at: Rfc3339(entry.at),
+            actor: entry.actor.map(Text),
+            action: Named(entry.action),
+            target: &entry.object,
+            address: Some(entry.address.as_str()).filter(|address| !address.is_empty()),
+            detail: &entry.detail,
+            hash: hex(&entry.hash),
         }
     }
-    let mut measures = edge.backend.measures();
-    measures.push(Measure::gauge("live_sockets", "Open live sockets and streams", edge.limits.sockets_open() as f64));
-    let text = edge.metrics.text(measures).map_err(|_| HttpProblem::new(Code::Internal, "The metrics could not be encoded."))?;
-    let mut response = json::answer_bytes(StatusCode::OK, text.into());
-    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(CONTENT_TYPE));
-    Ok(response)
 }
 
-/// `GET /healthz`
-pub async fn healthz(_edge: Arc<Edge>, _call: Call) -> Outcome {
-    Ok(json::answer(StatusCode::OK, &HealthOut::default()))
+/// Whether the first admin of the cluster has been created.
+#[derive(Serialize, JsonSchema)]
+struct ClaimOut {
+    #[schemars(extend("const" = "claim"))]
+    object: &'static str,
+    claimed: bool,
 }
 
-/// `GET /readyz`
-pub async fn readyz(edge: Arc<Edge>, _call: Call) -> Outcome {
-    match edge.backend.ready() {
-        Ok(()) => Ok(json::answer(StatusCode::OK, &ReadyOut::default())),
-        Err(why) => Err(HttpProblem::new(Code::NotReady, why).after_ms(1_000)),
+impl ClaimOut {
+    fn new(claimed: bool) -> Self {
+        Self { object: "claim", claimed }
+    }
+}
+
+/// A new signing key.
+#[derive(Serialize, JsonSchema)]
+struct SigningKeyOut {
+    #[schemars(extend("const" = "signing_key"))]
+    object: &'static str,
+    epoch: u32,
+}
+
+impl SigningKeyOut {
+    fn new(epoch: u32) -> Self {
+        Self { object: "signing_key", epoch }
+    }
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// The public keys that verify access tokens: a JWK set (RFC 8037).
+#[derive(Serialize, JsonSchema)]
+struct KeySetOut {
+    #[schemars(with = "Vec<super::ticket::JwkOut>")]
+    keys: Vec<Value>,
+}
+
+impl KeySetOut {
+    fn new(keys: Vec<Value>) -> Self {
+        Self { keys }
     }
 }

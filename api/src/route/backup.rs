@@ -1,34 +1,52 @@
 //! Backups, for operators.
 
-use std::sync::Arc;
-
+use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_ledger::ids::BackupId;
 
-use super::Outcome;
-use crate::backend::{BackupView, Freshness};
-use crate::call::Call;
-use crate::edge::Edge;
-use crate::headers;
-use crate::json;
+use crate::backend::{BackupStatus, BackupView, Context, WriteContext};
+use crate::endpoint::{OPERATE, OPERATOR, Routes};
+use crate::extract::{Linearizable, Path};
+use crate::response::{JsonResponse, JsonResult};
+use crate::state::App;
 
-/// `POST /backup`
-pub async fn ask(edge: Arc<Edge>, call: Call) -> Outcome {
-    let done = edge.backend.ask_backup(call.context(), call.user()?, call.write()?).await?;
-    let mut response = json::written(StatusCode::ACCEPTED, &done, &BackupView::asked(done.value));
-    headers::set_location(&mut response, &format!("/backup/{}", done.value));
-    Ok(response)
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/backup", OPERATOR, OPERATE, create)
+        .summary("askBackup", "Request a full backup")
+        .description(
+            "The node that leads the catalog makes the backup. If a requested backup is not complete yet, the response is that one.",
+        )
+        .response(202, "The backup. Poll it until its state is `done` or `failed`.")
+        .written()
+        .location();
+    routes
+        .get("/backup", OPERATOR, OPERATE, status)
+        .summary("getBackups", "Retrieve the status of backups")
+        .description("Target, schedule, the last successful backup and the next one. After a restore, also whether sales are open again.")
+        .response(200, "The status.")
+        .read();
+    routes
+        .get("/backup/{id}", OPERATOR, OPERATE, show)
+        .summary("getBackup", "Retrieve a backup")
+        .description(
+            "Finds requested backups, the last successful one, and the last one if it failed. `boxoffice backup list` lists all backups \
+             at the target.",
+        )
+        .response(200, "The backup.")
+        .read();
 }
 
-/// `GET /backup`
-pub async fn status(edge: Arc<Edge>, call: Call) -> Outcome {
-    let found = edge.backend.backups(call.fresh(Freshness::Local)).await?;
-    Ok(json::read(&found, &found.value))
+async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {
+    let done = app.backend.ask_backup(write).await?;
+    let response = JsonResponse::written(&done, BackupView::asked(done.value));
+    Ok(response.status(StatusCode::ACCEPTED).location(format!("/backup/{}", done.value)))
 }
 
-/// `GET /backup/{id}`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let backup: BackupId = call.id("id", "backup")?;
-    let found = edge.backend.backup(call.fresh(Freshness::Linearizable), backup).await?;
-    Ok(json::read(&found, &found.value))
+async fn status(State(app): State<App>, cx: Context) -> JsonResult<BackupStatus> {
+    Ok(JsonResponse::from(app.backend.backups(cx).await?))
+}
+
+async fn show(State(app): State<App>, Linearizable(cx): Linearizable, Path(backup): Path<BackupId>) -> JsonResult<BackupView> {
+    Ok(JsonResponse::from(app.backend.backup(cx, backup).await?))
 }

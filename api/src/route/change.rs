@@ -1,31 +1,39 @@
-//! `GET /changes`: changes as JSON lines or server-sent events, in pages or as a stream.
+//! The change feed: changes as JSON lines or server-sent events, in pages or as a stream.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use axum::body::Body;
-use axum::http::{HeaderMap, HeaderValue, Response, header};
+use axum::extract::State;
+use axum::http::{HeaderMap, HeaderValue, Uri, header};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::ids::EventId;
 use bytes::Bytes;
 use futures::stream;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::json;
 use tokio::sync::watch;
 
-use super::Outcome;
 use crate::authenticate::still_is;
 use crate::backend::{After, Caller, ChangeFilter, ChangePage, Context, Freshness};
-use crate::bounds::CHANGES_MAX;
-use crate::call::{self, Call};
-use crate::change_message::message;
+use crate::change_message::{ChangeOut, message};
 use crate::changes::{KINDS, kind};
-use crate::edge::Edge;
+use crate::endpoint::schemas::{self, SchemaOf};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::error::Code::{ChangesGone, NotFound};
 use crate::error::HttpProblem;
+use crate::extract::{self, ClientAddress, Number, Query};
+use crate::json::Text;
 use crate::limits::SocketPermit;
 use crate::live::Drained;
+use crate::response::{HttpResult, with_media_type};
+use crate::state::App;
 
 const LIMIT_DEFAULT: usize = 100;
+/// Most changes in a page.
+const CHANGES_MAX: usize = 1_000;
 /// Most change ids in `after`.
 const PLACES_MAX: usize = 256;
 /// Interval of keep-alives while there are no changes, so that a dead connection is noticed.
@@ -35,67 +43,93 @@ const STAY_MAX: Duration = Duration::from_secs(15 * 60);
 /// Deadline of one read of the journal.
 const LOOK_MAX: Duration = Duration::from_secs(5);
 
-/// `GET /changes`
-pub async fn follow(edge: Arc<Edge>, call: Call) -> Outcome {
-    let caller = call.user()?;
-    let (filter, limit) = (filter(&call)?, limit(&call)?);
-    let accepts = call.parts.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let form = if accepts.contains("text/event-stream") { Form::Events } else { Form::Lines };
-    let after = after(&call)?;
-    let stays = match call.asked("follow") {
+pub fn routes(routes: &mut Routes) {
+    let events: SchemaOf = |_| json!({"type": "string", "description": "The changes as server-sent events. `Last-Event-ID` resumes them."});
+    routes
+        .get("/changes", COORDINATOR, EVENTS, follow)
+        .summary("getChanges", "Read the change feed")
+        .description(
+            "One change per line. Coordinators see the changes of their own events, operators see all changes. The changes of each group \
+             are in order. To continue, set `after` to the id of the last change of each group. A change can be delivered more than once, \
+             always with the same id.",
+        )
+        .local()
+        .response(200, "The changes. `Link` leads to the next page.")
+        .media("application/x-ndjson", schemas::response::<ChangeOut>)
+        .media("text/event-stream", events)
+        .paged()
+        .problems(&[ChangesGone, NotFound]);
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct ChangeQuery {
+    /// Only return changes after these ids, at most one for each group, separated by commas. `now` only returns new changes.
+    #[schemars(pattern("^(now|chg_[0-9]+_[0-9]+_[0-9]+(,chg_[0-9]+_[0-9]+_[0-9]+)*)$"))]
+    after: Option<String>,
+    /// Filter by group.
+    group: Option<Number<u32>>,
+    /// Only return items of this event.
+    #[schemars(with = "Text<EventId>")]
+    event: Option<String>,
+    /// Only return changes of these types, separated by commas.
+    #[serde(rename = "type")]
+    #[schemars(extend("examples" = [KINDS.join(",")]))]
+    types: Option<String>,
+    /// Changes per page.
+    #[schemars(with = "u64", range(min = 1, max = CHANGES_MAX), extend("default" = LIMIT_DEFAULT))]
+    limit: Option<String>,
+    /// `true` keeps the connection open for new changes, as server-sent events always do.
+    #[schemars(extend("enum" = ["true", "false"]))]
+    follow: Option<String>,
+}
+
+async fn follow(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    ClientAddress(from): ClientAddress,
+    uri: Uri,
+    headers: HeaderMap,
+    Query(query): Query<ChangeQuery>,
+) -> HttpResult {
+    let (filter, limit) = (query.filter()?, extract::limit(query.limit.as_deref(), LIMIT_DEFAULT, CHANGES_MAX)?);
+    let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
+    let form = if text("accept").is_some_and(|accept| accept.contains("text/event-stream")) { Form::Events } else { Form::Lines };
+    // A browser sends `Last-Event-ID` when it reconnects, so that takes precedence.
+    let after = parse_after(text("last-event-id").or(query.after.as_deref()))?;
+    let is_stream = match query.follow.as_deref() {
         None | Some("false") => form == Form::Events,
         Some("true") => true,
         Some(_) => return Err(HttpProblem::field("?follow", "invalid", "must be true or false")),
     };
-    let news = edge.backend.change_news();
-    let page = edge.backend.changes(call.fresh(Freshness::Local), caller, &filter, &after, limit).await?;
-    let mut response = if stays {
-        let (permit, drained) = (edge.limits.socket(call.address)?, edge.hub.drained());
-        let until = Instant::now() + STAY_MAX;
-        let after = After::Places(page.next.clone());
-        let headers = call.parts.headers.clone();
-        let reader = Reader { edge, caller, headers, filter, limit, form, after, page: Some(page), news, until, drained, _permit: permit };
-        Response::new(Body::from_stream(stream::unfold(reader, Reader::next)))
-    } else {
-        let mut response = Response::new(Body::from(form.write(&page)));
-        if let Ok(link) = HeaderValue::try_from(next_link(&call, &page.next)) {
-            response.headers_mut().insert(header::LINK, link);
+    let news = app.backend.change_news();
+    let page = app.backend.changes(cx, caller, &filter, &after, limit).await?;
+    if !is_stream {
+        let mut response = with_media_type(form.media(), form.write(&page));
+        response.headers_mut().extend(crate::headers::next_link(&uri, "after", &joined(&page.next)).map(|link| (header::LINK, link)));
+        return Ok(response);
+    }
+    let (permit, drained) = (app.limits.socket(from)?, app.hub.drained());
+    let (until, after) = (Instant::now() + STAY_MAX, After::Places(page.next.clone()));
+    let reader = Reader { app, caller, headers, filter, limit, form, after, page: Some(page), news, until, drained, _permit: permit };
+    Ok(with_media_type(form.media(), Body::from_stream(stream::unfold(reader, Reader::next))))
+}
+
+impl ChangeQuery {
+    fn filter(&self) -> HttpResult<ChangeFilter> {
+        let event = self.event.as_deref().map(str::parse).transpose();
+        let event = event.map_err(|_| HttpProblem::field("?event", "invalid", "must be the id of an event"))?;
+        let types: Vec<String> = self.types.iter().flat_map(|names| names.split(',')).map(str::to_owned).collect();
+        if types.iter().any(|name| !KINDS.contains(&name.as_str())) {
+            return Err(HttpProblem::field("?type", "invalid", "must be a comma-separated list of change types"));
         }
-        response
-    };
-    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(form.media()));
-    Ok(response)
-}
-
-fn filter(call: &Call) -> Result<ChangeFilter, HttpProblem> {
-    let wrong = |name: &str, detail: &'static str| HttpProblem::field(format!("?{name}"), "invalid", detail);
-    let group = match call.asked("group") {
-        None => None,
-        Some(text) => Some(call::number::<u32>(text).ok_or_else(|| wrong("group", "must be the number of a group"))?),
-    };
-    let event = match call.asked("event") {
-        None => None,
-        Some(text) => Some(text.parse::<EventId>().map_err(|_| wrong("event", "must be the id of an event"))?),
-    };
-    let types: Vec<String> = call.asked("type").into_iter().flat_map(|names| names.split(',')).map(str::to_owned).collect();
-    if types.iter().any(|name| !KINDS.contains(&name.as_str())) {
-        return Err(wrong("type", "must be a comma-separated list of change types"));
-    }
-    Ok(ChangeFilter { group, event, types })
-}
-
-fn limit(call: &Call) -> Result<usize, HttpProblem> {
-    match call.asked("limit").map(call::number::<usize>) {
-        None => Ok(LIMIT_DEFAULT),
-        Some(Some(limit @ 1..=CHANGES_MAX)) => Ok(limit),
-        Some(_) => Err(HttpProblem::field("?limit", "out_of_range", format!("must be a number from 1 to {CHANGES_MAX}"))),
+        Ok(ChangeFilter { group: self.group.map(|group| group.0), event, types })
     }
 }
 
-/// The position to start from. `Last-Event-ID`, which a browser sends when it reconnects, takes precedence over `?after`.
-fn after(call: &Call) -> Result<After, HttpProblem> {
-    let last = call.parts.headers.get("last-event-id").and_then(|value| value.to_str().ok());
-    match last.or(call.asked("after")) {
+/// The position to start from.
+fn parse_after(text: Option<&str>) -> HttpResult<After> {
+    match text {
         None => Ok(After::Oldest),
         Some("now") => Ok(After::Newest),
         Some(text) => {
@@ -112,12 +146,6 @@ fn after(call: &Call) -> Result<After, HttpProblem> {
 
 fn joined<'a>(places: impl IntoIterator<Item = &'a ChangeId>) -> String {
     places.into_iter().map(ToString::to_string).collect::<Vec<_>>().join(",")
-}
-
-fn next_link(call: &Call, next: &[ChangeId]) -> String {
-    let query = call.parts.uri.query().unwrap_or_default().split('&');
-    let kept: String = query.filter(|pair| !pair.is_empty() && !pair.starts_with("after=")).map(|pair| format!("{pair}&")).collect();
-    format!("<{}?{kept}after={}>; rel=\"next\"", call.parts.uri.path(), joined(next))
 }
 
 /// The format of the response.
@@ -162,7 +190,7 @@ impl Form {
 
 /// An open stream.
 struct Reader {
-    edge: Arc<Edge>,
+    app: App,
     caller: Caller,
     /// Headers of the request. Their credentials are checked again before each read.
     headers: HeaderMap,
@@ -214,9 +242,9 @@ impl Reader {
             request: RequestTag::NONE,
             grant: None,
         };
-        if !still_is(&self.edge, self.caller, &self.headers, cx).await {
+        if !still_is(&self.app, self.caller, &self.headers, cx).await {
             return None;
         }
-        self.edge.backend.changes(cx, self.caller, &self.filter, &self.after, self.limit).await.ok()
+        self.app.backend.changes(cx, self.caller, &self.filter, &self.after, self.limit).await.ok()
     }
 }

@@ -1,46 +1,90 @@
-//! Listing, searching, showing, creating and changing events.
+//! Events as everyone reads them: in JSON, as linked data, or as a calendar entry. `event_edit` creates and changes them.
 
-use std::fmt::Display;
-use std::str::FromStr;
-use std::sync::Arc;
+use std::fmt;
 
-use axum::http::{StatusCode, header};
-use boxoffice_ledger::command::{EventStatus, RefundPolicy, RefundWho, SaleTerms};
-use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, VenueId};
-use boxoffice_ledger::limits::{DESCRIPTION_BYTES_MAX, IMAGES_MAX, LABEL_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS_MAX, PRICE_MAX};
-use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::plan::Plan;
-use boxoffice_ledger::time::{Millis, Timestamp};
+use axum::extract::State;
+use axum::http::{HeaderMap, header};
+use boxoffice_ledger::command::{Event, EventStatus, RefundWho, SaleTerms};
+use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, PlanHash, VenueId};
+use boxoffice_ledger::money::{Decimal, Money};
+use boxoffice_ledger::tickets::{EntryTerms, Reentry};
+use boxoffice_ledger::time::Timestamp;
+use jiff::tz::TimeZone;
+use schemars::JsonSchema;
+use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
+use strum::{IntoStaticStr, VariantNames};
 
-use super::price::policies;
-use super::{Outcome, page, tagged};
-use crate::backend::{Context, EventPatch, EventView, Freshness, NewEvent};
-use crate::bounds::{HOLD_TTL_S_MAX, HOURS_BEFORE_MAX, LAPSES_MAX, PER_USER_MAX};
-use crate::call::Call;
-use crate::check::Check;
-use crate::edge::Edge;
-use crate::error::HttpProblem;
-use crate::json::{self, EventBody, EventOut, EventPatchBody, Expand, PolicyBody, PostponeBody, PricesBody, PublishBody};
+use super::performer::PerformerOut;
+use super::venue::VenueOut;
+use crate::backend::{Caller, Context, EventView, Freshness, Revision, SaleRound, SaleStage, SaleView};
+use crate::compression::Coding;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{EVENTS, OPTIONAL, Routes};
+use crate::extract::{Path, PathParam};
+use crate::json::{Expand, MoneyOut, Named, Rfc3339, Text, money};
 use crate::page_cache::{PageKind, Rendered};
-use crate::{calendar, headers};
+use crate::response::HttpResult;
+use crate::state::App;
+use crate::wire::TextForm;
+use crate::{calendar, page_response};
 
-/// Default number of holds that a user can let expire in a day before they have to wait.
-const LAPSES: u32 = 12;
-/// Default limit of tickets per user.
-pub const PER_USER: u32 = 8;
-/// Default TTL of a hold, in seconds.
-const HOLD_TTL_S: u64 = 480;
+pub fn routes(routes: &mut Routes) {
+    let linked_data: SchemaOf = |_| json!({"type": "object", "description": "A schema.org `Event`."});
+    let calendar: SchemaOf = |_| json!({"type": "string", "description": "An iCalendar file (RFC 5545) with one event."});
+    routes
+        .get("/event/{id}", OPTIONAL, EVENTS, show)
+        .summary("getEvent", "Retrieve an event")
+        .description(
+            "Only its owner and operators can see a draft. Add `.jsonld` to the id, or send `Accept: application/ld+json`, to get \
+             schema.org data. Add `.ics`, or send `Accept: text/calendar`, to get a calendar entry. The revision has two parts: that of \
+             the catalog and that of the event's group.",
+        )
+        .response(200, "The event.")
+        .json::<EventOut>()
+        .media("application/ld+json", linked_data)
+        .media("text/calendar", calendar)
+        .read()
+        .compressed()
+        .etag();
+}
 
-/// `GET /event/{id}`, `GET /event/{id}.jsonld`, `GET /event/{id}.ics`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (kind, id) = wanted(&call)?;
-    let event: EventId = id.parse().map_err(|_| HttpProblem::not_found("event"))?;
+/// The id of an event in a path, with the representation that its extension selects.
+struct EventFile(EventId, Option<PageKind>);
+
+impl PathParam for EventFile {
+    const OBJECT: &str = "event";
+
+    fn parse(text: &str) -> Option<Self> {
+        let (id, kind) = match text.split_once('.') {
+            None => (text, None),
+            Some((id, "ics")) => (id, Some(PageKind::Calendar)),
+            Some((id, "jsonld")) => (id, Some(PageKind::LinkedData)),
+            Some(_) => return None,
+        };
+        Some(Self(id.parse().ok()?, kind))
+    }
+
+    fn describe() -> (String, Value) {
+        ("Id of the event.".into(), json!({"type": "string", "pattern": EventId::pattern().replace('$', r"(\.jsonld|\.ics)?$")}))
+    }
+}
+
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    caller: Option<Caller>,
+    Path(EventFile(event, kind)): Path<EventFile>,
+    expand: Expand,
+    headers: HeaderMap,
+) -> HttpResult {
+    let kind = kind.or_else(|| accepted_kind(&headers)).unwrap_or(PageKind::Event(expand));
     let render = async || {
-        let found = edge.backend.event(Context { freshness: Freshness::Local, ..call.context() }, call.caller, event).await?;
+        let found = app.backend.event(Context { freshness: Freshness::Local, ..cx }, caller, event).await?;
         let view = &found.value;
         let body = match kind {
             PageKind::Calendar => calendar::entry(view).into_bytes(),
-            PageKind::LinkedData => json::linked_data(view),
+            PageKind::LinkedData => linked_data(view),
             PageKind::Event(expand) => serde_json::to_vec(&EventOut::new(view, expand)).unwrap_or_default(),
             PageKind::Map => Vec::new(),
         };
@@ -48,223 +92,393 @@ pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
         let shows = [found.revision.index, view.sale.as_ref().map_or(0, |sale| sale.index)];
         Ok(Rendered { body, version: Some(view.event.version), public: view.event.status != EventStatus::Draft, until, shows })
     };
-    page::answer(&edge, &call, event, kind, render).await
+    page_response::cached(&app, cx, Coding::accepted(&headers), event, kind, render).await
 }
 
-/// The representation that the extension or the `Accept` header selects, and the id without the extension.
-fn wanted(call: &Call) -> Result<(PageKind, &str), HttpProblem> {
-    let (expand, id) = (call.expand()?, call.param("id"));
-    if let Some(id) = id.strip_suffix(".ics") {
-        return Ok((PageKind::Calendar, id));
-    }
-    if let Some(id) = id.strip_suffix(".jsonld") {
-        return Ok((PageKind::LinkedData, id));
-    }
-    let accept = call.parts.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let first = accept.split([',', ';']).next().unwrap_or_default().trim();
-    let kind = match first {
-        "application/ld+json" => PageKind::LinkedData,
-        "text/calendar" => PageKind::Calendar,
-        _ => PageKind::Event(expand),
-    };
-    Ok((kind, id))
-}
-
-/// The ETag of an event after a write: its version, which `If-Match` is compared with.
-fn tag(view: &EventView) -> String {
-    format!("\"{}\"", view.event.version)
-}
-
-/// `POST /event`
-pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let body: EventBody = json::parse(&call.body)?;
-    let mut check = Check::default();
-    let venue = check.id::<VenueId>("/venue", &body.venue);
-    let performers = performers(&mut check, body.performers.as_deref().unwrap_or_default());
-    let now = edge.now();
-    let starts_at = check.future("/starts_at", &body.starts_at, now);
-    let currency = check.currency("/currency", &body.currency);
-    let sales_end = body.sales_end_at.as_deref().map(|text| check.future("/sales_end_at", text, now));
-    let mut event = NewEvent {
-        name: check.line("/name", &body.name, NAME_BYTES_MAX),
-        description: check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_BYTES_MAX),
-        category: check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_BYTES_MAX),
-        venue: venue.unwrap_or(VenueId(0)),
-        performers,
-        starts_at,
-        ends_at: body.ends_at.as_deref().map(|text| check.moment("/ends_at", text)),
-        sales_end,
-        terms: terms(&mut check, &body, currency, starts_at, edge.config.hold_ttl_min_s),
-        status: if body.draft == Some(true) { EventStatus::Draft } else { EventStatus::Published },
-        images: images(&mut check, body.images.as_deref().unwrap_or_default()),
-    };
-    if event.terms.opens_at.is_some_and(|opens_at| opens_at >= sales_end.unwrap_or(starts_at)) {
-        check.wrong("/on_sale_at", "too_late", "must be before the end of the sale");
-    }
-    check.done()?;
-    let found = edge.backend.venue(call.fresh(Freshness::Linearizable), event.venue).await;
-    let venue = found.map_err(|failure| match failure {
-        crate::backend::Failure::NotFound(_) => HttpProblem::field("/venue", "no_such_venue", "this venue does not exist"),
-        other => other.into(),
-    })?;
-    let Some(plan) = venue.value.plan else {
-        return Err(HttpProblem::field("/venue", "no_plan", "this venue has no seating plan; upload one with POST /venue/{id}/plan"));
-    };
-    let layout = edge.offers.layout(&*edge.backend, call.context(), plan).await?;
-    event.terms.prices = prices(&body.prices, layout.plan())?;
-    event.terms.pricing = policies(body.pricing.as_deref(), &event.terms.prices)?;
-    let done = edge.backend.create_event(call.context(), caller, request, event).await?;
-    let view = &done.value.view;
-    let ready = done.value.ready || view.event.status == EventStatus::Draft;
-    let status = if ready { StatusCode::CREATED } else { StatusCode::ACCEPTED };
-    let mut response = json::written(status, &done, &EventOut::new(view, Expand::default()).at(done.revision));
-    headers::set_location(&mut response, &format!("/event/{}", view.event.id));
-    Ok(tagged(&call, response, &tag(view)))
-}
-
-fn terms(check: &mut Check, body: &EventBody, currency: Option<Currency>, starts_at: Timestamp, hold_ttl_min_s: u64) -> SaleTerms {
-    let hold_ttl_s = body.hold_ttl_s.unwrap_or(HOLD_TTL_S);
-    if body.open_sale == Some(false) && body.on_sale_at.is_some() {
-        check.wrong("/open_sale", "conflict", "must not be false if on_sale_at is set");
-    }
-    check.range("/hold_ttl_s", hold_ttl_s, hold_ttl_min_s, HOLD_TTL_S_MAX);
-    check.range("/per_user_limit", u64::from(body.per_user_limit.unwrap_or(0)), 0, PER_USER_MAX.into());
-    check.range("/lapses_max", u64::from(body.lapses_max.unwrap_or(0)), 0, LAPSES_MAX.into());
-    SaleTerms {
-        currency: currency.or_else(|| Currency::parse("XXX")).expect("XXX is three capital letters"),
-        prices: Vec::new(),
-        per_user_limit: body.per_user_limit.unwrap_or(PER_USER),
-        lapses_max: body.lapses_max.unwrap_or(LAPSES),
-        hold_ttl: Millis::from_secs(hold_ttl_s),
-        orphan_rule: body.orphan_rule.unwrap_or(false),
-        opens_at: body.on_sale_at.as_deref().map(|text| check.moment("/on_sale_at", text)),
-        opens_by_hand: body.open_sale == Some(false),
-        refunds: body.refunds.as_ref().map_or_else(RefundPolicy::default, |policy| refunds(check, policy, starts_at)),
-        entry: body.entry.as_ref().map(|entry| entry.terms(check)).unwrap_or_default(),
-        pricing: Vec::new(),
+/// The representation that the `Accept` header selects, if it is not JSON.
+fn accepted_kind(headers: &HeaderMap) -> Option<PageKind> {
+    match headers.get(header::ACCEPT)?.to_str().ok()?.split([',', ';']).next()?.trim() {
+        "application/ld+json" => Some(PageKind::LinkedData),
+        "text/calendar" => Some(PageKind::Calendar),
+        _ => None,
     }
 }
 
-/// `until_hours_before` counts from the start in this request. The deadline does not move when the event is postponed.
-fn refunds(check: &mut Check, body: &PolicyBody, starts_at: Timestamp) -> RefundPolicy {
-    let who = body.who.parse().unwrap_or_else(|_| {
-        check.wrong("/refunds/who", "invalid", "must be staff, buyer or nobody");
-        RefundWho::Staff
+/// An event.
+#[derive(Serialize, JsonSchema)]
+pub struct EventOut<'a> {
+    #[schemars(extend("const" = "event"))]
+    object: &'static str,
+    id: Text<EventId>,
+    name: &'a str,
+    description: &'a str,
+    category: &'a str,
+    status: Named<PublicStatus>,
+    starts_at: Rfc3339,
+    time_zone: &'a str,
+    /// The start in the local time of the event's city, with the offset from UTC.
+    #[schemars(with = "Rfc3339")]
+    starts_local: LocalTime,
+    /// When the event ends, if that is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ends_at: Option<Rfc3339>,
+    /// The start before the event was postponed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    previous_start: Option<Rfc3339>,
+    venue: Ref<VenueId, VenueOut<'a>>,
+    performers: Vec<Ref<PerformerId, PerformerOut<'a>>>,
+    layout: Text<PlanHash>,
+    /// The current prices.
+    prices: Vec<PriceOut>,
+    /// Whether a price can change. GET /event/{id}/price has the details.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    moving_prices: bool,
+    per_user_limit: u32,
+    lapses_max: u32,
+    hold_ttl_s: u64,
+    orphan_rule: bool,
+    refunds: PolicyOut,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on_sale_at: Option<Rfc3339>,
+    sales_end_at: Rfc3339,
+    entry: EntryOut,
+    /// Images, the main one first. If there are none, show the poster.
+    images: Vec<ImageOut>,
+    /// A generated drawing for the event.
+    poster: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sale: Option<SaleOut>,
+    version: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+/// The public status of an event.
+#[derive(Clone, Copy, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+enum PublicStatus {
+    Draft,
+    Published,
+    Cancelled,
+    /// Published, and moved to another start.
+    Postponed,
+}
+
+impl PublicStatus {
+    fn of(event: &Event) -> Self {
+        match event.status {
+            EventStatus::Draft => Self::Draft,
+            EventStatus::Published if event.previous_start.is_some() => Self::Postponed,
+            EventStatus::Published => Self::Published,
+            EventStatus::Cancelled => Self::Cancelled,
+        }
+    }
+}
+
+#[derive(Serialize, JsonSchema)]
+#[serde(untagged, bound = "I: std::fmt::Display, O: Serialize")]
+#[schemars(bound = "Text<I>: JsonSchema, O: JsonSchema", inline)]
+enum Ref<I, O> {
+    Id(Text<I>),
+    Whole(O),
+}
+
+#[derive(Serialize, JsonSchema)]
+struct PriceOut {
+    level: usize,
+    #[serde(flatten)]
+    price: MoneyOut,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct SaleOut {
+    state: Named<SaleStage>,
+    /// Send it with each hold.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sale_round: Option<Text<SaleRound>>,
+    /// Whether buyers must enter from the event's queue: GET /event/{id}/queue.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    queue: bool,
+    available: u32,
+    held: u32,
+    sold: u32,
+    capacity: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from_price: Option<MoneyOut>,
+}
+
+impl<'a> EventOut<'a> {
+    /// An event. `expand` selects the references that are included as whole objects.
+    pub fn new(view: &'a EventView, expand: Expand) -> Self {
+        let event = &view.event;
+        let currency = event.terms.currency;
+        let performers = if expand.performers && view.performers.len() == event.performers.len() {
+            view.performers.iter().map(|performer| Ref::Whole(PerformerOut::new(performer))).collect()
+        } else {
+            event.performers.iter().map(|&performer| Ref::Id(Text(performer))).collect()
+        };
+        let sale = view.sale.as_ref().map(|sale: &SaleView| SaleOut {
+            state: Named(sale.stage),
+            sale_round: sale.round.map(Text),
+            queue: sale.has_queue,
+            available: sale.available,
+            held: sale.held,
+            sold: sale.sold,
+            capacity: sale.capacity,
+            from_price: sale.from_price.map(|amount| money(amount, currency)),
+        });
+        Self {
+            object: "event",
+            id: Text(event.id),
+            name: &event.name,
+            description: &event.description,
+            category: &event.category,
+            status: Named(PublicStatus::of(event)),
+            starts_at: Rfc3339(event.starts_at),
+            time_zone: &view.venue.time_zone,
+            starts_local: LocalTime::new(event.starts_at, &view.venue.time_zone),
+            ends_at: event.ends_at().map(Rfc3339),
+            previous_start: event.previous_start.map(Rfc3339),
+            venue: if expand.venue { Ref::Whole(VenueOut::new(&view.venue)) } else { Ref::Id(Text(event.venue)) },
+            performers,
+            layout: Text(event.plan),
+            prices: present_prices(view)
+                .iter()
+                .enumerate()
+                .map(|(level, &amount)| PriceOut { level, price: money(amount, currency) })
+                .collect(),
+            moving_prices: !event.terms.pricing.is_empty() || view.sale.as_ref().is_some_and(|sale| !sale.prices.is_empty()),
+            per_user_limit: event.terms.per_user_limit,
+            lapses_max: event.terms.lapses_max,
+            hold_ttl_s: event.terms.hold_ttl.0 / 1000,
+            orphan_rule: event.terms.orphan_rule,
+            refunds: PolicyOut::new(event),
+            on_sale_at: event.terms.opens_at.map(Rfc3339),
+            sales_end_at: Rfc3339(event.sales_end()),
+            entry: EntryOut::new(&event.terms.entry, event.starts_at),
+            images: event.images.iter().map(|&image| ImageOut::new(image, &view.media_base)).collect(),
+            poster: format!("/event/{}/poster.svg", event.id),
+            sale,
+            version: event.version,
+            revision: None,
+        }
+    }
+
+    /// Adds the revision that wrote the event.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+/// The present prices of an event, as far as this node knows its sale.
+fn present_prices(view: &EventView) -> &[u64] {
+    let moving = view.sale.as_ref().map(|sale| &*sale.prices).filter(|prices| !prices.is_empty());
+    moving.unwrap_or(&view.event.terms.prices)
+}
+
+/// The rules for entry to an event.
+#[derive(Serialize, JsonSchema)]
+pub struct EntryOut {
+    #[schemars(extend("enum" = ["none", "out_then_in", "times"]))]
+    reentry: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    times: Option<u32>,
+    doors_open_at: Rfc3339,
+    doors_close_at: Rfc3339,
+    transfer: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    transfer_until: Option<Rfc3339>,
+}
+
+impl EntryOut {
+    /// The rules for an event with this start.
+    pub fn new(terms: &EntryTerms, starts_at: Timestamp) -> Self {
+        let (open, close) = terms.doors(starts_at);
+        let (reentry, times) = match terms.reentry {
+            Reentry::None => ("none", None),
+            Reentry::OutThenIn => ("out_then_in", None),
+            Reentry::Times(times) => ("times", Some(times)),
+        };
+        Self {
+            reentry,
+            times,
+            doors_open_at: Rfc3339(open),
+            doors_close_at: Rfc3339(close),
+            transfer: terms.transfer,
+            transfer_until: terms.transfer_until.map(Rfc3339),
+        }
+    }
+}
+
+/// The JSON-LD document of an event.
+fn linked_data(view: &EventView) -> Vec<u8> {
+    let (event, venue) = (&view.event, &view.venue);
+    // The page for people. The `@id` is the URL of the data.
+    let path = format!("/#/event/{}", event.id);
+    let performers: Vec<Value> =
+        view.performers.iter().map(|performer| json!({"@type": "PerformingGroup", "name": performer.name})).collect();
+    let mut out = json!({
+        "@context": "https://schema.org",
+        "@type": kind(&event.category),
+        "@id": format!("/event/{}", event.id),
+        "url": path,
+        "identifier": event.id.to_string(),
+        "name": event.name,
+        "startDate": LocalTime::new(event.starts_at, &venue.time_zone).to_string(),
+        "eventAttendanceMode": "https://schema.org/OfflineEventAttendanceMode",
+        "eventStatus": status(view),
+        "location": {
+            "@type": "Place",
+            "name": venue.name,
+            "address": {"@type": "PostalAddress", "addressLocality": venue.city, "addressCountry": venue.country},
+            "maximumAttendeeCapacity": venue.capacity,
+        },
+        "offers": offers(view, &path),
     });
-    if body.until.is_some() && body.until_hours_before.is_some() {
-        check.wrong("/refunds/until", "conflict", "must not be combined with until_hours_before");
+    if let Some(end) = event.ends_at() {
+        out["endDate"] = LocalTime::new(end, &venue.time_zone).to_string().into();
     }
-    let hours = body.until_hours_before.unwrap_or(0);
-    check.range("/refunds/until_hours_before", hours, 0, HOURS_BEFORE_MAX);
-    check.range("/refunds/keep_bps", u64::from(body.keep_bps.unwrap_or(0)), 0, 10_000);
-    check.range("/refunds/keep_fixed", body.keep_fixed.unwrap_or(0), 0, PRICE_MAX);
-    let before = body.until_hours_before.map(|_| Timestamp(starts_at.0.saturating_sub(hours.min(HOURS_BEFORE_MAX) * 3_600_000_000)));
-    let until = body.until.as_deref().map(|text| check.moment("/refunds/until", text)).or(before);
-    RefundPolicy { who, until, keep_bps: body.keep_bps.unwrap_or(0), keep_fixed: body.keep_fixed.unwrap_or(0) }
+    if !event.description.is_empty() {
+        out["description"] = event.description.as_str().into();
+    }
+    if !performers.is_empty() {
+        out["performer"] = performers.into();
+    }
+    if let Some(previous) = event.previous_start {
+        out["previousStartDate"] = LocalTime::new(previous, &venue.time_zone).to_string().into();
+    }
+    serde_json::to_vec(&out).unwrap_or_default()
 }
 
-fn prices(body: &PricesBody, plan: &Plan) -> Result<Vec<u64>, HttpProblem> {
-    let mut check = Check::default();
-    let prices = match body {
-        PricesBody::ByIndex(prices) => {
-            if prices.len() != plan.levels.len() {
-                check.wrong("/prices", "wrong_length", format!("must have one price for each of the plan's {} levels", plan.levels.len()));
-            }
-            prices.clone()
+/// The schema.org type for a category.
+fn kind(category: &str) -> &'static str {
+    match category.to_lowercase().as_str() {
+        "concert" | "music" => "MusicEvent",
+        "sport" | "sports" => "SportsEvent",
+        "theatre" | "theater" => "TheaterEvent",
+        "comedy" => "ComedyEvent",
+        "dance" => "DanceEvent",
+        "festival" => "Festival",
+        "conference" | "business" => "BusinessEvent",
+        "exhibition" => "ExhibitionEvent",
+        _ => "Event",
+    }
+}
+
+fn status(view: &EventView) -> &'static str {
+    match view.event.status {
+        EventStatus::Cancelled => "https://schema.org/EventCancelled",
+        _ if view.event.previous_start.is_some() => "https://schema.org/EventRescheduled",
+        _ => "https://schema.org/EventScheduled",
+    }
+}
+
+fn offers(view: &EventView, path: &str) -> Value {
+    let (terms, prices) = (&view.event.terms, present_prices(view));
+    let code = terms.currency.code();
+    let amount = |amount: u64| Decimal(Money { amount, currency: terms.currency }).to_string();
+    let mut offers = json!({"@type": "AggregateOffer", "priceCurrency": code, "url": path});
+    let lowest = view.sale.as_ref().and_then(|sale| sale.from_price).or_else(|| prices.iter().min().copied());
+    if let (Some(lowest), Some(highest)) = (lowest, prices.iter().max()) {
+        offers["lowPrice"] = amount(lowest).into();
+        offers["highPrice"] = amount(*highest).into();
+    }
+    if let Some(opens) = terms.opens_at {
+        offers["validFrom"] = LocalTime::new(opens, &view.venue.time_zone).to_string().into();
+    }
+    if let Some(sale) = &view.sale {
+        offers["availability"] = match sale.stage {
+            _ if sale.available == 0 => "https://schema.org/SoldOut",
+            SaleStage::OnSale => "https://schema.org/InStock",
+            SaleStage::Published | SaleStage::Scheduled => "https://schema.org/PreOrder",
+            SaleStage::Paused | SaleStage::Closed | SaleStage::Cancelled => "https://schema.org/Discontinued",
         }
-        PricesBody::ByName(prices) => {
-            for name in prices.keys().filter(|name| !plan.levels.iter().any(|level| level.name == **name)) {
-                check.wrong(
-                    format!("/prices/{}", name.replace('~', "~0").replace('/', "~1")),
-                    "no_such_level",
-                    "the plan has no such price level",
-                );
-            }
-            let price = |level: &boxoffice_ledger::plan::Level| prices.get(&level.name).copied();
-            for level in plan.levels.iter().filter(|level| price(level).is_none()) {
-                check.wrong("/prices", "missing", format!("has no price for the level {:?}", level.name));
-            }
-            plan.levels.iter().map(|level| price(level).unwrap_or(0)).collect()
-        }
-    };
-    if prices.iter().any(|&price| price > PRICE_MAX) {
-        check.wrong("/prices", "out_of_range", format!("each price must be at most {PRICE_MAX} minor units"));
+        .into();
+        offers["offerCount"] = sale.available.into();
     }
-    check.done()?;
-    Ok(prices)
+    offers
 }
 
-fn performers(check: &mut Check, texts: &[String]) -> Vec<PerformerId> {
-    distinct(check, "/performers", texts, PERFORMERS_MAX)
+/// A time in RFC 3339 with the offset of a time zone. In UTC if the zone is unknown.
+struct LocalTime {
+    at: Timestamp,
+    zone: Option<TimeZone>,
 }
 
-fn images(check: &mut Check, texts: &[String]) -> Vec<MediaHash> {
-    distinct(check, "/images", texts, IMAGES_MAX)
-}
-
-/// Parses a list of ids. A duplicate is an error.
-fn distinct<T: FromStr<Err: Display> + PartialEq>(check: &mut Check, pointer: &str, texts: &[String], most: usize) -> Vec<T> {
-    if texts.len() > most {
-        check.wrong(pointer, "too_many", format!("must have at most {most} items"));
+impl LocalTime {
+    /// A time in an IANA time zone.
+    fn new(at: Timestamp, zone: &str) -> Self {
+        Self { at, zone: TimeZone::get(zone).ok() }
     }
-    let mut found: Vec<T> = Vec::with_capacity(texts.len().min(most));
-    for (at, text) in texts.iter().take(most).enumerate() {
-        match check.id(&format!("{pointer}/{at}"), text) {
-            Some(id) if found.contains(&id) => check.wrong(format!("{pointer}/{at}"), "duplicate", "is listed twice"),
-            Some(id) => found.push(id),
-            None => {}
+}
+
+impl fmt::Display for LocalTime {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let at = i64::try_from(self.at.0).ok().and_then(|micros| jiff::Timestamp::from_microsecond(micros).ok());
+        match (at, &self.zone) {
+            (Some(at), Some(zone)) => at.display_with_offset(zone.to_offset(at)).fmt(f),
+            _ => Rfc3339(self.at).fmt(f),
         }
     }
-    found
 }
 
-/// `PATCH /event/{id}`
-pub async fn change(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let version = call.if_match()?;
-    let body: EventPatchBody = json::parse(&call.body)?;
-    let (mut check, now) = (Check::default(), edge.now());
-    let mut patch = EventPatch {
-        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_BYTES_MAX)),
-        description: body.description.as_deref().map(|text| check.lines("/description", text, DESCRIPTION_BYTES_MAX)),
-        category: body.category.as_deref().map(|text| check.optional_line("/category", text, LABEL_BYTES_MAX)),
-        starts_at: body.starts_at.as_deref().map(|text| check.future("/starts_at", text, now)),
-        ends_at: body.ends_at.as_deref().map(|text| check.moment("/ends_at", text)),
-        sales_end: body.sales_end_at.as_deref().map(|text| check.moment("/sales_end_at", text)),
-        performers: body.performers.as_deref().map(|texts| performers(&mut check, texts)),
-        pricing: None,
-        images: body.images.as_deref().map(|texts| images(&mut check, texts)),
-    };
-    check.done()?;
-    if body.pricing.is_some() {
-        let known = edge.backend.event(call.fresh(Freshness::Linearizable), Some(caller), event).await?;
-        patch.pricing = Some(policies(body.pricing.as_deref(), &known.value.event.terms.prices)?);
+impl Serialize for LocalTime {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
     }
-    let done = edge.backend.update_event(call.context(), caller, request, event, version, patch).await?;
-    let response = json::written(StatusCode::OK, &done, &EventOut::new(&done.value, Expand::default()).at(done.revision));
-    Ok(tagged(&call, response, &tag(&done.value)))
 }
 
-/// `POST /event/{id}/postpone`
-pub async fn postpone(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let body: PostponeBody = json::parse(&call.body)?;
-    let mut check = Check::default();
-    let starts_at = check.future("/starts_at", &body.starts_at, edge.now());
-    check.done()?;
-    let done = edge.backend.postpone_event(call.context(), caller, request, event, starts_at).await?;
-    let response = json::written(StatusCode::OK, &done, &EventOut::new(&done.value, Expand::default()).at(done.revision));
-    Ok(tagged(&call, response, &tag(&done.value)))
+/// An image of an event.
+#[derive(Serialize, JsonSchema)]
+struct ImageOut {
+    id: Text<MediaHash>,
+    /// URL of the image. `?width=` with 320, 640 or 1280 returns a smaller version.
+    url: String,
 }
 
-/// `POST /event/{id}/publish`
-pub async fn publish(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let body: PublishBody = json::parse(&call.body)?;
-    let done = edge.backend.publish_event(call.context(), call.user()?, call.write()?, event, body.open_sale).await?;
-    let response = json::written(StatusCode::OK, &done, &EventOut::new(&done.value, Expand::default()).at(done.revision));
-    Ok(tagged(&call, response, &tag(&done.value)))
+impl ImageOut {
+    /// An image. `base` is the start of its URL.
+    fn new(image: MediaHash, base: &str) -> Self {
+        Self { id: Text(image), url: format!("{base}/media/{image}") }
+    }
+}
+
+/// An event's refund policy.
+#[derive(Serialize, JsonSchema)]
+struct PolicyOut {
+    who: Named<RefundWho>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<Rfc3339>,
+    keep_bps: u32,
+    keep_fixed: MoneyOut,
+}
+
+impl PolicyOut {
+    fn new(event: &Event) -> Self {
+        let SaleTerms { refunds, currency, .. } = &event.terms;
+        let keep_fixed = money(refunds.keep_fixed, *currency);
+        Self { who: Named(refunds.who), until: event.refunds_until().map(Rfc3339), keep_bps: refunds.keep_bps, keep_fixed }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_show_is_at_eight_in_its_city_in_winter_and_in_summer() {
+        let local = |text: &str, zone: &str| {
+            let at = text.parse::<jiff::Timestamp>().unwrap().as_microsecond();
+            LocalTime::new(Timestamp(u64::try_from(at).unwrap()), zone).to_string()
+        };
+        assert_eq!(local("2031-01-15T19:00:00Z", "Europe/Berlin"), "2031-01-15T20:00:00+01:00");
+        assert_eq!(local("2031-07-15T18:00:00Z", "Europe/Berlin"), "2031-07-15T20:00:00+02:00");
+        assert_eq!(local("2031-07-16T00:00:00Z", "America/New_York"), "2031-07-15T20:00:00-04:00");
+        assert_eq!(local("2031-07-15T14:30:00Z", "Asia/Kolkata"), "2031-07-15T20:00:00+05:30");
+        // This hour occurs twice in the night in which the clocks go back.
+        assert_eq!(local("2031-10-26T00:30:00Z", "Europe/Berlin"), "2031-10-26T02:30:00+02:00");
+        assert_eq!(local("2031-10-26T01:30:00Z", "Europe/Berlin"), "2031-10-26T02:30:00+01:00");
+        assert_eq!(local("2031-07-15T18:00:00Z", "Nowhere/Land"), "2031-07-15T18:00:00Z");
+    }
 }

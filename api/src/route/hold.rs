@@ -1,119 +1,150 @@
-//! Holds: create, show, extend, release and pay them.
+//! Holds: create, show, extend and release them. `payment` pays them.
 
 use std::collections::HashSet;
-use std::sync::Arc;
+use std::net::IpAddr;
 
-use axum::http::StatusCode;
+use axum::extract::State;
 use boxoffice_ledger::command::Choice;
-use boxoffice_ledger::ids::{EventId, HoldId};
-use boxoffice_ledger::limits::PAYMENT_METHOD_BYTES_MAX;
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, UserId};
+use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::promos::{self, PromoReason};
+use boxoffice_ledger::states::HoldState;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::Outcome;
-use super::queue::pass_of;
-use crate::backend::{Context, Failure, Freshness, HoldInput, Payment, SaleRound};
-use crate::call::Call;
+use super::queue_pass::PassHeader;
+use super::seat::{AreaOut, SeatOut};
+use crate::backend::{Caller, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext};
 use crate::check::Check;
-use crate::edge::Edge;
+use crate::endpoint::{BOOK, GUEST, Routes};
+use crate::error::Code::{
+    AddressLimit, AdmissionRequired, HoldEnded, HoldExpired, LimitReached, NothingFits, OrphanSeats, PaymentInProgress, PriceChanged,
+    PromoRefused, Restoring, SaleNotOn, SaleRoundChanged, SeatUnavailable, SoldOut, TooOften, TooSoon, WrongState,
+};
 use crate::error::HttpProblem;
-use crate::headers;
-use crate::json::{self, AreaRef, BestBody, HoldBody, HoldOut, OrderOut, PayBody, PlacesBody, SeatRef};
+use crate::extract::{ClientAddress, Json, Linearizable, Path};
+use crate::json::{AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, TotalBody, money};
 use crate::layout::{Layout, Offer};
 use crate::pass::Pass;
 use crate::refusal::{from_failure, promo_refused};
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::state::{App, AppState};
 
-/// `POST /event/{id}/hold`
-pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let body: HoldBody = json::parse(&call.body)?;
-    let shape = shape(&body, edge.config.seats_per_hold_max)?;
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/event/{id}/hold", GUEST, BOOK, create)
+        .summary("createHold", "Hold seats")
+        .description(
+            "Holds all requested seats or none. List seats (by index or label) and places in areas, or request the best available seats. \
+             After 409, send a new request with a new Idempotency-Key. After 429, 503, 504 or no response, repeat the same request with \
+             the same key.",
+        )
+        .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/enter, if the event has a queue.")
+        .request(json!({"best": {"quantity": 2, "max_price": 5000}}))
+        .response(201, "The hold.")
+        .written()
+        .location()
+        .problems(&[
+            AdmissionRequired,
+            SeatUnavailable,
+            NothingFits,
+            OrphanSeats,
+            AddressLimit,
+            LimitReached,
+            PriceChanged,
+            PromoRefused,
+            SaleNotOn,
+            SoldOut,
+            SaleRoundChanged,
+            Restoring,
+            WrongState,
+        ]);
+    routes
+        .get("/event/{id}/hold/{hold}", GUEST, BOOK, show)
+        .summary("getHold", "Retrieve a hold")
+        .response(200, "The hold, with the state of its payment.")
+        .read()
+        .problems(&[HoldExpired, HoldEnded]);
+    routes
+        .delete("/event/{id}/hold/{hold}", GUEST, BOOK, release)
+        .summary("releaseHold", "Release a hold")
+        .response(204, "The hold is released, and its seats are available again.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, WrongState]);
+    routes
+        .post("/event/{id}/hold/{hold}/extend", GUEST, BOOK, extend)
+        .summary("extendHold", "Extend a hold")
+        .description(
+            "A hold can last at most three times its original duration. Guests, and accounts without a confirmed e-mail address, can \
+             extend it only after a payment attempt.",
+        )
+        .response(200, "The hold.")
+        .written()
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, TooOften, TooSoon, SaleNotOn, WrongState]);
+}
+
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    ClientAddress(from): ClientAddress,
+    Path(event): Path<EventId>,
+    pass: PassHeader,
+    Json(body): Json<HoldBody>,
+) -> JsonResult<HoldOut<'static>> {
+    let shape = shape(&body, app.config.seats_per_hold_max)?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
-    let promo = body.promo.as_deref().map(|text| promo(&edge, &call, text)).transpose()?;
-    let offer = edge.offers.of_event(&*edge.backend, call.context(), event).await?;
+    let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
     let (choice, expect_total) = choice(&body, shape, &offer)?;
-    let has_entered = pass_of(&edge, &call.parts.headers, event) == Some(Pass::Session(caller.user));
+    let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
     let input = HoldInput { choice, expect_total, promo, sale_round, has_entered };
-    let done = edge.backend.hold(buyer_context(&edge, &call), caller, request, event, input).await;
-    let done = done.map_err(|failure| {
+    let done = app.backend.hold(buyer_context(&app, write), event, input).await.map_err(|failure| {
         if let Failure::Rejected(Rejection::PromoRefused { reason: PromoReason::Unknown }, _) = failure {
-            edge.limits.wrong_promo(call.address);
+            app.limits.wrong_promo(from);
         }
         from_failure(failure, Some(&offer))
     })?;
     let hold = HoldOut::new(&done.value, Some(&offer), Some(event)).at(done.revision);
-    let mut response = json::written(StatusCode::CREATED, &done, &hold);
-    headers::set_location(&mut response, &format!("/event/{event}/hold/{}", done.value.hold));
-    Ok(response)
+    Ok(JsonResponse::written(&done, hold).created(format!("/event/{event}/hold/{}", done.value.hold)))
 }
 
 /// The context of a request for seats. Trusted addresses have no limits of their own.
-pub(super) fn buyer_context(edge: &Edge, call: &Call) -> Context {
-    let cx = call.context();
-    Context { from: cx.from.filter(|address| !edge.limits.trusts(*address)), ..cx }
+pub fn buyer_context(app: &AppState, mut write: WriteContext) -> WriteContext {
+    write.cx.from = write.cx.from.filter(|address| !app.limits.trusts(*address));
+    write
 }
 
-/// `GET /event/{id}/hold/{hold}`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, event, hold) = named(&call)?;
-    let read = edge.backend.get_hold(call.fresh(Freshness::Linearizable), caller, event, hold).await?;
-    let offer = edge.offers.of_event(&*edge.backend, call.context(), event).await?;
-    let out = HoldOut::new(&read.value.hold, Some(&offer), Some(event)).paying(read.value.payment.as_ref());
-    Ok(json::read(&read, &out))
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+) -> JsonResult<HoldOut<'static>> {
+    let read = app.backend.get_hold(cx, caller, event, hold).await?;
+    let offer = app.offers.of_event(&*app.backend, cx, event).await?;
+    Ok(JsonResponse::read(&read, HoldOut::new(&read.value.hold, Some(&offer), Some(event)).paying(read.value.payment.as_ref())))
 }
 
-/// `POST /event/{id}/hold/{hold}/extend`
-pub async fn extend(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, event, hold) = named(&call)?;
-    let done = edge.backend.extend_hold(call.context(), caller, call.write()?, event, hold).await?;
-    let offer = edge.offers.of_event(&*edge.backend, call.context(), event).await.ok();
-    let hold = HoldOut::new(&done.value, offer.as_deref(), Some(event)).at(done.revision);
-    Ok(json::written(StatusCode::OK, &done, &hold))
+async fn release(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.release_hold(write, event, hold).await?))
 }
 
-/// `DELETE /event/{id}/hold/{hold}`
-pub async fn release(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, event, hold) = named(&call)?;
-    let done = edge.backend.release_hold(call.context(), caller, call.write()?, event, hold).await?;
-    Ok(json::done(&done))
-}
-
-/// `POST /event/{id}/hold/{hold}/pay`
-pub async fn pay(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, event, hold) = named(&call)?;
-    let method = json::parse::<PayBody>(&call.body)?.payment_method.unwrap_or_default();
-    let mut check = Check::default();
-    check.optional_line("/payment_method", &method, PAYMENT_METHOD_BYTES_MAX);
-    check.done()?;
-    let offer = edge.offers.known(event);
-    let done = edge.backend.pay(call.context(), caller, call.write()?, event, hold, method).await;
-    let done = done.map_err(|failure| from_failure(failure, offer.as_deref()))?;
-    match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
-        (_, Some(order)) => Ok(json::written(StatusCode::OK, &done, &order)),
-        (Payment::Pending(view), None) => {
-            let out = HoldOut::new(&view.hold, offer.as_deref(), Some(event)).paying(view.payment.as_ref()).at(done.revision);
-            let mut response = json::written(StatusCode::ACCEPTED, &done, &out);
-            headers::set_location(&mut response, &format!("/event/{event}/hold/{}", view.hold.hold));
-            Ok(response)
-        }
-        (Payment::Confirmed(_), None) => Err(HttpProblem::new(crate::error::Code::Internal, "A confirmed payment has no order.")),
-    }
+async fn extend(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> JsonResult<HoldOut<'static>> {
+    let done = app.backend.extend_hold(write, event, hold).await?;
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await.ok();
+    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, offer.as_deref(), Some(event)).at(done.revision)))
 }
 
 /// A promo code in its normal form. A malformed code is refused like an unknown one.
-fn promo(edge: &Edge, call: &Call, text: &str) -> Result<String, HttpProblem> {
-    edge.limits.promo(call.address)?;
+fn promo(app: &AppState, from: IpAddr, text: &str) -> HttpResult<String> {
+    app.limits.promo(from)?;
     promos::normal(text).ok_or_else(|| promo_refused(PromoReason::Unknown))
 }
 
-fn sale_round(text: &str) -> Result<SaleRound, HttpProblem> {
+fn sale_round(text: &str) -> HttpResult<SaleRound> {
     SaleRound::parse(text).ok_or_else(|| HttpProblem::field("/sale_round", "invalid", "must be the sale_round of the event, such as 0.1"))
-}
-
-fn named(call: &Call) -> Result<(crate::backend::Caller, EventId, HoldId), HttpProblem> {
-    Ok((call.user()?, call.id("id", "event")?, call.id("hold", "hold")?))
 }
 
 /// The kind of a choice, which is checked before the event is loaded.
@@ -123,7 +154,7 @@ enum Shape<'a> {
     Best(&'a BestBody),
 }
 
-fn shape(body: &HoldBody, most: usize) -> Result<Shape<'_>, HttpProblem> {
+fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
     let most = most as u64;
     let mut check = Check::default();
     let seats = body.seats.as_ref().map_or(0, Vec::len) as u64;
@@ -156,7 +187,7 @@ fn shape(body: &HoldBody, most: usize) -> Result<Shape<'_>, HttpProblem> {
     Ok(shape)
 }
 
-fn choice(body: &HoldBody, shape: Shape<'_>, offer: &Offer) -> Result<(Choice, Option<u64>), HttpProblem> {
+fn choice(body: &HoldBody, shape: Shape<'_>, offer: &Offer) -> HttpResult<(Choice, Option<u64>)> {
     let mut check = Check::default();
     let layout = &*offer.layout;
     let choice = match shape {
@@ -182,7 +213,7 @@ fn choice(body: &HoldBody, shape: Shape<'_>, offer: &Offer) -> Result<(Choice, O
 }
 
 /// Resolves seats that are given by index or label. A duplicate is an error.
-pub(super) fn resolve_seats(check: &mut Check, layout: &Layout, seats: &[SeatRef]) -> Vec<SeatIndex> {
+pub fn resolve_seats(check: &mut Check, layout: &Layout, seats: &[SeatRef]) -> Vec<SeatIndex> {
     let mut seen = HashSet::with_capacity(seats.len());
     let mut found = Vec::with_capacity(seats.len());
     for (at, seat) in seats.iter().enumerate() {
@@ -211,7 +242,7 @@ fn resolve_section(check: &mut Check, layout: &Layout, section: &AreaRef) -> Opt
 }
 
 /// Resolves areas that are given by index or name. A duplicate is an error.
-pub(super) fn resolve_areas(check: &mut Check, layout: &Layout, areas: &[PlacesBody]) -> Vec<(AreaIndex, u32)> {
+pub fn resolve_areas(check: &mut Check, layout: &Layout, areas: &[PlacesBody]) -> Vec<(AreaIndex, u32)> {
     let mut found: Vec<(AreaIndex, u32)> = Vec::new();
     for (at, places) in areas.iter().enumerate() {
         let index = match &places.area {
@@ -227,4 +258,157 @@ pub(super) fn resolve_areas(check: &mut Check, layout: &Layout, areas: &[PlacesB
         }
     }
     found
+}
+
+/// Body of `POST /event/{id}/hold`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct HoldBody {
+    /// Numbered seats.
+    seats: Option<Vec<SeatRef>>,
+    /// Places in areas.
+    areas: Option<Vec<PlacesBody>>,
+    /// Request the best available seats instead of specific ones.
+    best: Option<BestBody>,
+    /// The total that the buyer saw. The request is refused if the total is higher now.
+    expect_total: Option<TotalBody>,
+    /// A promo code.
+    promo: Option<String>,
+    /// The `sale_round` that the buyer saw with the event or its seats. Holds that name it are refused faster when nothing is left.
+    #[schemars(with = "Option<Text<SaleRound>>")]
+    sale_round: Option<String>,
+}
+
+/// A request for the best available seats.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct BestBody {
+    /// Number of seats.
+    #[schemars(range(min = 1))]
+    quantity: u32,
+    /// Only seats in this section.
+    section: Option<AreaRef>,
+    /// Highest price of a seat, in minor units.
+    max_price: Option<u64>,
+    /// Whether the party may be split.
+    #[serde(default)]
+    split: bool,
+    /// Whether the seats must be accessible.
+    #[serde(default)]
+    accessible: bool,
+}
+
+/// A hold.
+#[derive(Serialize, JsonSchema)]
+pub struct HoldOut<'a> {
+    #[schemars(extend("const" = "hold"))]
+    object: &'static str,
+    id: Text<HoldId>,
+    user: Text<UserId>,
+    state: Named<HoldState>,
+    seats: Vec<SeatOut<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    areas: Vec<AreaOut<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    promo: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    discount: Option<MoneyOut>,
+    total: MoneyOut,
+    expires_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    order: Option<Text<OrderId>>,
+    #[serde(flatten)]
+    payment: Option<Progress>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event: Option<Text<EventId>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+impl<'a> HoldOut<'a> {
+    /// A hold with the names of its seats.
+    pub fn new(hold: &HoldInfo, offer: Option<&'a Offer>, event: Option<EventId>) -> Self {
+        let layout = offer.map(|offer| &*offer.layout);
+        let areas = hold.areas.iter().map(|&(area, quantity)| AreaOut {
+            index: area.0,
+            area: layout.and_then(|layout| layout.plan().areas.get(usize::from(area.0))).map(|area| area.name.as_str()),
+            quantity: Some(quantity),
+        });
+        Self {
+            object: "hold",
+            id: Text(hold.hold),
+            user: Text(hold.user),
+            state: Named(hold.state),
+            seats: hold.seats.iter().map(|&seat| SeatOut::named(seat, layout.and_then(|layout| layout.place(seat)))).collect(),
+            areas: areas.collect(),
+            promo: hold.promo.clone(),
+            discount: hold.promo.as_ref().map(|_| money(hold.discount, hold.currency)),
+            total: money(hold.total, hold.currency),
+            expires_at: Rfc3339(hold.expires_at),
+            order: hold.order.map(Text),
+            payment: None,
+            event: event.map(Text),
+            revision: None,
+        }
+    }
+
+    /// Adds the state of its payment.
+    pub fn paying(mut self, payment: Option<&Progress>) -> Self {
+        self.payment = payment.cloned();
+        self
+    }
+
+    /// Adds the revision that wrote the hold.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::error::Code;
+    use crate::json::parse;
+
+    fn refused(body: &str) -> (Code, String) {
+        let problem = parse::<HoldBody>(body.as_bytes()).unwrap_err();
+        let pointer = problem.more.members.iter().find(|(name, _)| *name == "errors").map(|(_, errors)| errors[0]["pointer"].clone());
+        (problem.code, pointer.and_then(|pointer| pointer.as_str().map(String::from)).unwrap_or_default())
+    }
+
+    #[test]
+    fn bodies_are_parsed() {
+        let body: HoldBody = parse(br#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"}}"#).unwrap();
+        assert_eq!(body.seats.unwrap(), [SeatRef::Index(SeatIndex(3)), SeatRef::Label("A-1-2".into())]);
+        assert_eq!(body.expect_total, Some(TotalBody { amount: 5, currency: Some("EUR".into()) }));
+        assert!(parse::<HoldBody>(b"").unwrap().seats.is_none());
+    }
+
+    #[test]
+    fn errors_point_to_the_field() {
+        let deep = "[".repeat(100_000);
+        for (body, code, pointer) in [
+            ("{", Code::MalformedRequest, ""),
+            ("{\"seats\":[1]} x", Code::MalformedRequest, ""),
+            (deep.as_str(), Code::MalformedRequest, ""),
+            ("{\"seats\":[1e400]}", Code::MalformedRequest, ""),
+            ("{\"seats\":[NaN]}", Code::MalformedRequest, ""),
+            ("[]", Code::ValidationFailed, ""),
+            ("{\"seats\":[0,-1]}", Code::ValidationFailed, "/seats/1"),
+            ("{\"seats\":[4294967296]}", Code::ValidationFailed, "/seats/0"),
+            ("{\"seats\":[1.5]}", Code::ValidationFailed, "/seats/0"),
+            ("{\"seats\":[null]}", Code::ValidationFailed, "/seats/0"),
+            ("{\"seats\":7}", Code::ValidationFailed, "/seats"),
+            ("{\"best\":{\"quantity\":2147483648000}}", Code::ValidationFailed, "/best/quantity"),
+            ("{\"best\":{\"quantity\":-1}}", Code::ValidationFailed, "/best/quantity"),
+            ("{\"best\":{}}", Code::ValidationFailed, "/best/quantity"),
+            ("{\"price\":0}", Code::ValidationFailed, "/price"),
+            ("{\"seats\":[],\"seats\":[]}", Code::ValidationFailed, "/seats"),
+            ("{\"expect_total\":-5}", Code::ValidationFailed, "/expect_total"),
+        ] {
+            let shown: String = body.chars().take(60).collect();
+            assert_eq!(refused(body), (code, pointer.to_owned()), "{shown}");
+        }
+    }
 }

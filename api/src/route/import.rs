@@ -1,34 +1,51 @@
 //! Import of many events in one request.
 
-use std::sync::Arc;
-
-use axum::http::StatusCode;
+use axum::extract::State;
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::{DESCRIPTION_BYTES_MAX, LABEL_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS_MAX, PRICE_MAX};
 use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::Outcome;
-use super::event::PER_USER;
-use crate::backend::{ImportItem, ImportOutcome, ImportPlace, Problem};
-use crate::bounds::PER_USER_MAX;
-use crate::call::Call;
+use super::event_edit::{PER_USER, PER_USER_MAX};
+use crate::backend::{Caller, Context, ImportItem, ImportOutcome, ImportPlace, ImportTally, Problem};
 use crate::check::Check;
-use crate::edge::Edge;
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::HttpProblem;
-use crate::json::{self, ImportBody, ImportEventBody, ImportOut, ImportVenueBody};
+use crate::extract::Json;
+use crate::json::Text;
+use crate::response::{JsonResponse, JsonResult};
+use crate::state::App;
 
 /// Most events in one request.
-pub const EVENTS_MAX: usize = 500;
+const EVENTS_MAX: usize = 500;
 /// Largest body, in bytes.
-pub const IMPORT_BYTES_MAX: usize = 2 * 1024 * 1024;
+const IMPORT_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Longest key, in bytes.
 const KEY_BYTES_MAX: usize = 300;
 /// Largest capacity of a venue without numbered seats.
 const CAPACITY_MAX: u64 = 1_000_000;
 
-/// `POST /event/import`
-pub async fn import(edge: Arc<Edge>, call: Call) -> Outcome {
-    let caller = call.user()?;
-    let body: ImportBody = json::parse(&call.body)?;
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/event/import", COORDINATOR, EVENTS, import)
+        .body_max(IMPORT_BYTES_MAX)
+        .summary("importEvents", "Import events")
+        .description(
+            "Creates events that do not exist yet, with their venues and performers. `key` is the id of an event at its source and \
+             identifies it permanently. Existing events are not changed. Each event has its own result.",
+        )
+        .request(json!({"events": [{
+            "key": "season-2031:14934", "name": "An Evening of Quartets", "starts_at": "2031-05-01T19:30:00+02:00",
+            "venue": {"name": "Old Hall", "city": "Berlin", "country": "DE", "time_zone": "Europe/Berlin", "capacity": 450},
+            "performers": [{"name": "The Quartet", "genre": "string quartet"}], "currency": "EUR", "price": 4500,
+        }]}))
+        .response(200, "The result for each event.")
+        .written();
+}
+
+async fn import(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<ImportBody>) -> JsonResult<ImportOut<'static>> {
     if body.events.is_empty() || body.events.len() > EVENTS_MAX {
         return Err(HttpProblem::field("/events", "out_of_range", format!("must contain 1 to {EVENTS_MAX} events")));
     }
@@ -36,18 +53,18 @@ pub async fn import(edge: Arc<Edge>, call: Call) -> Outcome {
     let (mut items, mut wrong) = (Vec::new(), Vec::new());
     for (number, event) in body.events.into_iter().enumerate() {
         let repeated = keys[..number].contains(&keys[number]);
-        match item(event, repeated, edge.now()) {
+        match item(event, repeated, app.now()) {
             Ok(item) => items.push(item),
             Err(problems) => wrong.push((number, problems)),
         }
     }
-    let mut done = edge.backend.import_events(call.context(), caller, items).await?;
+    let mut done = app.backend.import_events(cx, caller, items).await?;
     // Ascending positions, so that each insertion restores the order of the request.
     for (number, problems) in wrong {
         done.value.outcomes.insert(number, ImportOutcome::Refused(problems));
     }
     let report = &done.value;
-    Ok(json::written(StatusCode::OK, &done, &ImportOut::new(&keys, &report.outcomes, report.venues, report.performers)))
+    Ok(JsonResponse::written(&done, ImportOut::new(&keys, &report.outcomes, report.venues, report.performers)))
 }
 
 /// Checks one event of the request. The pointers in problems are relative to the event.
@@ -105,4 +122,124 @@ fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
         time_zone: venue.time_zone.clone(),
         capacity: venue.capacity,
     }
+}
+
+/// Events to import. Existing events are not changed.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportBody {
+    /// At most 500.
+    #[schemars(length(min = 1, max = 500))]
+    events: Vec<ImportEventBody>,
+}
+
+/// An event with its key at the source.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportEventBody {
+    /// Id of the event at its source, at most 300 bytes. Together with the caller, it identifies the event permanently.
+    key: String,
+    /// The name that buyers see.
+    name: String,
+    /// The description that buyers see.
+    description: Option<String>,
+    /// Such as "concert".
+    category: Option<String>,
+    /// The venue is found by name and city, or created.
+    venue: ImportVenueBody,
+    /// Performers are found by name, or created; at most 32.
+    performers: Option<Vec<ImportPerformerBody>>,
+    /// RFC 3339 with an offset from UTC.
+    starts_at: String,
+    /// ISO 4217 code.
+    currency: String,
+    /// Price of every place, in minor units.
+    price: u64,
+    /// Most tickets per user; 0 = no limit.
+    per_user_limit: Option<u32>,
+}
+
+/// A venue without numbered seats.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportVenueBody {
+    /// The name that buyers see.
+    name: String,
+    /// City.
+    city: String,
+    /// ISO 3166 alpha-2 code.
+    country: Option<String>,
+    /// IANA name.
+    time_zone: String,
+    /// Number of places.
+    capacity: u32,
+}
+
+/// A performer.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportPerformerBody {
+    /// The name that buyers see.
+    name: String,
+    /// Such as "orchestra".
+    genre: Option<String>,
+}
+
+/// The result of an import.
+#[derive(Serialize, JsonSchema)]
+struct ImportOut<'a> {
+    #[schemars(extend("const" = "import"))]
+    object: &'static str,
+    created: usize,
+    existing: usize,
+    refused: usize,
+    venues: ImportTally,
+    performers: ImportTally,
+    data: Vec<ImportEventOut<'a>>,
+}
+
+/// The result for one event.
+#[derive(Serialize, JsonSchema)]
+struct ImportEventOut<'a> {
+    key: &'a str,
+    #[schemars(extend("enum" = ["created", "existing", "refused"]))]
+    status: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<Text<EventId>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    errors: Vec<ImportProblemOut<'a>>,
+}
+
+/// A problem with an event.
+#[derive(Serialize, JsonSchema)]
+struct ImportProblemOut<'a> {
+    pointer: &'a str,
+    code: &'a str,
+    detail: &'a str,
+}
+
+impl<'a> ImportOut<'a> {
+    /// The results for these keys.
+    fn new(keys: &'a [String], outcomes: &'a [ImportOutcome], venues: ImportTally, performers: ImportTally) -> Self {
+        let count = |test: fn(&ImportOutcome) -> bool| outcomes.iter().filter(|outcome| test(outcome)).count();
+        Self {
+            object: "import",
+            created: count(|outcome| matches!(outcome, ImportOutcome::Created(_))),
+            existing: count(|outcome| matches!(outcome, ImportOutcome::Existing(_))),
+            refused: count(|outcome| matches!(outcome, ImportOutcome::Refused(_))),
+            venues,
+            performers,
+            data: keys.iter().zip(outcomes).map(|(key, outcome)| event(key, outcome)).collect(),
+        }
+    }
+}
+
+fn event<'a>(key: &'a str, outcome: &'a ImportOutcome) -> ImportEventOut<'a> {
+    let problem = |problem: &'a Problem| ImportProblemOut { pointer: &problem.pointer, code: problem.code, detail: &problem.detail };
+    let (status, id, errors) = match outcome {
+        ImportOutcome::Created(id) => ("created", Some(Text(*id)), Vec::new()),
+        ImportOutcome::Existing(id) => ("existing", Some(Text(*id)), Vec::new()),
+        ImportOutcome::Refused(problems) => ("refused", None, problems.iter().map(problem).collect()),
+    };
+    ImportEventOut { key, status, id, errors }
 }

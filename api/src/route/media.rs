@@ -1,76 +1,150 @@
 //! Images: upload and download, and the posters of events without an image.
 
-use std::sync::Arc;
-
 use axum::body::Body;
-use axum::http::{HeaderValue, Response, StatusCode, header};
+use axum::extract::State;
+use axum::http::{HeaderMap, HeaderValue, header};
+use axum::response::Response;
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::{EventId, MediaHash};
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::{Outcome, cacheable, tagged};
-use crate::backend::{Freshness, WIDTHS};
-use crate::call::{self, Call};
-use crate::edge::Edge;
+use crate::backend::{Caller, Context, WIDTHS};
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
 use crate::error::HttpProblem;
-use crate::json::{self, MediaOut};
-use crate::{headers, poster};
+use crate::extract::{Path, Query, RawBody, number};
+use crate::headers;
+use crate::json::Text;
+use crate::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
+use crate::state::App;
 
-/// Policy for an image that is opened as a page: it can load and run nothing.
-const SEALED: HeaderValue = HeaderValue::from_static("default-src 'none'; sandbox");
-
-/// `POST /media`
-pub async fn upload(edge: Arc<Edge>, call: Call) -> Outcome {
-    let caller = call.user()?;
-    let stored = edge.backend.put_media(call.context(), caller, call.body.clone()).await?;
-    let out = MediaOut::new(&stored, &edge.config.media_base);
-    let mut response = json::answer_bytes(StatusCode::CREATED, serde_json::to_vec(&out).unwrap_or_default().into());
-    headers::set_location(&mut response, &format!("/media/{}", stored.hash));
-    Ok(response)
+pub fn routes(routes: &mut Routes) {
+    let file: SchemaOf = |_| json!({});
+    let drawing: SchemaOf = |_| json!({"type": "string", "contentMediaType": "image/svg+xml"});
+    routes
+        .post("/media", COORDINATOR, EVENTS, upload)
+        .no_idempotency_key()
+        .body_max(crate::backend::UPLOAD_BYTES_MAX)
+        .body_kind(BodyKind::Image)
+        .summary("uploadMedia", "Upload an image")
+        .description(
+            "The body is a JPEG, PNG or WebP file with at most 40 million pixels. The image is rotated upright, scaled down to at most \
+             2,560 pixels in width and height, and stored as JPEG or PNG without metadata. The response is sent when the image is durable \
+             on a majority of nodes. Uploading the same image again returns the same result. To show the image, add its id to the \
+             `images` of an event.",
+        )
+        .response(201, "The stored image.")
+        .location();
+    routes
+        .get("/media/{hash}", PUBLIC, NO_SCOPE, show)
+        .summary("getMedia", "Retrieve an image")
+        .description("An image never changes, so clients can cache it permanently.")
+        .response(200, "The image.")
+        .media("image/jpeg", file)
+        .media("image/png", file)
+        .etag()
+        .local();
+    routes
+        .get("/event/{id}/poster.svg", OPTIONAL, EVENTS, poster)
+        .summary("getPoster", "Retrieve the poster of an event")
+        .description("A drawing for events without an image, generated from name, category, date and venue.")
+        .response(200, "The poster.")
+        .media("image/svg+xml", drawing)
+        .read()
+        .etag();
 }
 
-/// `GET /media/{hash}`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let hash: MediaHash = call.id("hash", "image")?;
-    let width = match call.asked("width").map(call::number) {
+async fn upload(State(app): State<App>, cx: Context, caller: Caller, RawBody(body): RawBody) -> JsonResult<MediaOut> {
+    let stored = app.backend.put_media(cx, caller, body).await?;
+    Ok(JsonResponse::new(MediaOut::new(&stored, &app.config.media_base)).created(format!("/media/{}", stored.hash)))
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct WidthQuery {
+    /// Maximum width in pixels. Wider images are scaled down.
+    #[schemars(schema_with = "widths")]
+    width: Option<String>,
+}
+
+fn widths(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({"type": "integer", "enum": WIDTHS})
+}
+
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    Path(hash): Path<MediaHash>,
+    Query(query): Query<WidthQuery>,
+    request: HeaderMap,
+) -> HttpResult {
+    let width = match query.width.as_deref().map(number) {
         None => None,
         Some(Some(width)) if WIDTHS.contains(&width) => Some(width),
         Some(_) => return Err(HttpProblem::field("?width", "invalid", "must be 320, 640 or 1280")),
     };
-    let tag = width.map_or_else(|| format!("\"{hash}\""), |width| format!("\"{hash}-{width}\""));
-    // The content of a hash never changes, so a client that has it gets its answer without a read of the file.
-    let response = if call.has_tag(tag.as_bytes()) {
-        Response::new(Body::empty())
+    let version = width.map_or_else(|| hash.to_string(), |width| format!("{hash}-{width}"));
+    // The content of a hash never changes, so a client that has it gets its 304 without a read of the file.
+    let mut response = if headers::lists_tag(request.get(header::IF_NONE_MATCH), format!("\"{version}\"").as_bytes()) {
+        Response::default()
     } else {
-        let file = edge.backend.media(call.context(), hash, width).await?;
-        sealed(file.bytes.into(), file.media_type)
+        let file = app.backend.media(cx, hash, width).await?;
+        embeddable(file.media_type, file.bytes)
     };
-    let mut response = tagged(&call, response, &tag);
-    let kept = HeaderValue::from_static("public, max-age=31536000, immutable");
-    response.headers_mut().insert(header::CACHE_CONTROL, kept);
+    headers::set_etag(response.headers_mut(), version);
+    response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
     Ok(response)
 }
 
-/// `GET /event/{id}/poster.svg`
-pub async fn poster(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let found = edge.backend.event(call.fresh(Freshness::Local), call.caller, event).await?;
-    let view = &found.value;
-    let drawing = poster::draw(&view.event, &view.venue);
-    let tag = format!("\"{}\"", &blake3::hash(drawing.as_bytes()).to_hex()[..16]);
-    let mut response = sealed(drawing.into(), "image/svg+xml");
+async fn poster(State(app): State<App>, cx: Context, caller: Option<Caller>, Path(event): Path<EventId>) -> HttpResult {
+    let found = app.backend.event(cx, caller, event).await?;
+    let drawing = crate::poster::draw(&found.value.event, &found.value.venue);
+    let version = headers::content_version(drawing.as_bytes());
+    let mut response = embeddable("image/svg+xml", drawing);
+    headers::set_etag(response.headers_mut(), version);
     headers::set_read(response.headers_mut(), found.revision, found.age_ms);
-    if view.event.status != EventStatus::Draft {
-        cacheable(&mut response);
+    if found.value.event.status != EventStatus::Draft {
+        response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_BRIEFLY);
     }
-    Ok(tagged(&call, response, &tag))
+    Ok(response)
 }
 
 /// An image that other sites can embed, and that can load and run nothing when it is opened as a page.
-fn sealed(body: Body, kind: &'static str) -> Response<Body> {
-    let mut response = Response::new(body);
-    let headers = response.headers_mut();
-    headers.insert(header::CONTENT_TYPE, HeaderValue::from_static(kind));
-    headers.insert(header::CONTENT_SECURITY_POLICY, SEALED);
-    headers.insert("cross-origin-resource-policy", HeaderValue::from_static("cross-origin"));
+fn embeddable(media_type: &'static str, body: impl Into<Body>) -> Response {
+    let mut response = with_media_type(media_type, body);
+    response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
+    response.headers_mut().insert("cross-origin-resource-policy", HeaderValue::from_static("cross-origin"));
     response
+}
+
+/// An uploaded image.
+#[derive(Serialize, JsonSchema)]
+struct MediaOut {
+    #[schemars(extend("const" = "media"))]
+    object: &'static str,
+    id: Text<MediaHash>,
+    url: String,
+    #[schemars(extend("enum" = ["image/jpeg", "image/png"]))]
+    media_type: &'static str,
+    /// Width in pixels.
+    width: u32,
+    /// Height in pixels.
+    height: u32,
+    /// Size of the stored file in bytes.
+    bytes: usize,
+}
+
+impl MediaOut {
+    fn new(media: &crate::backend::StoredMedia, base: &str) -> Self {
+        Self {
+            object: "media",
+            id: Text(media.hash),
+            url: format!("{base}/media/{}", media.hash),
+            media_type: media.media_type,
+            width: media.width,
+            height: media.height,
+            bytes: media.bytes,
+        }
+    }
 }

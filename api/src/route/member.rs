@@ -1,29 +1,127 @@
 //! The members of the cluster: list, invite, join, drain and remove them, and move leadership between them.
 
-use std::sync::Arc;
-
+use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::time::Millis;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use super::Outcome;
-use crate::backend::Freshness;
-use crate::call::{self, Call};
+use super::inspection::Group;
+use crate::backend::{Caller, Context, Invited, Joined, MemberView, WriteContext};
 use crate::check::Check;
-use crate::edge::Edge;
-use crate::error::HttpProblem;
-use crate::json::{self, ADDRESS_BYTES_MAX, InviteBody, JoinBody, LeaderBody, LeaderOut, TTL_DEFAULT_S, TTL_MAX_S, TimeResetOut};
-use crate::route::user::request_of;
+use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
+use crate::error::Code::{LinkOver, NotFound, WrongState};
+use crate::extract::{AnonymousWrite, Json, Path, PathParam, number};
+use crate::json::{self, ListOut};
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::state::App;
 
-/// `GET /cluster/member`
-pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
-    let found = edge.backend.members(call.fresh(Freshness::Local)).await?;
-    Ok(json::read(&found, &json::list(found.value.iter().collect(), None)))
+/// Default lifetime of an invitation, in seconds.
+const TTL_DEFAULT_S: u64 = 24 * 3600;
+/// Longest lifetime of an invitation, in seconds.
+const TTL_MAX_S: u64 = 7 * 24 * 3600;
+/// Longest address, in bytes.
+pub const ADDRESS_BYTES_MAX: usize = boxoffice_ledger::members::ADDRESS_BYTES_MAX;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/cluster/member", OPERATOR, OPERATE, list)
+        .summary("listMembers", "List the nodes of the cluster")
+        .description("Includes the state of each node as the answering node knows it.")
+        .response(200, "All nodes, including removed ones.")
+        .read();
+    routes
+        .post("/cluster/member", ADMIN, NO_SCOPE, invite)
+        .summary("inviteMember", "Invite a node")
+        .description(
+            "Assigns a node number, which is never reused, and creates a token that works once. The new node joins with `boxoffice \
+             cluster join`.",
+        )
+        .request(json!({"peer": "box4.example.net:7580", "http": "http://box4.example.net:7480", "ttl_s": 3600}))
+        .response(201, "The node number and the token. The token is returned only in this response.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .post("/cluster/join", PUBLIC, NO_SCOPE, join)
+        .login_limits()
+        .summary("joinCluster", "Join the cluster as a node")
+        .description("Used by `boxoffice cluster join`. Requires the token of an invitation.")
+        .request(json!({"node": 4, "level": 1, "token": "from-the-invitation"}))
+        .response(200, "The configuration for the new node.")
+        .written()
+        .problems(&[LinkOver, WrongState]);
+    routes
+        .post("/cluster/member/{id}/drain", OPERATOR, OPERATE, drain)
+        .summary("drainMember", "Drain a node")
+        .description(
+            "Moves leadership and votes to other nodes, before maintenance or removal. The node keeps its replicas and continues to \
+             serve reads.",
+        )
+        .response(200, "The node.")
+        .written()
+        .problems(&[NotFound, WrongState]);
+    routes
+        .post("/cluster/member/{id}/undrain", OPERATOR, OPERATE, undrain)
+        .summary("undrainMember", "Return a drained node to service")
+        .response(200, "The node.")
+        .written()
+        .problems(&[NotFound, WrongState]);
+    routes
+        .delete("/cluster/member/{id}", ADMIN, NO_SCOPE, remove)
+        .summary("removeMember", "Remove a node")
+        .description("Cannot be undone. Also removes a node that is unreachable. Refused if a group would lose its quorum.")
+        .response(204, "The node is removed.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[NotFound, WrongState]);
+    leader_routes(routes);
 }
 
-/// `POST /cluster/member`
-pub async fn invite(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: InviteBody = json::parse(&call.body)?;
+fn leader_routes(routes: &mut Routes) {
+    routes
+        .post("/cluster/group/{group}/leader", OPERATOR, OPERATE, move_leader)
+        .no_idempotency_key()
+        .summary("moveLeader", "Move the leadership of a group")
+        .description("The node stays leader for ten minutes. After that, leaders are distributed evenly again.")
+        .request(json!({"node": 2}))
+        .response(200, "The new leader.")
+        .problems(&[NotFound, WrongState]);
+    routes
+        .post("/cluster/rebalance", OPERATOR, OPERATE, rebalance)
+        .no_idempotency_key()
+        .summary("rebalance", "Rebalance leaders")
+        .response(200, "The groups whose leader moved.")
+        .problems(&[WrongState]);
+    routes
+        .post("/cluster/reset-time", OPERATOR, OPERATE, reset_time)
+        .no_idempotency_key()
+        .summary("resetTime", "Reset the time of groups that are ahead")
+        .description("Use this after clocks were ahead and have been corrected. Groups with the correct time do not change.")
+        .response(200, "The groups that were ahead.");
+}
+
+/// The number of a node in a path.
+struct NodeNumber(u64);
+
+impl PathParam for NodeNumber {
+    const OBJECT: &str = "member";
+
+    fn parse(text: &str) -> Option<Self> {
+        number(text).map(Self)
+    }
+
+    fn describe() -> (String, Value) {
+        ("Number of the node.".into(), json!({"type": "integer", "minimum": 1, "maximum": u64::MAX}))
+    }
+}
+
+async fn list(State(app): State<App>, cx: Context) -> JsonResult<ListOut<MemberView>> {
+    let found = app.backend.members(cx).await?;
+    Ok(JsonResponse::list(&found, MemberView::clone))
+}
+
+async fn invite(State(app): State<App>, write: WriteContext, Json(body): Json<InviteBody>) -> JsonResult<Invited> {
     let mut check = Check::default();
     let peer = check.line("/peer", &body.peer, ADDRESS_BYTES_MAX);
     let has_port = |address: &str| address.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok());
@@ -39,9 +137,8 @@ pub async fn invite(edge: Arc<Edge>, call: Call) -> Outcome {
         check.wrong("/ttl_s", "out_of_range", format!("must be from 1 to {TTL_MAX_S}"));
     }
     check.done()?;
-    let ttl = Millis(ttl_s * 1000);
-    let done = edge.backend.invite_member(call.context(), call.user()?, call.write()?, peer, http, ttl).await?;
-    Ok(json::written(StatusCode::CREATED, &done, &done.value))
+    let done = app.backend.invite_member(write, peer, http, Millis::from_secs(ttl_s)).await?;
+    Ok(JsonResponse::from(done).status(StatusCode::CREATED))
 }
 
 /// Whether an address is printable ASCII without spaces, which every part of the cluster can parse.
@@ -49,57 +146,102 @@ fn is_plain(address: &str) -> bool {
     address.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
-/// `POST /cluster/join`: authorized by the token of an invitation.
-pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: JoinBody = json::parse(&call.body)?;
-    let request = request_of(&edge, &call, body.token.as_bytes())?;
-    let done = edge.backend.join_cluster(call.context(), request, body.node, Level(body.level), &body.token).await?;
-    Ok(json::written(StatusCode::OK, &done, &done.value))
+async fn join(State(app): State<App>, write: AnonymousWrite, Json(body): Json<JoinBody>) -> JsonResult<Joined> {
+    Ok(JsonResponse::from(app.backend.join_cluster(write.cx, write.request(&body.token), body.node, Level(body.level), &body.token).await?))
 }
 
-/// `POST /cluster/member/{id}/drain`
-pub async fn drain(edge: Arc<Edge>, call: Call) -> Outcome {
-    change(edge, call, true).await
+async fn drain(State(app): State<App>, write: WriteContext, Path(node): Path<NodeNumber>) -> JsonResult<MemberView> {
+    Ok(JsonResponse::from(app.backend.drain_member(write, node.0, true).await?))
 }
 
-/// `POST /cluster/member/{id}/undrain`
-pub async fn undrain(edge: Arc<Edge>, call: Call) -> Outcome {
-    change(edge, call, false).await
+async fn undrain(State(app): State<App>, write: WriteContext, Path(node): Path<NodeNumber>) -> JsonResult<MemberView> {
+    Ok(JsonResponse::from(app.backend.drain_member(write, node.0, false).await?))
 }
 
-async fn change(edge: Arc<Edge>, call: Call, drain: bool) -> Outcome {
-    let done = edge.backend.drain_member(call.context(), call.user()?, call.write()?, node(&call)?, drain).await?;
-    Ok(json::written(StatusCode::OK, &done, &done.value))
+async fn remove(State(app): State<App>, write: WriteContext, Path(node): Path<NodeNumber>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.remove_member(write, node.0).await?))
 }
 
-/// `DELETE /cluster/member/{id}`
-pub async fn remove(edge: Arc<Edge>, call: Call) -> Outcome {
-    let done = edge.backend.remove_member(call.context(), call.user()?, call.write()?, node(&call)?).await?;
-    Ok(json::done(&done))
+async fn move_leader(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(Group(group)): Path<Group>,
+    Json(body): Json<LeaderBody>,
+) -> JsonResult<LeaderOut> {
+    app.backend.move_leader(cx, caller, group, body.node).await?;
+    Ok(JsonResponse::new(LeaderOut::new(group, body.node)))
 }
 
-/// `POST /cluster/group/{group}/leader`
-pub async fn lead(edge: Arc<Edge>, call: Call) -> Outcome {
-    let group: u32 = call::number(call.param("group")).ok_or_else(|| HttpProblem::not_found("group"))?;
-    let body: LeaderBody = json::parse(&call.body)?;
-    edge.backend.move_leader(call.context(), call.user()?, group, body.node).await?;
-    Ok(json::answer(StatusCode::OK, &LeaderOut::new(group, body.node)))
+async fn rebalance(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<LeaderOut>> {
+    let moved = app.backend.rebalance(cx, caller).await?;
+    Ok(JsonResponse::new(json::list(moved.into_iter().map(|(group, node)| LeaderOut::new(group, node)).collect(), None)))
 }
 
-/// `POST /cluster/rebalance`
-pub async fn rebalance(edge: Arc<Edge>, call: Call) -> Outcome {
-    let moved = edge.backend.rebalance(call.context(), call.user()?).await?;
-    let moved = moved.into_iter().map(|(group, node)| LeaderOut::new(group, node)).collect();
-    Ok(json::answer(StatusCode::OK, &json::list(moved, None)))
+async fn reset_time(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<TimeResetOut>> {
+    let reset = app.backend.reset_time(cx, caller).await?;
+    Ok(JsonResponse::new(json::list(reset.into_iter().map(|(group, ahead_ms)| TimeResetOut::new(group, ahead_ms)).collect(), None)))
 }
 
-/// `POST /cluster/reset-time`
-pub async fn reset_time(edge: Arc<Edge>, call: Call) -> Outcome {
-    let reset = edge.backend.reset_time(call.context(), call.user()?).await?;
-    let reset = reset.into_iter().map(|(group, ahead_ms)| TimeResetOut::new(group, ahead_ms)).collect();
-    Ok(json::answer(StatusCode::OK, &json::list(reset, None)))
+/// Body of `POST /cluster/member`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct InviteBody {
+    #[schemars(length(min = 3, max = ADDRESS_BYTES_MAX))]
+    peer: String,
+    #[schemars(url, length(min = 8, max = ADDRESS_BYTES_MAX))]
+    http: String,
+    #[schemars(range(min = 1, max = TTL_MAX_S))]
+    ttl_s: Option<u64>,
 }
 
-fn node(call: &Call) -> Result<u64, HttpProblem> {
-    call::number(call.param("id")).ok_or_else(|| HttpProblem::not_found("member"))
+/// Body of `POST /cluster/join`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct JoinBody {
+    #[schemars(range(min = 1))]
+    node: u64,
+    token: String,
+    /// The newest feature level that the node's version supports.
+    #[schemars(range(min = 1))]
+    level: u32,
+}
+
+/// Body of `POST /cluster/group/{group}/leader`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct LeaderBody {
+    #[schemars(range(min = 1))]
+    node: u64,
+}
+
+/// The new leader of a group.
+#[derive(Serialize, JsonSchema)]
+struct LeaderOut {
+    #[schemars(extend("const" = "leader"))]
+    object: &'static str,
+    group: u32,
+    node: u64,
+}
+
+impl LeaderOut {
+    fn new(group: u32, node: u64) -> Self {
+        Self { object: "leader", group, node }
+    }
+}
+
+/// A group whose time was reset.
+#[derive(Serialize, JsonSchema)]
+struct TimeResetOut {
+    #[schemars(extend("const" = "time_reset"))]
+    object: &'static str,
+    group: u32,
+    /// How far the time was ahead of the cluster's, in milliseconds.
+    ahead_ms: u64,
+}
+
+impl TimeResetOut {
+    fn new(group: u32, ahead_ms: u64) -> Self {
+        Self { object: "time_reset", group, ahead_ms }
+    }
 }

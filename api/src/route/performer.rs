@@ -2,54 +2,88 @@
 
 use std::sync::Arc;
 
-use axum::http::StatusCode;
+use axum::extract::State;
+use boxoffice_ledger::command::Performer;
 use boxoffice_ledger::ids::PerformerId;
 use boxoffice_ledger::limits::{LABEL_BYTES_MAX, NAME_BYTES_MAX};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::{Outcome, cacheable, linked, tagged};
-use crate::backend::{Freshness, PerformerInput};
-use crate::call::Call;
+use crate::backend::{Context, PerformerInput, Revision, WriteContext, Written};
 use crate::check::Check;
-use crate::edge::Edge;
-use crate::headers;
-use crate::json::{self, PerformerBody, PerformerOut};
+use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
+use crate::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
+use crate::extract::{IfMatch, Json, Paging, Path};
+use crate::json::{LINE, ListOut, Text};
+use crate::response::{HttpResult, JsonResponse, JsonResult};
+use crate::state::App;
 
-/// `GET /performer`
-pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (limit, cursor) = call.page()?;
-    let found = edge.backend.performers(call.fresh(Freshness::Local), limit, cursor).await?;
-    let list = json::list(found.value.items.iter().map(|performer| PerformerOut::new(performer)).collect(), found.value.next.clone());
-    let mut response = json::read(&found, &list);
-    linked(&call, &mut response, list.next_cursor());
-    cacheable(&mut response);
-    Ok(response)
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/performer", PUBLIC, NO_SCOPE, list)
+        .summary("listPerformers", "List performers")
+        .response(200, "A page of performers.")
+        .read()
+        .paged();
+    routes
+        .get("/performer/{id}", PUBLIC, NO_SCOPE, show)
+        .summary("getPerformer", "Retrieve a performer")
+        .response(200, "The performer.")
+        .read()
+        .etag();
+    routes
+        .post("/performer", COORDINATOR, EVENTS, create)
+        .summary("createPerformer", "Create a performer")
+        .description("`name` is required.")
+        .request(json!({"name": "The Midnight Radio", "genre": "Rock"}))
+        .response(201, "The performer.")
+        .written()
+        .location()
+        .etag()
+        .problems(&[WrongState]);
+    routes
+        .patch("/performer/{id}", COORDINATOR, EVENTS, change)
+        .summary("changePerformer", "Update a performer")
+        .request(json!({"genre": "Folk"}))
+        .response(200, "The performer.")
+        .written()
+        .etag()
+        .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
 }
 
-/// `GET /performer/{id}`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let performer: PerformerId = call.id("id", "performer")?;
-    let found = edge.backend.performer(call.fresh(Freshness::Local), performer).await?;
-    let mut response = json::read(&found, &PerformerOut::new(&found.value));
-    cacheable(&mut response);
-    Ok(tagged(&call, response, &format!("\"{}\"", found.value.version)))
+async fn list(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<PerformerOut<'static>>> {
+    let found = app.backend.performers(cx, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, |performer| PerformerOut::new(performer)).cacheable())
 }
 
-/// `POST /performer`
-pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
-    put(edge, call, None).await
+async fn show(State(app): State<App>, cx: Context, Path(performer): Path<PerformerId>) -> JsonResult<PerformerOut<'static>> {
+    let found = app.backend.performer(cx, performer).await?;
+    Ok(JsonResponse::read(&found, PerformerOut::new(&found.value)).etag(found.value.version).cacheable())
 }
 
-/// `PATCH /performer/{id}`
-pub async fn change(edge: Arc<Edge>, call: Call) -> Outcome {
-    let target = (call.id("id", "performer")?, call.if_match()?);
-    put(edge, call, Some(target)).await
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<PerformerBody>) -> JsonResult<PerformerOut<'static>> {
+    let done = app.backend.put_performer(write, None, input(&body, true)?).await?;
+    Ok(written(&done).created(format!("/performer/{}", done.value.id)))
 }
 
-async fn put(edge: Arc<Edge>, call: Call, target: Option<(PerformerId, u64)>) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let body: PerformerBody = json::parse(&call.body)?;
+async fn change(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(performer): Path<PerformerId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<PerformerBody>,
+) -> JsonResult<PerformerOut<'static>> {
+    Ok(written(&app.backend.put_performer(write, Some((performer, version)), input(&body, false)?).await?))
+}
+
+fn written(done: &Written<Arc<Performer>>) -> JsonResponse<PerformerOut<'static>> {
+    JsonResponse::written(done, PerformerOut::new(&done.value).at(done.revision)).etag(done.value.version)
+}
+
+fn input(body: &PerformerBody, is_new: bool) -> HttpResult<PerformerInput> {
     let mut check = Check::default();
-    if target.is_none() && body.name.is_none() {
+    if is_new && body.name.is_none() {
         check.wrong("/name", "missing", "is required for a new performer");
     }
     let input = PerformerInput {
@@ -57,11 +91,47 @@ async fn put(edge: Arc<Edge>, call: Call, target: Option<(PerformerId, u64)>) ->
         genre: body.genre.as_deref().map(|text| check.optional_line("/genre", text, LABEL_BYTES_MAX)),
     };
     check.done()?;
-    let done = edge.backend.put_performer(call.context(), caller, request, target, input).await?;
-    let status = if target.is_none() { StatusCode::CREATED } else { StatusCode::OK };
-    let mut response = json::written(status, &done, &PerformerOut::new(&done.value).at(done.revision));
-    if target.is_none() {
-        headers::set_location(&mut response, &format!("/performer/{}", done.value.id));
+    Ok(input)
+}
+
+/// A performer.
+#[derive(Serialize, JsonSchema)]
+pub struct PerformerOut<'a> {
+    #[schemars(extend("const" = "performer"))]
+    object: &'static str,
+    id: Text<PerformerId>,
+    name: &'a str,
+    genre: &'a str,
+    version: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+impl<'a> PerformerOut<'a> {
+    pub fn new(performer: &'a Performer) -> Self {
+        Self {
+            object: "performer",
+            id: Text(performer.id),
+            name: &performer.name,
+            genre: &performer.genre,
+            version: performer.version,
+            revision: None,
+        }
     }
-    Ok(tagged(&call, response, &format!("\"{}\"", done.value.version)))
+
+    /// Adds the revision that wrote the performer.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+/// Body of `POST /performer` and `PATCH /performer/{id}`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PerformerBody {
+    #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
+    name: Option<String>,
+    #[schemars(length(max = LABEL_BYTES_MAX))]
+    genre: Option<String>,
 }

@@ -1,43 +1,120 @@
-//! Promo codes and allocations of an event, for its coordinator.
+//! Promo codes of an event, for its coordinator.
 
-use std::sync::Arc;
-
-use axum::http::StatusCode;
+use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::{BLOCK_SEATS_MAX, PRICE_MAX};
+use boxoffice_ledger::limits::PRICE_MAX;
 use boxoffice_ledger::promos::{ALLOCATION_BYTES_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normal};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use super::hold::{resolve_areas, resolve_seats};
-use super::{Outcome, linked};
-use crate::backend::{AllocationInput, Freshness};
-use crate::call::Call;
+use crate::backend::{Caller, PromoView, WriteContext};
 use crate::check::Check;
-use crate::edge::Edge;
-use crate::error::HttpProblem;
-use crate::headers;
-use crate::json::{self, AllocationBody, AllocationOut, PromoBody, PromoOut, PromoPatchBody, TotalBody};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::error::Code::WrongState;
+use crate::extract::{Json, Linearizable, Paging, Path, PathParam};
+use crate::json::{ListOut, MoneyOut, Rfc3339, TotalBody, money};
 use crate::layout::Offer;
+use crate::response::{HttpResult, JsonResponse, JsonResult};
+use crate::state::App;
 
-/// `POST /event/{id}/promo`
-pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let body: PromoBody = json::parse(&call.body)?;
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/event/{id}/promo", COORDINATOR, EVENTS, create)
+        .summary("createPromo", "Create a promo code")
+        .description(
+            "`percent_bps` or `amount` sets a discount. `allocation` gives access to an allocation. These terms cannot be changed later.",
+        )
+        .request(json!({"code": "SUMMER", "percent_bps": 1000, "uses_max": 500, "per_user_max": 1}))
+        .response(201, "The promo code.")
+        .written()
+        .location()
+        .problems(&[WrongState]);
+    routes
+        .get("/event/{id}/promo", COORDINATOR, EVENTS, list)
+        .summary("listPromos", "List the promo codes of an event")
+        .response(200, "A page of promo codes with their uses, oldest first.")
+        .read()
+        .paged();
+    routes
+        .get("/event/{id}/promo/{promo}", COORDINATOR, EVENTS, show)
+        .summary("getPromo", "Retrieve a promo code")
+        .response(200, "The promo code with its uses.")
+        .read();
+    routes
+        .patch("/event/{id}/promo/{promo}", COORDINATOR, EVENTS, change)
+        .summary("switchPromo", "Enable or disable a promo code")
+        .description("Existing holds keep the code.")
+        .request(json!({"active": false}))
+        .response(200, "The promo code.")
+        .written();
+}
+
+/// A promo code in a path, in its normal form.
+struct PromoCode(String);
+
+impl PathParam for PromoCode {
+    const OBJECT: &str = "code";
+
+    fn parse(text: &str) -> Option<Self> {
+        normal(text).map(Self)
+    }
+
+    fn describe() -> (String, Value) {
+        ("The promo code. Case does not matter.".into(), json!({"type": "string", "pattern": "^[A-Za-z0-9_-]{3,40}$"}))
+    }
+}
+
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<PromoBody>,
+) -> JsonResult<PromoOut<'static>> {
     let (code, terms) = terms(&body)?;
-    let offer = edge.offers.of_event(&*edge.backend, call.context(), event).await?;
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
     let amounts =
         [("/amount", &body.amount), ("/budget", &body.budget)].map(|(pointer, amount)| currency(&mut check, &offer, pointer, amount));
     check.done()?;
     let currency = amounts.contains(&true).then_some(offer.currency);
     let action = PromoAction::Create { code, terms, currency };
-    let done = edge.backend.put_promo(call.context(), caller, request, event, action).await?;
-    let mut response = json::written(StatusCode::CREATED, &done, &PromoOut::new(&done.value));
-    headers::set_location(&mut response, &format!("/event/{event}/promo/{}", done.value.code));
-    Ok(response)
+    let done = app.backend.put_promo(write, event, action).await?;
+    Ok(JsonResponse::written(&done, PromoOut::new(&done.value)).created(format!("/event/{event}/promo/{}", done.value.code)))
 }
 
-fn terms(body: &PromoBody) -> Result<(String, PromoTerms), HttpProblem> {
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(event): Path<EventId>,
+    paging: Paging,
+) -> JsonResult<ListOut<PromoOut<'static>>> {
+    let found = app.backend.promos(cx, caller, event, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, PromoOut::new))
+}
+
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path((event, PromoCode(code))): Path<(EventId, PromoCode)>,
+) -> JsonResult<PromoOut<'static>> {
+    let found = app.backend.promo(cx, caller, event, &code).await?;
+    Ok(JsonResponse::read(&found, PromoOut::new(&found.value)))
+}
+
+async fn change(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, PromoCode(code))): Path<(EventId, PromoCode)>,
+    Json(body): Json<PromoPatchBody>,
+) -> JsonResult<PromoOut<'static>> {
+    let done = app.backend.put_promo(write, event, PromoAction::Switch { code, active: body.active }).await?;
+    Ok(JsonResponse::written(&done, PromoOut::new(&done.value)))
+}
+
+fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
     let mut check = Check::default();
     let code = normal(&body.code).unwrap_or_else(|| {
         check.wrong("/code", "invalid", "must have 3 to 40 letters, digits, hyphens or underscores");
@@ -91,77 +168,99 @@ fn currency(check: &mut Check, offer: &Offer, pointer: &str, amount: &Option<Tot
     amount.is_some()
 }
 
-/// `GET /event/{id}/promo`
-pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let (limit, cursor) = call.page()?;
-    let found = edge.backend.promos(call.fresh(Freshness::Linearizable), call.user()?, event, limit, cursor).await?;
-    let list = json::list(found.value.items.iter().map(PromoOut::new).collect(), found.value.next.clone());
-    let mut response = json::read(&found, &list);
-    linked(&call, &mut response, list.next_cursor());
-    Ok(response)
+/// Body of `POST /event/{id}/promo`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PromoBody {
+    #[schemars(regex(pattern = "^[A-Za-z0-9_-]{3,40}$"))]
+    code: String,
+    #[schemars(range(min = 1, max = 10_000))]
+    percent_bps: Option<u32>,
+    amount: Option<TotalBody>,
+    #[schemars(length(max = ALLOCATION_BYTES_MAX))]
+    allocation: Option<String>,
+    #[schemars(range(min = 1))]
+    uses_max: Option<u32>,
+    #[schemars(range(min = 1))]
+    per_user_max: Option<u32>,
+    budget: Option<TotalBody>,
+    #[schemars(with = "Option<Rfc3339>")]
+    from: Option<String>,
+    #[schemars(with = "Option<Rfc3339>")]
+    until: Option<String>,
 }
 
-/// `GET /event/{id}/promo/{promo}`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let found = edge.backend.promo(call.fresh(Freshness::Linearizable), call.user()?, event, &code(&call)?).await?;
-    Ok(json::read(&found, &PromoOut::new(&found.value)))
+/// Body of `PATCH /event/{id}/promo/{code}`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PromoPatchBody {
+    active: bool,
 }
 
-/// `PATCH /event/{id}/promo/{promo}`: switches the code off or on.
-pub async fn change(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let active = json::parse::<PromoPatchBody>(&call.body)?.active;
-    let code = code(&call)?;
-    let action = PromoAction::Switch { code, active };
-    let done = edge.backend.put_promo(call.context(), call.user()?, call.write()?, event, action).await?;
-    Ok(json::written(StatusCode::OK, &done, &PromoOut::new(&done.value)))
+/// A promo code as the event's coordinator sees it.
+#[derive(Serialize, JsonSchema)]
+struct PromoOut<'a> {
+    #[schemars(extend("const" = "promo"))]
+    object: &'static str,
+    code: &'a str,
+    active: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    percent_bps: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    amount: Option<MoneyOut>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    allocation: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    uses_max: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    per_user_max: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    budget: Option<MoneyOut>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<Rfc3339>,
+    created_at: Rfc3339,
+    uses: Uses,
+    discount: Discounts,
 }
 
-fn code(call: &Call) -> Result<String, HttpProblem> {
-    normal(call.param("promo")).ok_or_else(|| HttpProblem::not_found("code"))
+#[derive(Serialize, JsonSchema)]
+struct Uses {
+    held: u32,
+    sold: u32,
 }
 
-/// `POST /event/{id}/allocation`: sets seats and places aside, or puts them back on sale.
-pub async fn allocate(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let body: AllocationBody = json::parse(&call.body)?;
-    let mut check = Check::default();
-    let put_back = match body.action.as_str() {
-        "add" => false,
-        "remove" => true,
-        _ => {
-            check.wrong("/action", "invalid", "must be add or remove");
-            false
+#[derive(Serialize, JsonSchema)]
+struct Discounts {
+    reserved: MoneyOut,
+    spent: MoneyOut,
+}
+
+impl<'a> PromoOut<'a> {
+    fn new(promo: &'a PromoView) -> Self {
+        let (terms, currency) = (&promo.terms, promo.currency);
+        let amount = |amount: u64| money(amount, currency);
+        let (percent_bps, fixed) = match terms.discount {
+            Discount::None => (None, None),
+            Discount::Percent(bps) => (Some(bps), None),
+            Discount::Fixed(fixed) => (None, Some(fixed)),
+        };
+        Self {
+            object: "promo",
+            code: &promo.code,
+            active: promo.active,
+            percent_bps,
+            amount: fixed.map(amount),
+            allocation: terms.allocation.as_deref(),
+            uses_max: terms.uses_max,
+            per_user_max: terms.per_user_max,
+            budget: terms.budget.map(amount),
+            from: terms.from.map(Rfc3339),
+            until: terms.until.map(Rfc3339),
+            created_at: Rfc3339(promo.created_at),
+            uses: Uses { held: promo.tally.held, sold: promo.tally.used },
+            discount: Discounts { reserved: amount(promo.tally.reserved), spent: amount(promo.tally.spent) },
         }
-    };
-    let name = check.line("/name", &body.name, ALLOCATION_BYTES_MAX);
-    let (seats, areas) = (body.seats.as_deref().unwrap_or_default(), body.areas.as_deref().unwrap_or_default());
-    if (seats.is_empty() && areas.is_empty()) || seats.len() > BLOCK_SEATS_MAX {
-        check.wrong("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats, unless areas is set"));
     }
-    for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
-        check.wrong(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
-    }
-    check.done()?;
-    let offer = edge.offers.of_event(&*edge.backend, call.context(), event).await?;
-    let mut check = Check::default();
-    let seats = resolve_seats(&mut check, &offer.layout, seats);
-    let areas = resolve_areas(&mut check, &offer.layout, areas);
-    check.done()?;
-    let input = AllocationInput { name, put_back, seats, areas };
-    let done = edge.backend.allocate(call.context(), caller, request, event, input).await;
-    let done = done.map_err(|failure| crate::refusal::from_failure(failure, Some(&offer)))?;
-    Ok(json::written(StatusCode::OK, &done, &AllocationOut::new(&done.value, &offer)))
-}
-
-/// `GET /event/{id}/allocation`
-pub async fn allocations(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let found = edge.backend.allocations(call.fresh(Freshness::Linearizable), call.user()?, event).await?;
-    let offer = edge.offers.of_event(&*edge.backend, call.context(), event).await?;
-    let data = found.value.iter().map(|allocation| AllocationOut::new(allocation, &offer)).collect();
-    Ok(json::read(&found, &json::list(data, None)))
 }

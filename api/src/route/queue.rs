@@ -1,50 +1,76 @@
-//! Queues, for people who wait and for everyone who verifies a draw. The routes for staff are in `queue_control`.
+//! Queues, for people who wait: the state of a queue, joining it and entering from it. `queue_pass` issues their passes.
 
-use std::sync::Arc;
+use std::fmt;
 
-use axum::body::Body;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Response, StatusCode, header};
-use boxoffice_ledger::command::Role;
+use axum::extract::State;
+use axum::http::{HeaderMap, header};
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::merkle::Hash;
-use boxoffice_ledger::queue::Identity;
+use boxoffice_ledger::seats::QueueState;
+use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::Serialize;
 
-use super::{Outcome, cacheable, linked};
-use crate::backend::{DrawView, Failure, Freshness, QueuePlace};
-use crate::call::{self, Call};
-use crate::check::{Check, mailbox};
-use crate::edge::Edge;
+use super::queue_pass::PassHeader;
+use super::queue_pass::invalid_pass;
+use crate::backend::{Caller, Context, Freshness, QueuePlace, QueueView, SaleRound, SaleStage};
+use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
+use crate::error::Code::{AdmissionRequired, JoinAgain, NotYourTurn, SaleNotOn, WrongState};
 use crate::error::{Code, HttpProblem};
-use crate::json::{
-    self, PARTNER_NAME_BYTES_MAX, QueueCodeOut, QueueDrawOut, QueueEntryOut, QueueOut, QueuePassBody, QueuePassOut, QueuePlaceOut,
-    QueueSessionOut,
-};
-use crate::pass::{Pass, Subject, Work};
-use crate::route::user;
+use crate::extract::Path;
+use crate::json::{Named, Rfc3339, Text};
+use crate::pass::Pass;
+use crate::response::{HttpResult, JsonResponse, JsonResult};
+use crate::state::App;
+use crate::wire::CurrencyCode;
+use crate::wire::{TextForm, decimals};
 
-/// The header with a pass.
-pub const PASS: HeaderName = HeaderName::from_static("boxoffice-pass");
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/event/{id}/queue", PUBLIC, NO_SCOPE, show)
+        .summary("getQueue", "Retrieve the state of a queue")
+        .description(
+            "The response is the same for everyone, changes at most once per second, and is signed. Poll it, and enter when your \
+             position is below `threshold`.",
+        )
+        .local()
+        .response(200, "The queue.")
+        .json::<QueueOut>()
+        .etag();
+    routes
+        .post("/event/{id}/queue", PUBLIC, NO_SCOPE, join)
+        .no_idempotency_key()
+        .summary("joinQueue", "Join a queue")
+        .description("Anyone who is in the queue gets their place again, so the request can be repeated.")
+        .request_header("Boxoffice-Pass", true, "The pass from POST /event/{id}/queue/pass.")
+        .response(200, "The place in the queue.")
+        .problems(&[SaleNotOn, WrongState]);
+    routes
+        .post("/event/{id}/queue/enter", GUEST, BOOK, enter)
+        .no_idempotency_key()
+        .summary("enterQueue", "Enter from a queue")
+        .description(
+            "Starts the time in which the caller can hold seats, and returns a pass for these holds. The request can be repeated, also \
+             from another device. With a pass for an e-mail address, the caller's account must have this address.",
+        )
+        .request_header("Boxoffice-Pass", true, "The pass from POST /event/{id}/queue/pass.")
+        .response(200, "The session.")
+        .problems(&[NotYourTurn, JoinAgain, SaleNotOn, WrongState, AdmissionRequired]);
+}
 
-const HOUR_US: u64 = 3_600_000_000;
-
-/// For what never changes.
-const FOREVER: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
-
-/// `GET /event/{id}/queue`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let now_us = edge.config.now_us();
+async fn show(State(app): State<App>, cx: Context, Path(event): Path<EventId>, request: HeaderMap) -> HttpResult {
+    let now_us = app.config.now_us();
     // A request for a certain freshness does not get an older page.
-    let is_any_recent = matches!(call.freshness, None | Some(Freshness::Local));
-    if let Some(page) = edge.queues.get(event, now_us).filter(|_| is_any_recent) {
-        return Ok(page.response(&call.parts.headers));
+    let is_any_recent = cx.freshness == Freshness::Local;
+    if let Some(page) = app.queues.get(event, now_us).filter(|_| is_any_recent) {
+        return Ok(page.response(&request));
     }
-    let queue = edge.backend.queue(call.context(), event).await?.value;
-    let page = edge.queues.put(event, &QueueOut::new(&queue), &edge.tokens, now_us).map_err(|error| {
+    let queue = app.backend.queue(cx, event).await?.value;
+    let page = app.queues.put(event, &QueueOut::new(&queue), &app.tokens, now_us).map_err(|error| {
         tracing::error!(%error, "failed to sign the state of a queue");
         HttpProblem::new(Code::Internal, "The response could not be signed.")
     })?;
-    let mut response = page.response(&call.parts.headers);
+    let mut response = page.response(&request);
     if !is_any_recent {
         // It must reach this node, not a cache on the way.
         response.headers_mut().remove(header::CACHE_CONTROL);
@@ -52,225 +78,160 @@ pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
     Ok(response)
 }
 
-/// `POST /event/{id}/queue/pass`: issues a pass to a person who proves who they are.
-pub async fn pass(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let body: QueuePassBody = json::parse(&call.body)?;
-    Ok(match prove(&edge, &call, event, &body).await? {
-        Some((person, pass)) => json::answer(StatusCode::OK, &QueuePassOut::new(edge.passes.issue(event, pass), person)),
-        None => json::answer(StatusCode::ACCEPTED, &QueueCodeOut::default()),
-    })
+async fn join(State(app): State<App>, cx: Context, Path(event): Path<EventId>, pass: PassHeader) -> JsonResult<QueuePlaceOut> {
+    let person = pass.read(&app, event).and_then(Pass::person).ok_or_else(invalid_pass)?;
+    Ok(joined(person, &app.backend.join_queue(cx, event, person).await?))
 }
 
-/// The person who proves who they are, and their pass. `None` if a code for the proof was mailed.
-///
-/// # Errors
-/// If the proof is not valid, or not accepted by this queue.
-pub async fn prove(edge: &Edge, call: &Call, event: EventId, body: &QueuePassBody) -> Result<Option<(PersonId, Pass)>, HttpProblem> {
-    let draw = edge.backend.queue_draw(call.context(), event).await?.value;
-    let owner = |person| (person, Pass::Email(person));
-    let other = |person| (person, Pass::Other(person));
-    Ok(match proof_of(body)? {
-        Identity::Mail => mail(edge, call, event, &draw, body)?.map(owner),
-        Identity::Account => {
-            let person = account(edge, call, event, &draw).await?;
-            Some((person, Pass::Account(person)))
-        }
-        Identity::Work => Some(other(work(edge, event, &draw, body)?)),
-        Identity::Partner => Some(other(partner(edge, event, &draw, body)?)),
-    })
+/// The response to a join.
+pub fn joined(person: PersonId, place: &QueuePlace) -> JsonResponse<QueuePlaceOut> {
+    JsonResponse::new(QueuePlaceOut::new(person, place))
 }
 
-/// The proof that a body contains.
-fn proof_of(body: &QueuePassBody) -> Result<Identity, HttpProblem> {
-    let QueuePassBody { email, code, work, partner } = body;
-    match (email, work, partner) {
-        (None, None, None) if code.is_none() => Ok(Identity::Account),
-        (Some(_), None, None) => Ok(Identity::Mail),
-        (None, Some(_), None) if code.is_none() => Ok(Identity::Work),
-        (None, None, Some(_)) if code.is_none() => Ok(Identity::Partner),
-        (None, None, None) => Err(HttpProblem::field("/email", "missing", "must be set, because the code was sent to it")),
-        _ => Err(HttpProblem::field("", "conflict", "must have only one proof: email (with code), work or partner")),
-    }
-}
-
-fn must_accept(draw: &DrawView, identity: Identity, pointer: &'static str) -> Result<(), HttpProblem> {
-    if draw.terms.identities.contains(&identity) {
-        return Ok(());
-    }
-    let accepted: Vec<&str> = draw.terms.identities.iter().map(|&identity| identity.into_str()).collect();
-    Err(HttpProblem::field(pointer, "not_accepted", format!("this queue accepts: {}", accepted.join(", "))))
-}
-
-/// The person whose e-mail address the body has. `None` if the code for it was mailed.
-fn mail(edge: &Edge, call: &Call, event: EventId, draw: &DrawView, body: &QueuePassBody) -> Result<Option<PersonId>, HttpProblem> {
-    let mut check = Check::default();
-    let email = user::email_field(&mut check, body.email.as_deref().unwrap_or_default());
-    check.done()?;
-    // Anyone who may bypass the queue gets a code, too, even if the queue does not accept this proof from others.
-    if let Some(code) = &body.code {
-        let person = edge.passes.person(event, Subject::Email(&email));
-        let is_right = edge.passes.is_code(event, &email, code);
-        return if is_right {
-            Ok(Some(person))
-        } else {
-            Err(HttpProblem::field("/code", "wrong_code", "must be the code from the e-mail"))
-        };
-    }
-    must_accept(draw, Identity::Mail, "/email")?;
-    // Requests that are refused during a backlog must not use up the limits.
-    edge.backend.can_mail_queue_code()?;
-    edge.limits.guest(call.address)?;
-    edge.limits.mail_for("queue", &email, call.address)?;
-    // If others have just requested codes for this address, the code in those e-mails is the same.
-    if edge.limits.mail(&format!("queue {event} {}", mailbox(&email))).is_ok() {
-        let code = edge.passes.code(event, &email);
-        edge.backend.mail_queue_code(event, email, code)?;
-    }
-    Ok(None)
-}
-
-/// The owner of the caller's account.
-async fn account(edge: &Edge, call: &Call, event: EventId, draw: &DrawView) -> Result<PersonId, HttpProblem> {
-    must_accept(draw, Identity::Account, "")?;
-    let caller = call.caller.filter(|caller| caller.role >= Role::Customer);
-    let caller = caller.ok_or_else(|| HttpProblem::field("/email", "missing", "must be set, unless you are logged in"))?;
-    let email = edge.backend.queue_email(call.context(), caller, draw.terms.opened_before).await?;
-    Ok(edge.passes.person(event, Subject::Email(&email)))
-}
-
-fn work(edge: &Edge, event: EventId, draw: &DrawView, body: &QueuePassBody) -> Result<PersonId, HttpProblem> {
-    must_accept(draw, Identity::Work, "/work")?;
-    let work = body.work.as_ref().map(|work| Work { hour: work.hour, nonce: work.nonce });
-    let done = work.filter(|work| work.is_done(event, edge.config.now_us() / HOUR_US));
-    let done = done.ok_or_else(|| HttpProblem::field("/work", "not_solved", "must be a solution for this event and the present hour"))?;
-    Ok(edge.passes.person(event, Subject::Work(done)))
-}
-
-fn partner(edge: &Edge, event: EventId, draw: &DrawView, body: &QueuePassBody) -> Result<PersonId, HttpProblem> {
-    must_accept(draw, Identity::Partner, "/partner")?;
-    let Some(partner) = &body.partner else { return Err(invalid_pass()) };
-    let mut check = Check::default();
-    check.line("/partner/name", &partner.name, PARTNER_NAME_BYTES_MAX);
-    let is_signed = partner.signature.parse::<Hash>().is_ok_and(|signature| edge.passes.is_signed(event, &partner.name, &signature));
-    if !is_signed {
-        check.wrong("/partner/signature", "wrong_signature", "must be the HMAC-SHA-256 of the name with the partner's key for this event");
-    }
-    check.done()?;
-    Ok(edge.passes.person(event, Subject::Partner(&partner.name)))
-}
-
-/// The pass in the headers of a request; `None` if it has none, or one that is not valid for this event.
-pub fn pass_of(edge: &Edge, headers: &HeaderMap, event: EventId) -> Option<Pass> {
-    edge.passes.read(event, headers.get(PASS)?.to_str().ok()?)
-}
-
-fn invalid_pass() -> HttpProblem {
-    HttpProblem::field("Boxoffice-Pass", "invalid", "must be a pass for this event, from POST /event/{id}/queue/pass")
-}
-
-/// The person for whom the caller can act, by the pass in the headers of the request.
-///
-/// # Errors
-/// 422 if the pass does not identify a person, or belongs to somebody else.
-pub async fn person_of(edge: &Edge, call: &Call, event: EventId) -> Result<PersonId, HttpProblem> {
-    match pass_of(edge, &call.parts.headers, event) {
-        Some(Pass::Other(person)) => Ok(person),
-        Some(pass @ (Pass::Email(person) | Pass::Account(person))) => {
-            // Anyone can register with an address that leads to the same mailbox, but only its owner can confirm it.
-            if matches!(pass, Pass::Account(_)) && !is_confirmed(edge, call).await? {
-                return Err(HttpProblem::field("Boxoffice-Pass", "other_person", "belongs to an account: log in to use it"));
-            }
-            // Otherwise, a place in the queue could be sold.
-            let account = edge.backend.account(call.context(), call.user()?.user).await?.value;
-            if edge.passes.person(event, Subject::Email(&account.email)) != person {
-                let detail = "belongs to another e-mail address than your account";
-                return Err(HttpProblem::field("Boxoffice-Pass", "other_person", detail));
-            }
-            Ok(person)
-        }
-        Some(Pass::Session(_)) | None => Err(invalid_pass()),
-    }
-}
-
-/// Whether the caller has an account with a confirmed e-mail address.
-async fn is_confirmed(edge: &Edge, call: &Call) -> Result<bool, HttpProblem> {
-    let caller = call.user()?;
-    match edge.backend.queue_email(call.context(), caller, None).await {
-        Ok(_) => Ok(caller.role >= Role::Customer),
-        Err(Failure::EmailUnconfirmed) => Ok(false),
-        Err(failure) => Err(failure.into()),
-    }
-}
-
-/// `POST /event/{id}/queue`: adds the holder of a pass to the join list, or returns their place in it.
-pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let person = pass_of(&edge, &call.parts.headers, event).and_then(Pass::person).ok_or_else(invalid_pass)?;
-    let place = edge.backend.join_queue(call.context(), event, person).await?;
-    Ok(joined(person, &place))
-}
-
-/// The answer to a join.
-pub fn joined(person: PersonId, place: &QueuePlace) -> Response<Body> {
-    json::answer(StatusCode::OK, &QueuePlaceOut::new(person, place))
-}
-
-/// `POST /event/{id}/queue/enter`: starts the caller's time to buy, or returns the rest of it.
-pub async fn enter(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, event) = (call.user()?, call.id::<EventId>("id", "event")?);
-    let person = person_of(&edge, &call, event).await?;
-    let session = edge.backend.enter_queue(call.context(), caller.user, event, person).await?;
+async fn enter(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+    pass: PassHeader,
+) -> JsonResult<QueueSessionOut> {
+    let person = pass.person(&app, cx, caller, event).await?;
+    let session = app.backend.enter_queue(cx, caller.user, event, person).await?;
     if session.user != caller.user {
         let detail = "You have entered with another account, which holds seats. Use that one, or release its seats.";
         return Err(HttpProblem::new(Code::WrongState, detail));
     }
-    let pass = edge.passes.issue(event, Pass::Session(caller.user));
-    Ok(json::answer(StatusCode::OK, &QueueSessionOut::new(pass, session.until)))
+    let pass = app.passes.issue(event, Pass::Session(caller.user));
+    Ok(JsonResponse::new(QueueSessionOut::new(pass, session.until)))
 }
 
-/// `GET /event/{id}/queue/draw`
-pub async fn draw(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let found = edge.backend.queue_draw(call.context(), event).await?;
-    let mut response = json::answer(StatusCode::OK, &QueueDrawOut::new(event, &found.value));
-    cacheable(&mut response);
-    Ok(response)
-}
+/// A position in a queue, or its threshold.
+pub struct Position(pub u64);
 
-/// `GET /event/{id}/queue/tile/{tile}`
-pub async fn tile(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let tile = call::number(call.param("tile")).ok_or_else(|| HttpProblem::not_found("tile"))?;
-    let (ids, is_whole) = edge.backend.queue_tile(call.context(), event, tile).await?;
-    let mut response = Response::new(Body::from(ids));
-    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("application/octet-stream"));
-    if is_whole {
-        response.headers_mut().insert(header::CACHE_CONTROL, FOREVER);
-    } else {
-        cacheable(&mut response);
+impl TextForm for Position {
+    fn pattern() -> String {
+        "^[0-9a-f]{16}$".into()
     }
-    Ok(response)
 }
 
-/// `GET /event/{id}/queue/proof/{number}`
-pub async fn proof(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let number = call::number(call.param("number")).ok_or_else(|| HttpProblem::not_found("number"))?;
-    let proof = edge.backend.queue_proof(call.context(), event, number).await?;
-    let mut response = json::answer(StatusCode::OK, &proof);
-    cacheable(&mut response);
-    Ok(response)
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:016x}", self.0)
+    }
 }
 
-/// `GET /event/{id}/queue/entry`
-pub async fn entries(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let (limit, cursor) = call.page()?;
-    let found = edge.backend.queue_entries(call.context(), event, limit, cursor).await?;
-    let data = found.value.items.iter().map(QueueEntryOut::new).collect();
-    let mut response = json::read(&found, &json::list(data, found.value.next.clone()));
-    linked(&call, &mut response, found.value.next.as_deref());
-    cacheable(&mut response);
-    Ok(response)
+/// The present state of a queue. It is the same for everyone.
+#[derive(Serialize, JsonSchema)]
+pub struct QueueOut {
+    #[schemars(extend("const" = "queue"))]
+    object: &'static str,
+    state: Named<QueueState>,
+    sale: Named<SaleStage>,
+    /// People in the join list, including those who joined twice.
+    count: u64,
+    /// Those who joined early.
+    early: u64,
+    /// Different people in the draw; 0 before it.
+    distinct: u64,
+    /// People with a lower position may enter.
+    threshold: Text<Position>,
+    /// Whether the draw waits for its public random value, which is late.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    beacon_late: bool,
+    /// People whose turn came within the last minute.
+    per_minute: u64,
+    /// Seats and places that can be held.
+    free: u32,
+    price: RangeOut,
+    /// Send it with each hold.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sale_round: Option<Text<SaleRound>>,
+    /// Rises when the cluster is restored from a backup. Then, join again: a place that was kept stays the same.
+    incarnation: u64,
+    /// Joins that the last restore kept.
+    kept: u64,
+    as_of: Rfc3339,
+    /// Root of the Merkle tree over the join list.
+    root: Text<Hash>,
+    /// `<kid>.<signature>`: signs the text of the response up to the comma before this member, with a key of `/.well-known/jwks.json`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    signature: Option<String>,
+}
+
+/// A range of prices in minor units.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "PriceRangeOut")]
+struct RangeOut {
+    min: u64,
+    max: u64,
+    currency: Text<CurrencyCode>,
+    /// Decimal places of the currency.
+    decimals: u32,
+}
+
+impl QueueOut {
+    pub fn new(queue: &QueueView) -> Self {
+        let (min, max) = queue.prices;
+        Self {
+            object: "queue",
+            state: Named(queue.state),
+            sale: Named(queue.sale),
+            count: queue.count,
+            early: queue.early,
+            distinct: queue.distinct,
+            threshold: Text(Position(queue.threshold)),
+            beacon_late: queue.beacon_late,
+            per_minute: queue.per_minute,
+            free: queue.free,
+            price: RangeOut { min, max, currency: Text(CurrencyCode(queue.currency)), decimals: decimals(queue.currency) },
+            sale_round: queue.round.map(Text),
+            incarnation: queue.incarnation,
+            kept: queue.kept,
+            as_of: Rfc3339(queue.as_of),
+            root: Text(queue.root),
+            signature: None,
+        }
+    }
+}
+
+/// The place of a person in a queue.
+#[derive(Serialize, JsonSchema)]
+pub struct QueuePlaceOut {
+    #[schemars(extend("const" = "queue_place"))]
+    object: &'static str,
+    person: Text<PersonId>,
+    /// The person's number in the join list.
+    number: u64,
+    /// Whether they take part in the draw.
+    early: bool,
+    /// The `incarnation` of the queue in which the number was given.
+    incarnation: u64,
+    /// Present once it is known. Everyone can compute it from the draw. Anyone who may bypass the queue has 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    position: Option<Text<Position>>,
+}
+
+impl QueuePlaceOut {
+    fn new(person: PersonId, place: &QueuePlace) -> Self {
+        let QueuePlace { number, early, incarnation, position } = *place;
+        let position = position.map(|position| Text(Position(position)));
+        Self { object: "queue_place", person: Text(person), number, early, incarnation, position }
+    }
+}
+
+/// The time in which the caller can hold seats.
+#[derive(Serialize, JsonSchema)]
+struct QueueSessionOut {
+    #[schemars(extend("const" = "queue_session"))]
+    object: &'static str,
+    /// Send it in the header `Boxoffice-Pass` with each hold.
+    pass: String,
+    /// The earliest time at which the session can end. A purchase ends it at once.
+    until: Rfc3339,
+}
+
+impl QueueSessionOut {
+    fn new(pass: String, until: Timestamp) -> Self {
+        Self { object: "queue_session", pass, until: Rfc3339(until) }
+    }
 }

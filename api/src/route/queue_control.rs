@@ -1,43 +1,105 @@
 //! Queues, for the staff of an event.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
-use axum::http::StatusCode;
+use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_BYTES_MAX};
+use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::queue::{Identity, QueueAction, QueueTerms};
 use boxoffice_ledger::time::Millis;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::Outcome;
-use crate::backend::Freshness;
-use crate::call::Call;
+use super::queue_draw::QueueDrawOut;
+use super::user::email_field;
+use crate::backend::{Caller, Context, QueueStatus, WriteContext};
 use crate::check::Check;
-use crate::edge::Edge;
-use crate::error::HttpProblem;
-use crate::headers;
-use crate::json::{self, BeaconBody, BypassBody, QueueBody, QueueDrawOut, QueueReasonBody, QueueStatusOut};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::error::Code::{SaleNotOn, WrongState};
+use crate::extract::{Json, Path};
+use crate::json::{LINE, Named, Rfc3339, Text};
 use crate::pass::Subject;
-use crate::route::user;
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::state::App;
 
 /// The default length of a session, in seconds.
 const SESSION_S: u64 = 600;
-
 /// The default time after the opening within which all pages ask for their turn, in seconds.
 const SPREAD_S: u64 = 30;
 
-/// `POST /event/{id}/queue/create`
-pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let terms = terms(&json::parse(&call.body)?)?;
-    let done = edge.backend.create_queue(call.context(), caller, request, event, terms).await?;
-    let mut response = json::written(StatusCode::CREATED, &done, &QueueDrawOut::new(event, &done.value));
-    headers::set_location(&mut response, &format!("/event/{event}/queue"));
-    Ok(response)
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/event/{id}/queue/create", COORDINATOR, EVENTS, create)
+        .summary("createQueue", "Create a queue")
+        .description("From then on, only people who entered from the queue can hold seats. Existing holds stay.")
+        .request(json!({"closes_at": "2031-04-01T09:50:00+02:00", "active_max": 20_000, "rate_max": 1_000}))
+        .response(201, "The terms of the queue.")
+        .written()
+        .location()
+        .problems(&[SaleNotOn, WrongState]);
+    let controls = [
+        (
+            "/event/{id}/queue/pause",
+            QueueAction::Pause,
+            "pauseQueue",
+            "Pause a queue",
+            "Nobody enters. People who have entered can hold seats and pay.",
+        ),
+        ("/event/{id}/queue/resume", QueueAction::Resume, "resumeQueue", "Resume a paused queue", ""),
+        ("/event/{id}/queue/drain", QueueAction::Drain, "drainQueue", "Let everyone enter", "Cannot be undone."),
+    ];
+    for (path, action, id, summary, description) in controls {
+        routes
+            .post(path, COORDINATOR, EVENTS, move |app, write, event, body| control(app, write, event, body, action))
+            .summary(id, summary)
+            .description(description)
+            .request(json!({"reason": "The doors open in five minutes."}))
+            .response(204, "Done.")
+            .written()
+            .problems(&[WrongState]);
+    }
+    routes
+        .post("/event/{id}/queue/bypass", COORDINATOR, EVENTS, bypass)
+        .summary("bypassQueue", "Let a person bypass the queue")
+        .description(
+            "For people who cannot wait or be quick. They have three times the usual session, and get the code for their pass by e-mail.",
+        )
+        .request(json!({"email": "ada@example.com", "reason": "Needs an assistant."}))
+        .response(204, "The person can join and enter at once.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .post("/event/{id}/queue/beacon", COORDINATOR, EVENTS, beacon)
+        .summary("enterQueueBeacon", "Enter the value of the public beacon")
+        .description(
+            "Performs the draw. Use the first value that was published at least 60 seconds after early joining was closed. The nodes \
+             fetch the value of `drand quicknet` themselves, so it is only needed if `beacon_late` says so. It is the `randomness` at \
+             `beacon_url`.",
+        )
+        .request(json!({"value": "07ab"}))
+        .response(204, "The draw is done.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .get("/event/{id}/queue/status", COORDINATOR, EVENTS, status)
+        .summary("getQueueStatus", "Retrieve a queue as staff see it")
+        .response(200, "Numbers of people, and the key for partners.")
+        .read();
 }
 
-fn terms(body: &QueueBody) -> Result<QueueTerms, HttpProblem> {
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<QueueBody>,
+) -> JsonResult<QueueDrawOut<'static>> {
+    let done = app.backend.create_queue(write, event, terms(&body)?).await?;
+    Ok(JsonResponse::written(&done, QueueDrawOut::new(event, &done.value)).created(format!("/event/{event}/queue")))
+}
+
+fn terms(body: &QueueBody) -> HttpResult<QueueTerms> {
     let mut check = Check::default();
     let closes_at = check.moment("/closes_at", &body.closes_at);
     let opened_before = body.opened_before.as_ref().map(|text| check.moment("/opened_before", text));
@@ -66,62 +128,129 @@ fn terms(body: &QueueBody) -> Result<QueueTerms, HttpProblem> {
     Ok(QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon })
 }
 
-/// `POST /event/{id}/queue/pause`
-pub async fn pause(edge: Arc<Edge>, call: Call) -> Outcome {
-    control(edge, call, QueueAction::Pause).await
-}
-
-/// `POST /event/{id}/queue/resume`
-pub async fn resume(edge: Arc<Edge>, call: Call) -> Outcome {
-    control(edge, call, QueueAction::Resume).await
-}
-
-/// `POST /event/{id}/queue/drain`
-pub async fn drain(edge: Arc<Edge>, call: Call) -> Outcome {
-    control(edge, call, QueueAction::Drain).await
-}
-
-async fn control(edge: Arc<Edge>, call: Call, action: QueueAction) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let body: QueueReasonBody = json::parse(&call.body)?;
+async fn control(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<QueueReasonBody>,
+    action: QueueAction,
+) -> HttpResult<NoContent> {
     let mut check = Check::default();
     let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
     check.done()?;
-    let done = edge.backend.control_queue(call.context(), caller, request, event, action, reason).await?;
-    Ok(json::done(&done))
+    Ok(NoContent::written(&app.backend.control_queue(write, event, action, reason).await?))
 }
 
-/// `POST /event/{id}/queue/bypass`: lets a person enter without waiting, and mails them the code for their pass.
-pub async fn bypass(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let body: BypassBody = json::parse(&call.body)?;
+async fn bypass(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<BypassBody>,
+) -> HttpResult<NoContent> {
     let mut check = Check::default();
-    let email = user::email_field(&mut check, &body.email);
+    let email = email_field(&mut check, &body.email);
     let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
     check.done()?;
-    let action = QueueAction::Bypass(edge.passes.person(event, Subject::Email(&email)));
-    let done = edge.backend.control_queue(call.context(), caller, request, event, action, reason).await?;
-    let code = edge.passes.code(event, &email);
-    edge.backend.mail_queue_code(event, email, code)?;
-    Ok(json::done(&done))
+    let action = QueueAction::Bypass(app.passes.person(event, Subject::Email(&email)));
+    let done = app.backend.control_queue(write, event, action, reason).await?;
+    let code = app.passes.code(event, &email);
+    app.backend.mail_queue_code(event, email, code)?;
+    Ok(NoContent::written(&done))
 }
 
-/// `POST /event/{id}/queue/beacon`: performs the draw with the value of the public beacon.
-pub async fn beacon(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let body: BeaconBody = json::parse(&call.body)?;
+async fn beacon(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+    Json(body): Json<BeaconBody>,
+) -> HttpResult<NoContent> {
     let mut check = Check::default();
     let value = check.line("/value", &body.value, QUEUE_BEACON_BYTES_MAX);
     check.done()?;
-    let done = edge.backend.draw_with_beacon(call.context(), call.user()?, event, value).await?;
-    Ok(json::done(&done))
+    Ok(NoContent::written(&app.backend.draw_with_beacon(cx, caller, event, value).await?))
 }
 
-/// `GET /event/{id}/queue/status`
-pub async fn status(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let found = edge.backend.queue_status(call.fresh(Freshness::Local), call.user()?, event).await?;
-    Ok(json::read(&found, &QueueStatusOut::new(event, &found.value, edge.passes.partner_key(event))))
+async fn status(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<QueueStatusOut> {
+    let found = app.backend.queue_status(cx, caller, event).await?;
+    Ok(JsonResponse::read(&found, QueueStatusOut::new(event, &found.value, app.passes.partner_key(event))))
+}
+
+/// Body of `POST /event/{id}/queue/create`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct QueueBody {
+    /// When early joining ends. Later joiners follow the draw.
+    #[schemars(with = "Rfc3339")]
+    closes_at: String,
+    /// The accepted proofs of identity. The default is `account` and `mail`.
+    #[schemars(with = "Option<Vec<Named<Identity>>>")]
+    identities: Option<Vec<String>>,
+    /// Accounts that were opened or changed their e-mail address later cannot join with `account`.
+    #[schemars(with = "Option<Rfc3339>")]
+    opened_before: Option<String>,
+    /// How many people may choose or hold seats at a time.
+    #[schemars(range(min = 1))]
+    active_max: u32,
+    /// The most people whose turn comes within one second.
+    #[schemars(range(min = 1))]
+    rate_max: u32,
+    /// How long a person can hold seats after entering. The default is 10 minutes.
+    #[schemars(range(min = QUEUE_SESSION_RANGE.0.0 / 1000, max = QUEUE_SESSION_RANGE.1.0 / 1000))]
+    session_s: Option<u64>,
+    /// The time after the opening within which all pages ask for their turn once. The default is 30 seconds.
+    #[schemars(range(max = QUEUE_SPREAD_MAX.0 / 1000))]
+    spread_s: Option<u64>,
+    /// The public random value that goes into the draw. The nodes fetch that of `drand quicknet`, and staff enter others.
+    #[schemars(length(min = 1, max = QUEUE_BEACON_BYTES_MAX))]
+    beacon: Option<String>,
+}
+
+/// Body of the requests that pause, resume or drain a queue.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct QueueReasonBody {
+    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    reason: String,
+}
+
+/// Body of `POST /event/{id}/queue/bypass`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct BypassBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    reason: String,
+}
+
+/// Body of `POST /event/{id}/queue/beacon`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct BeaconBody {
+    #[schemars(length(max = QUEUE_BEACON_BYTES_MAX), pattern(LINE))]
+    value: String,
+}
+
+/// A queue as staff see it.
+#[derive(Serialize, JsonSchema)]
+struct QueueStatusOut {
+    #[schemars(extend("const" = "queue_status"))]
+    object: &'static str,
+    event: Text<EventId>,
+    /// How often people entered.
+    entered: u32,
+    /// People who hold seats.
+    holding: u32,
+    /// People who may bypass the queue, and have not entered yet.
+    bypasses: usize,
+    /// The key with which a partner signs names. Keep it secret.
+    partner_key: Text<Hash>,
+}
+
+impl QueueStatusOut {
+    fn new(event: EventId, status: &QueueStatus, partner_key: Hash) -> Self {
+        let QueueStatus { entered, holding, bypasses } = *status;
+        Self { object: "queue_status", event: Text(event), entered, holding, bypasses, partner_key: Text(partner_key) }
+    }
 }

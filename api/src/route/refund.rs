@@ -1,24 +1,63 @@
-//! Refunds of orders and tickets, and the state of a sale with the progress of its refunds.
+//! Refunds of orders and tickets.
 
-use std::sync::Arc;
-
+use axum::extract::State;
 use axum::http::StatusCode;
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
+use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::limits::REASON_BYTES_MAX;
 use boxoffice_ledger::orders::order_of;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::json;
 
-use super::Outcome;
-use crate::backend::{Freshness, RefundInput};
-use crate::bounds::REFUND_TICKETS_MAX;
-use crate::call::Call;
+use crate::backend::{RefundInput, RefundView, WriteContext};
 use crate::check::Check;
-use crate::edge::Edge;
-use crate::json::{self, CancelBody, RefundBody, TicketRefundBody};
+use crate::endpoint::{BOOK, COORDINATOR, EVENTS, GUEST, Routes};
+use crate::error::Code::{PaymentInProgress, PaymentsUnavailable, WrongState};
+use crate::extract::{Json, Path};
+use crate::json::{LINE, Text};
+use crate::response::{JsonResponse, JsonResult};
+use crate::state::{App, AppState};
 
-/// `POST /order/{id}/refund`
-pub async fn of_order(edge: Arc<Edge>, call: Call) -> Outcome {
-    let order: OrderId = call.id("id", "order")?;
-    let body: RefundBody = json::parse(&call.body)?;
+/// Most tickets in one refund.
+const REFUND_TICKETS_MAX: usize = 50;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/order/{id}/refund", GUEST, BOOK, refund_order)
+        .summary("refundOrder", "Refund an order, or some of its tickets")
+        .description(
+            "The event's refund policy applies to buyers, but not to its staff. Only staff can set `amount` and `block`. Without \
+             `tickets` and `amount`, the whole order is refunded.",
+        )
+        .request(json!({"reason": "We are ill."}))
+        .response(201, "The refund.")
+        .written()
+        .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
+    routes
+        .post("/order/{id}/cancel", COORDINATOR, EVENTS, cancel_order)
+        .summary("cancelOrder", "Cancel an order")
+        .description(
+            "For staff of the event. Refunds everything that has not been refunded yet. With `block`, the seats do not go back on sale.",
+        )
+        .request(json!({"reason": "Bought by a bot."}))
+        .response(201, "The refund.")
+        .written()
+        .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
+    routes
+        .post("/user/ticket/{id}/refund", GUEST, BOOK, refund_ticket)
+        .summary("refundTicket", "Refund a ticket")
+        .request(json!({"reason": "We are ill."}))
+        .response(201, "The refund.")
+        .written()
+        .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
+}
+
+async fn refund_order(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(order): Path<OrderId>,
+    Json(body): Json<RefundBody>,
+) -> JsonResult<RefundView> {
     let mut check = Check::default();
     let named = body.tickets.unwrap_or_default();
     if named.len() > REFUND_TICKETS_MAX {
@@ -39,37 +78,64 @@ pub async fn of_order(edge: Arc<Edge>, call: Call) -> Outcome {
     let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_BYTES_MAX);
     check.done()?;
     let block = body.block.unwrap_or_default();
-    ask(&edge, &call, order, RefundInput { tickets, amount: body.amount, reason, block, staff: false }).await
+    refund(&app, write, order, RefundInput { tickets, amount: body.amount, reason, block, staff: false }).await
 }
 
-/// `POST /order/{id}/cancel`
-pub async fn cancel_order(edge: Arc<Edge>, call: Call) -> Outcome {
-    let order: OrderId = call.id("id", "order")?;
-    let body: CancelBody = json::parse(&call.body)?;
+async fn cancel_order(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(order): Path<OrderId>,
+    Json(body): Json<CancelBody>,
+) -> JsonResult<RefundView> {
     let mut check = Check::default();
     let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
     check.done()?;
-    ask(&edge, &call, order, RefundInput { reason, block: body.block.unwrap_or_default(), staff: true, ..RefundInput::default() }).await
+    refund(&app, write, order, RefundInput { reason, block: body.block.unwrap_or_default(), staff: true, ..RefundInput::default() }).await
 }
 
-/// `POST /user/ticket/{id}/refund`
-pub async fn of_ticket(edge: Arc<Edge>, call: Call) -> Outcome {
-    let ticket: TicketId = call.id("id", "ticket")?;
-    let body: TicketRefundBody = json::parse(&call.body)?;
+async fn refund_ticket(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(ticket): Path<TicketId>,
+    Json(body): Json<TicketRefundBody>,
+) -> JsonResult<RefundView> {
     let mut check = Check::default();
     let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_BYTES_MAX);
     check.done()?;
-    ask(&edge, &call, order_of(ticket).0, RefundInput { tickets: vec![ticket], reason, ..RefundInput::default() }).await
+    refund(&app, write, order_of(ticket).0, RefundInput { tickets: vec![ticket], reason, ..RefundInput::default() }).await
 }
 
-async fn ask(edge: &Edge, call: &Call, order: OrderId, input: RefundInput) -> Outcome {
-    let done = edge.backend.refund(call.context(), call.user()?, call.write()?, order, input).await?;
-    Ok(json::written(StatusCode::CREATED, &done, &done.value))
+async fn refund(app: &AppState, write: WriteContext, order: OrderId, input: RefundInput) -> JsonResult<RefundView> {
+    let done = app.backend.refund(write, order, input).await?;
+    Ok(JsonResponse::from(done).status(StatusCode::CREATED))
 }
 
-/// `GET /event/{id}/sale`
-pub async fn sale(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let found = edge.backend.sale_status(call.fresh(Freshness::Local), call.user()?, event).await?;
-    Ok(json::read(&found, &found.value))
+/// Body of `POST /order/{id}/refund`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RefundBody {
+    #[schemars(with = "Option<Vec<Text<TicketId>>>", length(max = REFUND_TICKETS_MAX))]
+    tickets: Option<Vec<String>>,
+    #[schemars(range(min = 1))]
+    amount: Option<u64>,
+    #[schemars(length(max = REASON_BYTES_MAX))]
+    reason: Option<String>,
+    block: Option<bool>,
+}
+
+/// Body of `POST /user/ticket/{id}/refund`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct TicketRefundBody {
+    #[schemars(length(max = REASON_BYTES_MAX))]
+    reason: Option<String>,
+}
+
+/// Body of `POST /order/{id}/cancel`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CancelBody {
+    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    reason: String,
+    block: Option<bool>,
 }

@@ -1,55 +1,85 @@
-//! Changes of a sale's state, and blocking of seats.
+//! The sale of an event, for its coordinator: its state, changes of its state, and blocked seats.
 
-use std::sync::Arc;
-
-use axum::http::StatusCode;
+use axum::extract::State;
 use boxoffice_ledger::command::{BlockAction, SaleAction};
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::limits::{BLOCK_SEATS_MAX, REASON_BYTES_MAX};
+use boxoffice_ledger::states::SaleState;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::Outcome;
 use super::hold::resolve_seats;
-use crate::call::Call;
+use crate::backend::{Caller, Context, Revision, SaleStatus, WriteContext};
 use crate::check::Check;
-use crate::edge::Edge;
-use crate::json::{self, BlockBody, BlockOut, SaleMovedOut};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::error::Code::{SaleMoveRefused, SeatUnavailable, WrongState};
+use crate::extract::{Json, Path};
+use crate::json::{LINE, Named, SeatRef, Text};
+use crate::response::{JsonResponse, JsonResult};
+use crate::state::App;
 
-/// `POST /event/{id}/open`
-pub async fn open(edge: Arc<Edge>, call: Call) -> Outcome {
-    act(edge, call, SaleAction::Open).await
+pub fn routes(routes: &mut Routes) {
+    let transitions = [
+        ("/event/{id}/open", SaleAction::Open, "openSale", "Open the sale", ""),
+        ("/event/{id}/pause", SaleAction::Pause, "pauseSale", "Pause the sale", "Stops new holds. Existing holds can still be paid."),
+        ("/event/{id}/resume", SaleAction::Resume, "resumeSale", "Resume a paused sale", ""),
+        ("/event/{id}/close", SaleAction::Close, "closeSale", "Close the sale", ""),
+        (
+            "/event/{id}/cancel",
+            SaleAction::Cancel,
+            "cancelEvent",
+            "Cancel the event",
+            "Cannot be undone. Every paid order is refunded. GET /event/{id}/sale shows the progress.",
+        ),
+    ];
+    for (path, action, id, summary, description) in transitions {
+        routes
+            .post(path, COORDINATOR, EVENTS, move |app, write, event| change_state(app, write, event, action))
+            .summary(id, summary)
+            .description(description)
+            .response(200, "The new state of the sale.")
+            .written()
+            .problems(&[SaleMoveRefused, WrongState]);
+    }
+    routes
+        .get("/event/{id}/sale", COORDINATOR, EVENTS, status)
+        .summary("getSale", "Retrieve the state of the sale")
+        .response(200, "The numbers of seats and, after a cancellation, of refunds.")
+        .read();
+    routes
+        .post("/event/{id}/block", COORDINATOR, EVENTS, block)
+        .summary("blockSeats", "Block or unblock seats")
+        .description(
+            "`block` takes seats off sale, and `unblock` puts them back on sale. `kill` removes seats permanently and revokes their \
+             holds.",
+        )
+        .request(json!({"seats": ["A-1-2"], "action": "block", "reason": "Reserved for a camera."}))
+        .response(200, "The action, with the holds that it revoked.")
+        .written()
+        .problems(&[SeatUnavailable, WrongState]);
 }
 
-/// `POST /event/{id}/pause`
-pub async fn pause(edge: Arc<Edge>, call: Call) -> Outcome {
-    act(edge, call, SaleAction::Pause).await
+async fn change_state(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    action: SaleAction,
+) -> JsonResult<SaleMovedOut> {
+    let done = app.backend.move_sale(write, event, action).await?;
+    Ok(JsonResponse::written(&done, SaleMovedOut::new(event, done.value, done.revision)))
 }
 
-/// `POST /event/{id}/resume`
-pub async fn resume(edge: Arc<Edge>, call: Call) -> Outcome {
-    act(edge, call, SaleAction::Resume).await
+async fn status(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<SaleStatus> {
+    Ok(JsonResponse::from(app.backend.sale_status(cx, caller, event).await?))
 }
 
-/// `POST /event/{id}/close`
-pub async fn close(edge: Arc<Edge>, call: Call) -> Outcome {
-    act(edge, call, SaleAction::Close).await
-}
-
-/// `POST /event/{id}/cancel`
-pub async fn cancel(edge: Arc<Edge>, call: Call) -> Outcome {
-    act(edge, call, SaleAction::Cancel).await
-}
-
-async fn act(edge: Arc<Edge>, call: Call, action: SaleAction) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let done = edge.backend.move_sale(call.context(), call.user()?, call.write()?, event, action).await?;
-    Ok(json::written(StatusCode::OK, &done, &SaleMovedOut::new(event, done.value, done.revision)))
-}
-
-/// `POST /event/{id}/block`
-pub async fn block(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let body: BlockBody = json::parse(&call.body)?;
+async fn block(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<BlockBody>,
+) -> JsonResult<BlockOut> {
     let mut check = Check::default();
     let action = body.action.parse().unwrap_or_else(|_| {
         check.wrong("/action", "invalid", "must be block, unblock or kill");
@@ -60,11 +90,63 @@ pub async fn block(edge: Arc<Edge>, call: Call) -> Outcome {
         check.wrong("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats"));
     }
     check.done()?;
-    let offer = edge.offers.of_event(&*edge.backend, call.context(), event).await?;
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
     let seats = resolve_seats(&mut check, &offer.layout, &body.seats);
     check.done()?;
-    let done = edge.backend.block_seats(call.context(), caller, request, event, seats, action, reason).await?;
-    let answer = BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision);
-    Ok(json::written(StatusCode::OK, &done, &answer))
+    let done = app.backend.block_seats(write, event, seats, action, reason).await?;
+    Ok(JsonResponse::written(&done, BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision)))
+}
+
+/// The new state of an event's sale.
+#[derive(Serialize, JsonSchema)]
+struct SaleMovedOut {
+    #[schemars(extend("const" = "sale"))]
+    object: &'static str,
+    event: Text<EventId>,
+    state: Named<SaleState>,
+    revision: Text<Revision>,
+}
+
+impl SaleMovedOut {
+    /// The state of an event's sale since this revision.
+    fn new(event: EventId, state: SaleState, revision: Revision) -> Self {
+        Self { object: "sale", event: Text(event), state: Named(state), revision: Text(revision) }
+    }
+}
+
+/// Seats that were taken off sale or put back on sale.
+#[derive(Serialize, JsonSchema)]
+struct BlockOut {
+    #[schemars(extend("const" = "block"))]
+    object: &'static str,
+    event: Text<EventId>,
+    #[schemars(extend("enum" = ["block", "unblock", "kill"]))]
+    action: String,
+    seats: usize,
+    revoked_holds: Vec<Text<HoldId>>,
+    revision: Text<Revision>,
+}
+
+impl BlockOut {
+    /// The result of an action on a number of seats, with the holds that it ended.
+    fn new(event: EventId, action: String, seats: usize, revoked: &[HoldId], revision: Revision) -> Self {
+        let revoked_holds = revoked.iter().copied().map(Text).collect();
+        Self { object: "block", event: Text(event), action, seats, revoked_holds, revision: Text(revision) }
+    }
+}
+
+/// Body of `POST /event/{id}/block`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct BlockBody {
+    /// The seats.
+    #[schemars(length(min = 1, max = BLOCK_SEATS_MAX))]
+    seats: Vec<SeatRef>,
+    /// `block`, `unblock` or `kill`.
+    #[schemars(extend("enum" = ["block", "unblock", "kill"]))]
+    action: String,
+    /// The reason, for the audit trail.
+    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    reason: String,
 }

@@ -1,51 +1,130 @@
 //! Event search and suggestions.
 
-use std::sync::Arc;
-
+use axum::extract::State;
 use boxoffice_ledger::time::Millis;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use super::{Outcome, cacheable, linked, list};
-use crate::backend::{Bound, EventFilter, Freshness, SearchQuery};
-use crate::bounds::{SEARCH_CHARS_MAX, SUGGESTIONS_MAX};
-use crate::call::{Call, number};
+use super::event::EventOut;
+use super::event_list::FilterQuery;
+use crate::backend::{Availability, Bound, Context, EventFilter, Facet, FacetCounts, Found, FoundEvent, SearchQuery, Suggestion};
 use crate::check::written_day;
-use crate::edge::Edge;
+use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::error::HttpProblem;
-use crate::json::{self, SearchOut};
+use crate::extract::{self, Paging, Path, PathParam, Query};
+use crate::json::{Expand, ListOut, Named};
+use crate::response::{HttpResult, JsonResponse, JsonResult};
+use crate::state::App;
 
 /// One calendar day, as the distance between two values of [`Bound::Day`].
 const DAY: Millis = Millis::from_mins(24 * 60);
 /// Default number of suggestions.
 const SUGGESTIONS: usize = 8;
+/// Most suggestions in one answer.
+const SUGGESTIONS_MAX: usize = 20;
+/// Longest search query, in characters.
+const SEARCH_CHARS_MAX: usize = 256;
 
-/// `GET /event/search/{query}` and `GET /event/search?q=`
-pub async fn search(edge: Arc<Edge>, call: Call) -> Outcome {
-    let ((limit, cursor), expand) = (call.page()?, call.expand()?);
-    let text = text(&call)?;
-    let mut query = SearchQuery { text: text.to_owned(), ..filters(&call)? };
+pub fn routes(routes: &mut Routes) {
+    let found = "A page of events, best match first. Exact matches rank first, then text relevance, popularity and time until the start.";
+    routes
+        .get("/event/search", PUBLIC, NO_SCOPE, search)
+        .summary("searchEvents", "Search events")
+        .description(
+            "Searches names, performers, venues, cities, and dates in English such as \"june\" or \"saturday\". The parameter `q` is \
+             required. Works without a quorum. The revision is that of this node's search index. `facets` counts all hits, not only this \
+             page.",
+        )
+        .response(200, found)
+        .read()
+        .paged();
+    routes
+        .get("/event/search/{query}", PUBLIC, NO_SCOPE, search_by_path)
+        .summary("searchEventsByPath", "Search events, with the query in the path")
+        .response(200, found)
+        .read()
+        .paged();
+    routes
+        .get("/event/suggest", PUBLIC, NO_SCOPE, suggest)
+        .summary("suggestEvents", "Suggest completions")
+        .description("Returns names of events, performers, venues and cities that complete `q`, best match first.")
+        .response(200, "The suggestions.")
+        .read();
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct TextQuery {
+    /// The text to search for.
+    #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
+    q: Option<String>,
+}
+
+/// The text to search for, in a path.
+struct SearchText(String);
+
+impl PathParam for SearchText {
+    const OBJECT: &str = "search";
+
+    fn parse(text: &str) -> Option<Self> {
+        Some(Self(text.to_owned()))
+    }
+
+    fn describe() -> (String, Value) {
+        ("The text to search for.".into(), json!({"type": "string", "minLength": 1, "maxLength": SEARCH_CHARS_MAX}))
+    }
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct FacetQuery {
+    /// Count all hits by these properties: category, city, venue, month, separated by commas.
+    #[schemars(pattern("^(category|city|venue|month)(,(category|city|venue|month))*$"))]
+    facets: Option<String>,
+}
+
+/// The query parameters of both search routes.
+type Options = (Paging, Query<FilterQuery>, Query<FacetQuery>, Expand);
+
+async fn search(app: State<App>, cx: Context, Query(query): Query<TextQuery>, options: Options) -> JsonResult<SearchOut<'static>> {
+    search_by_path(app, cx, Path(SearchText(query.q.unwrap_or_default())), options).await
+}
+
+async fn search_by_path(
+    State(app): State<App>,
+    cx: Context,
+    Path(text): Path<SearchText>,
+    options: Options,
+) -> JsonResult<SearchOut<'static>> {
+    let (paging, Query(filter), Query(facets), expand) = options;
+    let text = check_text(&text.0)?.to_owned();
+    let EventFilter { city, category, venue, from, to, performer, currency, min_price, max_price, available, on_sale, sort: _ } =
+        filter.parse(None)?;
+    let facets = facets.parse()?;
+    let mut query =
+        SearchQuery { text, city, category, venue, performer, from, to, currency, min_price, max_price, available, on_sale, facets };
     if query.from.is_none() && query.to.is_none() {
         take_day(&mut query);
     }
-    let found = edge.backend.search_events(call.fresh(Freshness::Local), &query, limit, cursor).await?;
-    let mut response = json::read(&found, &SearchOut::new(&found.value, expand));
-    linked(&call, &mut response, found.value.next.as_deref());
-    cacheable(&mut response);
-    Ok(response)
+    let found = app.backend.search_events(cx, &query, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::read(&found, SearchOut::new(&found.value, expand)).next_page(&paging, found.value.next.as_deref()).cacheable())
 }
 
-/// `GET /event/suggest?q=`
-pub async fn suggest(edge: Arc<Edge>, call: Call) -> Outcome {
-    let typed = text(&call)?;
-    let limit = match call.asked("limit").map(number::<usize>) {
-        None => SUGGESTIONS,
-        Some(Some(limit @ 1..=SUGGESTIONS_MAX)) => limit,
-        Some(_) => return Err(HttpProblem::field("?limit", "out_of_range", format!("must be a number from 1 to {SUGGESTIONS_MAX}"))),
-    };
-    let found = edge.backend.suggest(call.fresh(Freshness::Local), typed, limit).await?;
-    let list = json::list(found.value.iter().collect(), None);
-    let mut response = json::read(&found, &list);
-    cacheable(&mut response);
-    Ok(response)
+#[derive(Deserialize, JsonSchema)]
+struct SuggestQuery {
+    /// Maximum number of suggestions.
+    #[schemars(with = "u64", range(min = 1, max = SUGGESTIONS_MAX), extend("default" = SUGGESTIONS))]
+    limit: Option<String>,
+}
+
+async fn suggest(
+    State(app): State<App>,
+    cx: Context,
+    Query(text): Query<TextQuery>,
+    Query(query): Query<SuggestQuery>,
+) -> JsonResult<ListOut<Suggestion>> {
+    let typed = check_text(text.q.as_deref().unwrap_or_default())?;
+    let found = app.backend.suggest(cx, typed, extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?).await?;
+    Ok(JsonResponse::list(&found, Suggestion::clone).cacheable())
 }
 
 /// Turns a date among the words, as in `jazz 2027-05-01`, into a filter for that day in the city of each event.
@@ -58,27 +137,60 @@ fn take_day(query: &mut SearchQuery) {
     query.to = Some(Bound::Day(midnight.plus(DAY)));
 }
 
-/// The text to search for.
-fn text(call: &Call) -> Result<&str, HttpProblem> {
-    let text = call.asked("q").unwrap_or_else(|| call.param("query")).trim();
+/// The text to search for, trimmed.
+fn check_text(text: &str) -> HttpResult<&str> {
+    let text = text.trim();
     if text.is_empty() || text.chars().count() > SEARCH_CHARS_MAX {
         return Err(HttpProblem::field("?q", "out_of_range", format!("must have 1 to {SEARCH_CHARS_MAX} characters")));
     }
     Ok(text)
 }
 
-/// The filters of a search, which are those of a list of events, and its facets.
-fn filters(call: &Call) -> Result<SearchQuery, HttpProblem> {
-    let EventFilter { city, category, venue, from, to, performer, currency, min_price, max_price, available, on_sale, sort: _ } =
-        list::filter(call)?;
-    let mut facets = Vec::new();
-    for name in call.asked("facets").into_iter().flat_map(|names| names.split(',')) {
-        match name.parse() {
-            Ok(facet) if facets.contains(&facet) => {}
-            Ok(facet) => facets.push(facet),
-            Err(_) => return Err(HttpProblem::field("?facets", "invalid", "must be a list of category, city, venue and month")),
+impl FacetQuery {
+    fn parse(&self) -> HttpResult<Vec<Facet>> {
+        let mut facets = Vec::new();
+        for name in self.facets.iter().flat_map(|names| names.split(',')) {
+            match name.parse() {
+                Ok(facet) if facets.contains(&facet) => {}
+                Ok(facet) => facets.push(facet),
+                Err(_) => return Err(HttpProblem::field("?facets", "invalid", "must be a list of category, city, venue and month")),
+            }
+        }
+        Ok(facets)
+    }
+}
+
+/// The result of a search.
+#[derive(Serialize, JsonSchema)]
+struct SearchOut<'a> {
+    #[schemars(extend("const" = "list"))]
+    object: &'static str,
+    data: Vec<FoundOut<'a>>,
+    has_more: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next_cursor: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    facets: Option<&'a [FacetCounts]>,
+}
+
+/// An event with its availability.
+#[derive(Serialize, JsonSchema)]
+struct FoundOut<'a> {
+    #[serde(flatten)]
+    event: EventOut<'a>,
+    availability: Named<Availability>,
+}
+
+impl<'a> SearchOut<'a> {
+    /// The result of a search. `expand` selects the references that are included as whole objects.
+    fn new(found: &'a Found, expand: Expand) -> Self {
+        let event = |hit: &'a FoundEvent| FoundOut { event: EventOut::new(&hit.view, expand), availability: Named(hit.availability) };
+        Self {
+            object: "list",
+            data: found.items.iter().map(event).collect(),
+            has_more: found.next.is_some(),
+            next_cursor: found.next.as_deref(),
+            facets: (!found.facets.is_empty()).then_some(&found.facets),
         }
     }
-    let text = String::new();
-    Ok(SearchQuery { text, city, category, venue, performer, from, to, currency, min_price, max_price, available, on_sale, facets })
 }

@@ -1,30 +1,168 @@
-//! The seats of an event, and layouts.
+//! The seats of an event, and the layouts that say where they are.
 
-use std::sync::Arc;
-
-use axum::body::Body;
-use axum::http::{HeaderValue, Response, StatusCode, header};
+use axum::extract::State;
+use axum::http::header;
+use axum::response::IntoResponse;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use boxoffice_ledger::ids::{EventId, PlanHash};
-use boxoffice_ledger::plan::{SeatIndex, SectionIndex};
-use schemars::JsonSchema;
-use serde::Serialize;
+use boxoffice_ledger::plan::{Plan, SeatIndex, SeatKind};
+use boxoffice_ledger::tickets::TicketRecord;
+use schemars::{JsonSchema, Schema, json_schema};
+use serde::{Deserialize, Serialize, Serializer};
+use serde_json::{Value, json};
 
-use super::{Outcome, cacheable, linked, page, tagged};
-use crate::backend::{Context, Freshness, Read, Revision, SaleRound, SaleStage, SeatMap, SectionCount};
-use crate::call::{self, Call};
-use crate::edge::Edge;
+use crate::backend::{Context, Freshness, Revision, SaleRound, SaleStage, SeatMap, SectionCount};
+use crate::compression::Coding;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
+use crate::error::Code::ChangesGone;
 use crate::error::HttpProblem;
-use crate::json::{self, ListOut, MoneyOut, Named, SeatOut, Text};
-use crate::layout::Layout;
+use crate::extract::{Number, Paging, Path, PathParam, Query, number};
+use crate::json::{self, ListOut, MoneyOut, Named, PublicSeatState, Text};
+use crate::layout::{Layout, Place};
 use crate::page_cache::{PageKind, Rendered};
+use crate::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
+use crate::state::{App, AppState};
+use crate::wire::TextForm;
+use crate::{headers, page_response};
+
+pub fn routes(routes: &mut Routes) {
+    let schema: SchemaOf = |schemas| schemas.put("Layout", |_| layout_schema().to_value());
+    routes
+        .get("/event/{id}/seat", PUBLIC, NO_SCOPE, map)
+        .summary("getSeats", "Retrieve the seats of an event")
+        .description(
+            "Returns the state of every seat in two bits. With `section`, `state`, `max_price`, `as_of`, `limit` or `cursor`, the \
+             response also lists seats as objects.",
+        )
+        .response(200, "The map.")
+        .json::<MapOut>()
+        .problems(&[ChangesGone])
+        .read()
+        .compressed()
+        .paged()
+        .etag();
+    routes
+        .get("/layout/{hash}", PUBLIC, NO_SCOPE, layout)
+        .summary("getLayout", "Retrieve a layout")
+        .description("A layout never changes, so clients can cache it permanently.")
+        .local()
+        .response(200, "The layout.")
+        .media("application/json", schema)
+        .etag();
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct SeatQuery {
+    /// Only return seats in the section with this name.
+    section: Option<String>,
+    /// Only return seats in this state.
+    #[schemars(extend("enum" = json::STATE_NAMES))]
+    state: Option<String>,
+    /// Only return seats at this price or less, in minor units.
+    max_price: Option<Number<u64>>,
+    /// Return the seats as of this Boxoffice-Revision of the event. Nodes only keep recent revisions.
+    #[schemars(pattern("^[0-9]+:[0-9]+(:[0-9]+)?$"))]
+    as_of: Option<String>,
+}
+
+async fn map(
+    State(app): State<App>,
+    cx: Context,
+    coding: Coding,
+    Path(event): Path<EventId>,
+    Query(query): Query<SeatQuery>,
+    paging: Paging,
+) -> HttpResult {
+    if paging.is_requested || !matches!(query, SeatQuery { section: None, state: None, max_price: None, as_of: None }) {
+        return Ok(map_with_list(&app, cx, event, &query, &paging).await?.into_response());
+    }
+    let render = async || {
+        let found = app.backend.seat_map(Context { freshness: Freshness::Local, ..cx }, event).await?;
+        let layout = app.offers.layout_of(found.value.layout, &found.value.plan);
+        let body = serde_json::to_vec(&out(&found.value, &layout, None)).unwrap_or_default();
+        Ok(Rendered { body, version: None, public: true, until: found.value.stage.1, shows: [0, found.revision.index] })
+    };
+    page_response::cached(&app, cx, coding, event, PageKind::Map, render).await
+}
+
+/// The map with a page of seats as objects. It is not cached.
+async fn map_with_list(app: &AppState, cx: Context, event: EventId, query: &SeatQuery, paging: &Paging) -> JsonResult<MapOut<'static>> {
+    let found = match &query.as_of {
+        None => app.backend.seat_map(cx, event).await?,
+        Some(text) => {
+            let invalid = |detail| HttpProblem::field("?as_of", "invalid", detail);
+            let revision = Revision::parse(text).ok_or_else(|| invalid("must be a Boxoffice-Revision of the event, such as 3:81263"))?;
+            // The revision already selects the state.
+            if cx.freshness != Freshness::Local {
+                return Err(invalid("must not be combined with consistency or min_index"));
+            }
+            app.backend.seat_map_as_of(cx, event, revision).await?
+        }
+    };
+    let layout = app.offers.layout_of(found.value.layout, &found.value.plan);
+    let list = list_seats(query, paging, &found.value, &layout)?;
+    let next = list.next_cursor().map(str::to_owned);
+    let response = JsonResponse::read(&found, out(&found.value, &layout, Some(list)));
+    Ok(response.next_page(paging, next.as_deref()).etag(found.revision).cacheable())
+}
+
+fn list_seats<'a>(query: &SeatQuery, paging: &Paging, map: &SeatMap, layout: &'a Layout) -> HttpResult<ListOut<SeatOut<'a>>> {
+    let no_section = || HttpProblem::field("?section", "no_such_section", "this event has no such section");
+    let section = query.section.as_deref().map(|name| layout.section_by_name(name).ok_or_else(no_section)).transpose()?;
+    if query.state.as_deref().is_some_and(|state| !json::STATE_NAMES.contains(&state)) {
+        return Err(HttpProblem::field("?state", "invalid", format!("must be one of {}", json::STATE_NAMES.join(", "))));
+    }
+    let after = paging.position(|cursor| number(cursor.strip_prefix("seat-")?))?.unwrap_or(0);
+    let all = section.map_or(0..layout.seat_count(), |section| layout.section_seats(section));
+    let mut data = Vec::with_capacity(paging.limit);
+    for index in (all.start.max(after)..all.end).map(SeatIndex) {
+        let Some(place) = layout.place(index) else { continue };
+        let state = json::STATE_NAMES[usize::from(state_at(&map.states, index))];
+        let price = map.prices.get(usize::from(place.seat.level.0)).copied();
+        let is_affordable = query.max_price.is_none_or(|Number(most)| price.is_some_and(|price| price <= most));
+        if !is_affordable || query.state.as_deref().is_some_and(|wanted| wanted != state) {
+            continue;
+        }
+        if data.len() == paging.limit {
+            return Ok(json::list(data, Some(format!("seat-{}", index.0))));
+        }
+        data.push(SeatOut::on_map(index, place, state, price.map(|amount| json::money(amount, map.currency))));
+    }
+    Ok(json::list(data, None))
+}
+
+/// The two bits of a seat's state.
+fn state_at(states: &[u8], seat: SeatIndex) -> u8 {
+    states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3)
+}
+
+impl PathParam for PlanHash {
+    const OBJECT: &str = "layout";
+
+    fn parse(text: &str) -> Option<Self> {
+        Self::parse(text).ok()
+    }
+
+    fn describe() -> (String, Value) {
+        ("Id of the layout.".into(), json!({"type": "string", "pattern": Self::pattern()}))
+    }
+}
+
+async fn layout(State(app): State<App>, cx: Context, Path(hash): Path<PlanHash>) -> HttpResult {
+    let layout = app.offers.layout(&*app.backend, cx, hash).await?;
+    let mut response = with_media_type("application/json", layout_bytes(hash, layout.plan()));
+    response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
+    headers::set_etag(response.headers_mut(), hash);
+    Ok(response)
+}
 
 /// The seats of an event. `states` has two bits per seat in layout order, lowest bits of each byte first, in Base64: 0 available,
 /// 1 held, 2 sold, 3 not for sale.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "SeatMapOut")]
-pub struct MapOut<'a> {
+struct MapOut<'a> {
     #[schemars(extend("const" = "seat_map"))]
     object: &'static str,
     event: Text<EventId>,
@@ -54,54 +192,6 @@ struct LevelOut<'a> {
     version: Option<u32>,
 }
 
-/// `GET /event/{id}/seat`
-pub async fn map(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    if let Some(text) = call.asked("as_of") {
-        return past(&edge, &call, event, text).await;
-    }
-    if call.query.iter().any(|(name, _)| !["consistency", "min_index"].contains(&name.as_str())) {
-        return list(&edge, &call, event).await;
-    }
-    let render = async || {
-        let found = edge.backend.seat_map(Context { freshness: Freshness::Local, ..call.context() }, event).await?;
-        let layout = edge.offers.layout_of(found.value.layout, &found.value.plan);
-        let body = serde_json::to_vec(&out(&found.value, &layout, None)).unwrap_or_default();
-        Ok(Rendered { body, version: None, public: true, until: found.value.stage.1, shows: [0, found.revision.index] })
-    };
-    page::answer(&edge, &call, event, PageKind::Map, render).await
-}
-
-/// The map at an earlier revision. `consistency` and `min_index` are refused, because the revision already selects the state.
-async fn past(edge: &Edge, call: &Call, event: EventId, text: &str) -> Outcome {
-    let wrong = |detail| HttpProblem::field("?as_of", "invalid", detail);
-    let revision = Revision::parse(text).ok_or_else(|| wrong("must be a Boxoffice-Revision of the event, such as 3:81263"))?;
-    if call.freshness.is_some() {
-        return Err(wrong("must not be combined with consistency or min_index"));
-    }
-    let found = edge.backend.seat_map_as_of(call.context(), event, revision).await?;
-    listed_map(edge, call, &found)
-}
-
-/// A map with seats as objects.
-async fn list(edge: &Edge, call: &Call, event: EventId) -> Outcome {
-    let found = edge.backend.seat_map(call.fresh(Freshness::Local), event).await?;
-    listed_map(edge, call, &found)
-}
-
-fn listed_map(edge: &Edge, call: &Call, found: &Read<SeatMap>) -> Outcome {
-    let map = &found.value;
-    let layout = edge.offers.layout_of(map.layout, &map.plan);
-    let list = listed(call, map, &layout)?;
-    let next = list.next_cursor().map(str::to_owned);
-    let mut response = json::read(found, &out(map, &layout, Some(list)));
-    linked(call, &mut response, next.as_deref());
-    if call.freshness.is_none() {
-        cacheable(&mut response);
-    }
-    Ok(tagged(call, response, &format!("\"{}\"", found.revision)))
-}
-
 fn out<'a>(map: &'a SeatMap, layout: &Layout, list: Option<ListOut<SeatOut<'a>>>) -> MapOut<'a> {
     MapOut {
         object: "seat_map",
@@ -126,77 +216,163 @@ fn prices(map: &SeatMap) -> Vec<LevelOut<'_>> {
     map.prices.iter().enumerate().map(line).collect()
 }
 
-/// The filter and page of the seats that are listed as objects.
-struct Wanted<'a> {
-    section: Option<SectionIndex>,
-    state: Option<&'a str>,
-    max_price: Option<u64>,
-    after: u32,
-    limit: usize,
+/// A complete layout as JSON, from which clients draw a map. Seats are arrays `[name, level, x, y, kind]`, without `kind` for standard
+/// seats. They get dense indexes in order of appearance.
+fn layout_bytes(hash: PlanHash, plan: &Plan) -> Vec<u8> {
+    let sections: Vec<Value> = plan
+        .sections
+        .iter()
+        .map(|section| {
+            let rows: Vec<Value> = section
+                .rows
+                .iter()
+                .map(|row| {
+                    let seats = row.seats.iter().map(|seat| {
+                        let (name, level, x, y) = (&seat.name, seat.level.0, seat.at.x, seat.at.y);
+                        match seat.kind {
+                            SeatKind::Standard => json!([name, level, x, y]),
+                            kind => json!([name, level, x, y, kind.into_str()]),
+                        }
+                    });
+                    json!({"name": row.name, "seats": seats.collect::<Vec<_>>()})
+                })
+                .collect();
+            json!({"name": section.name, "rows": rows})
+        })
+        .collect();
+    let areas: Vec<Value> = plan
+        .areas
+        .iter()
+        .map(|area| json!({"name": area.name, "capacity": area.capacity, "level": area.level.0, "x": area.at.x, "y": area.at.y}))
+        .collect();
+    let levels: Vec<Value> =
+        plan.levels.iter().map(|level| json!({"name": level.name, "color": format!("#{:06x}", level.color & 0x00ff_ffff)})).collect();
+    let layout = json!({
+        "object": "layout", "id": hash.to_string(), "name": plan.name, "levels": levels, "focal": [plan.focal.x, plan.focal.y],
+        "sections": sections, "areas": areas,
+    });
+    serde_json::to_vec(&layout).unwrap_or_default()
 }
 
-fn wanted<'a>(call: &'a Call, layout: &Layout) -> Result<Wanted<'a>, HttpProblem> {
-    let (limit, cursor) = call.page()?;
-    let section = match call.asked("section") {
-        None => None,
-        Some(name) => {
-            let found = layout.section_by_name(name);
-            Some(found.ok_or_else(|| HttpProblem::field("?section", "no_such_section", "this event has no such section"))?)
-        }
-    };
-    let state = call.asked("state");
-    if state.is_some_and(|state| !json::STATE_NAMES.contains(&state)) {
-        return Err(HttpProblem::field("?state", "invalid", format!("must be one of {}", json::STATE_NAMES.join(", "))));
+/// The schema for the output of [`layout_bytes`].
+fn layout_schema() -> Schema {
+    let number = json_schema!({"type": "integer"});
+    let name = json_schema!({"type": "string"});
+    let seat = json_schema!({
+        "type": "array", "minItems": 4, "maxItems": 5,
+        "description": "`[name, level, x, y, kind]`. Standard seats have no kind.",
+        "prefixItems": [name, number, number, number, {"enum": ["accessible", "companion", "restricted"]}],
+    });
+    let row = json_schema!({
+        "type": "object", "required": ["name", "seats"],
+        "properties": {"name": name, "seats": {"type": "array", "items": seat}},
+    });
+    let section = json_schema!({
+        "type": "object", "required": ["name", "rows"],
+        "properties": {"name": name, "rows": {"type": "array", "items": row}},
+    });
+    let area = json_schema!({
+        "type": "object", "required": ["name", "capacity", "level", "x", "y"],
+        "properties": {"name": name, "capacity": number, "level": number, "x": number, "y": number},
+    });
+    let level = json_schema!({
+        "type": "object", "required": ["name", "color"],
+        "properties": {"name": name, "color": {"type": "string", "pattern": "^#[0-9a-f]{6}$"}},
+    });
+    let list = |items: &Schema| json_schema!({"type": "array", "items": items});
+    json_schema!({
+        "type": "object", "description": "A seating plan. Seats are numbered in order of appearance, from 0.",
+        "required": ["object", "id", "name", "levels", "focal", "sections", "areas"],
+        "properties": {
+            "object": {"const": "layout"}, "id": {"type": "string", "pattern": "^lay_[0-9a-f]{64}$"}, "name": name,
+            "levels": list(&level), "focal": {"type": "array", "items": number, "minItems": 2, "maxItems": 2},
+            "sections": list(&section), "areas": list(&area),
+        },
+    })
+}
+
+/// A seat by index and, if the layout is known, by label.
+#[derive(Serialize, JsonSchema)]
+pub struct SeatOut<'a> {
+    index: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
+    seat: Option<Label<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    section: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    row: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    level: Option<u16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("enum" = ["accessible", "companion", "restricted"]))]
+    kind: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<Named<PublicSeatState>>")]
+    state: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    price: Option<MoneyOut>,
+}
+
+/// `SECTION-ROW-SEAT`, serialised without building the text first.
+pub struct Label<'a>(&'a str, &'a str, &'a str);
+
+impl Serialize for Label<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&format_args!("{}-{}-{}", self.0, self.1, self.2))
     }
-    let max_price = match call.asked("max_price").map(call::number) {
-        None => None,
-        Some(Some(price)) => Some(price),
-        Some(None) => return Err(HttpProblem::field("?max_price", "invalid", "must be an amount in minor units")),
-    };
-    let after = match cursor {
-        None => 0,
-        Some(text) => {
-            let number = text.strip_prefix("seat-").and_then(|number| number.parse().ok());
-            number.ok_or_else(|| HttpProblem::field("?cursor", "invalid", "must be the next_cursor of the previous page"))?
-        }
-    };
-    Ok(Wanted { section, state, max_price, after, limit })
 }
 
-fn listed<'a>(call: &Call, map: &SeatMap, layout: &'a Layout) -> Result<ListOut<SeatOut<'a>>, HttpProblem> {
-    let wanted = wanted(call, layout)?;
-    let all = wanted.section.map_or(0..layout.seat_count(), |section| layout.section_seats(section));
-    let mut data = Vec::with_capacity(wanted.limit);
-    for index in (all.start.max(wanted.after)..all.end).map(SeatIndex) {
-        let Some(place) = layout.place(index) else { continue };
-        let state = json::STATE_NAMES[usize::from(state_at(&map.states, index))];
-        let price = map.prices.get(usize::from(place.seat.level.0)).copied();
-        let fits =
-            wanted.state.is_none_or(|asked| asked == state) && wanted.max_price.is_none_or(|most| price.is_some_and(|price| price <= most));
-        if !fits {
-            continue;
+impl<'a> SeatOut<'a> {
+    /// A seat with its names.
+    pub fn named(index: SeatIndex, place: Option<Place<'a>>) -> Self {
+        let mut seat =
+            Self { index: index.0, seat: None, section: None, row: None, name: None, level: None, kind: None, state: None, price: None };
+        if let Some(place) = place {
+            seat.seat = Some(Label(&place.section.name, &place.row.name, &place.seat.name));
+            seat.section = Some(&place.section.name);
+            seat.row = Some(&place.row.name);
+            seat.name = Some(&place.seat.name);
         }
-        if data.len() == wanted.limit {
-            return Ok(json::list(data, Some(format!("seat-{}", index.0))));
-        }
-        data.push(SeatOut::on_map(index, place, state, price.map(|amount| json::money(amount, map.currency))));
+        seat
     }
-    Ok(json::list(data, None))
+
+    /// The seat of a ticket.
+    pub fn of_ticket(ticket: &'a TicketRecord) -> Option<Self> {
+        let mut seat = Self::named(ticket.seat?, None);
+        seat.seat = Some(Label(&ticket.section, &ticket.row, &ticket.seat_name));
+        seat.section = Some(&ticket.section);
+        seat.row = Some(&ticket.row);
+        seat.name = Some(&ticket.seat_name);
+        Some(seat)
+    }
+
+    /// A seat for the map, with its state and price.
+    pub fn on_map(index: SeatIndex, place: Place<'a>, state: &'static str, price: Option<MoneyOut>) -> Self {
+        let mut seat = Self::named(index, Some(place));
+        seat.level = Some(place.seat.level.0);
+        seat.kind = (place.seat.kind != SeatKind::Standard).then(|| place.seat.kind.into_str());
+        seat.state = Some(state);
+        seat.price = price;
+        seat
+    }
 }
 
-/// The two bits of a seat's state.
-fn state_at(states: &[u8], seat: SeatIndex) -> u8 {
-    states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3)
+/// An area.
+#[derive(Serialize, JsonSchema)]
+pub struct AreaOut<'a> {
+    pub index: u16,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub area: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quantity: Option<u32>,
 }
 
-/// `GET /layout/{hash}`
-pub async fn layout(edge: Arc<Edge>, call: Call) -> Outcome {
-    let hash = PlanHash::parse(call.param("hash")).map_err(|_| HttpProblem::not_found("layout"))?;
-    let layout = edge.offers.layout(&*edge.backend, call.context(), hash).await?;
-    let mut response = Response::new(Body::from(json::layout_bytes(hash, layout.plan())));
-    *response.status_mut() = StatusCode::OK;
-    let headers = response.headers_mut();
-    headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=31536000, immutable"));
-    Ok(tagged(&call, response, &format!("\"{hash}\"")))
+impl<'a> AreaOut<'a> {
+    /// The area of a ticket.
+    pub fn of_ticket(ticket: &'a TicketRecord) -> Option<Self> {
+        ticket.area.map(|area| Self { index: area.0, area: Some(&ticket.section), quantity: None })
+    }
 }

@@ -1,157 +1,264 @@
 //! Sessions: log in, refresh, log out. A session issues short-lived access tokens. Its refresh token is valid once. It is in a cookie
 //! that scripts cannot read and that is sent to `/session` only, or in the response if the caller asks for it there.
 
-use std::sync::Arc;
+use std::net::IpAddr;
 
-use axum::body::Body;
-use axum::http::{HeaderMap, HeaderValue, Response, StatusCode, header};
-use boxoffice_ledger::accounts::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, SESSION_LIFE};
+use axum::extract::State;
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use boxoffice_ledger::accounts::{AGENT_BYTES_MAX, SESSION_LIFE};
 use boxoffice_ledger::ids::SessionId;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::Outcome;
+use super::user::AccountOut;
 use crate::authenticate::{DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cross_site, known_device, same_origin};
-use crate::backend::{Account, Caller, Freshness, Grant, Opened, Visitor};
-use crate::call::{self, Call};
-use crate::check::email;
-use crate::edge::Edge;
+use crate::backend::{Account, Caller, Context, Failure, Grant, Opened, SessionView, Visitor, WriteContext};
+use crate::check::{Check, email};
+use crate::endpoint::{GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
+use crate::error::Code::{BadCredentials, CrossSite, NotFound};
 use crate::error::{Code, HttpProblem};
-use crate::json::{self, LoginBody, RefreshBody, SessionOut};
+use crate::extract::{ClientAddress, Json, Linearizable, Path, Query};
+use crate::json::{ListOut, Text};
 use crate::refusal::bad_credentials;
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::state::{App, AppState};
 use crate::{headers, password};
 
 /// Lifetime of the device cookie, in seconds: the longest that browsers allow.
 const DEVICE_LIFE_S: u64 = 400 * 24 * 60 * 60;
 
-/// `POST /session`
-pub async fn log_in(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: LoginBody = json::parse(&call.body)?;
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/session", PUBLIC, NO_SCOPE, log_in)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("logIn", "Log in")
+        .description("The refresh token is set as a cookie that scripts cannot read. With `refresh: true`, it is in the response instead.")
+        .request(json!({"email": "ada@example.com", "password": "correct horse battery"}))
+        .response(201, "The session, with its first access token.")
+        .header("Set-Cookie", true)
+        .problems(&[BadCredentials]);
+    routes
+        .get("/session", GUEST, NO_SCOPE, list)
+        .summary("listSessions", "List the caller's sessions")
+        .response(200, "The sessions.")
+        .read()
+        .problems(&[NotFound]);
+    routes
+        .delete("/session", OPTIONAL, NO_SCOPE, log_out)
+        .summary("logOut", "Log out")
+        .description(
+            "Ends the current session. With `all=true`, ends all access to the account: sessions, API keys, mailed links and unconfirmed \
+             changes of the e-mail address.",
+        )
+        .cookie("refresh")
+        .response(204, "The session is ended.")
+        .header("Set-Cookie", true)
+        .header("Boxoffice-Revision", false)
+        .problems(&[NotFound]);
+    routes
+        .post("/session/refresh", PUBLIC, NO_SCOPE, refresh)
+        .no_idempotency_key()
+        .summary("refreshSession", "Refresh the access token")
+        .description("A refresh token works once, and the response contains the next one. If a token is used twice, its session ends.")
+        .cookie("refresh")
+        .request(json!({}))
+        .response(200, "A new access token.")
+        .header("Set-Cookie", true)
+        .problems(&[CrossSite]);
+    routes
+        .delete("/session/{id}", GUEST, NO_SCOPE, end)
+        .summary("endSession", "End one of the caller's sessions")
+        .response(204, "The session is ended.")
+        .header("Boxoffice-Revision", true);
+}
+
+async fn log_in(
+    State(app): State<App>,
+    cx: Context,
+    ClientAddress(from): ClientAddress,
+    request: HeaderMap,
+    Json(body): Json<LoginBody>,
+) -> JsonResult<SessionOut<'static>> {
     let address = email(&body.email).ok_or_else(bad_credentials)?;
-    let visitor = visitor(&call);
-    edge.limits.login_account(&address, known_device(&edge, &call.parts.headers), call.address)?;
+    app.limits.login_account(&address, known_device(&app, &request), from)?;
     if body.password.chars().count() > *password::CHARS.end() {
         return Err(bad_credentials());
     }
-    let opened = edge.backend.log_in(call.context(), &address, body.password, visitor).await?;
-    opened_answer(&edge, StatusCode::CREATED, &opened, body.refresh)
+    let opened = app.backend.log_in(cx, &address, body.password, visitor(from, &request)).await?;
+    Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
 }
 
-/// `POST /session/refresh`
-pub async fn refresh(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: RefreshBody = json::parse(&call.body)?;
-    let (token, given) = match &body.refresh_token {
+async fn refresh(
+    State(app): State<App>,
+    cx: Context,
+    request: HeaderMap,
+    Json(body): Json<RefreshBody>,
+) -> JsonResult<SessionOut<'static>> {
+    let (token, in_body) = match &body.refresh_token {
         Some(token) => (token.as_str(), true),
-        None => (cookie(&call.parts.headers, REFRESH_COOKIE).ok_or_else(call::unauthenticated)?, false),
+        None => (cookie(&request, REFRESH_COOKIE).ok_or_else(HttpProblem::unauthenticated)?, false),
     };
-    if !given && !same_origin(&call.parts.headers) {
+    if !in_body && !same_origin(&request) {
         return Err(cross_site());
     }
-    let opened = edge.backend.refresh(call.context(), token).await?;
-    opened_answer(&edge, StatusCode::OK, &opened, given)
+    session_response(&app, &app.backend.refresh(cx, token).await?, in_body)
 }
 
-/// `GET /session`
-pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
-    let found = edge.backend.sessions(call.fresh(Freshness::Linearizable), call.user()?.user).await?;
-    Ok(json::read(&found, &json::list(found.value.iter().collect(), None)))
+async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<ListOut<SessionView>> {
+    let found = app.backend.sessions(cx, caller.user).await?;
+    Ok(JsonResponse::list(&found, SessionView::clone))
 }
 
-/// `DELETE /session/{id}`
-pub async fn end(edge: Arc<Edge>, call: Call) -> Outcome {
-    let session: SessionId = call.id("id", "session")?;
-    let done = edge.backend.end_session(call.context(), call.user()?.user, session).await?;
-    Ok(json::done(&done))
+async fn end(State(app): State<App>, cx: Context, caller: Caller, Path(session): Path<SessionId>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.end_session(cx, caller.user, session).await?))
 }
 
-/// `DELETE /session`: ends this session, or with `?all=true` all of the caller's. Without a session it only clears the cookies.
-pub async fn log_out(edge: Arc<Edge>, call: Call) -> Outcome {
-    let mut response = json::no_content();
-    drop_cookies(&edge, &mut response);
-    match call.asked("all") {
-        None => {}
-        Some("true") => {
-            let device = cookie(&call.parts.headers, DEVICE_COOKIE);
-            let done = edge.backend.end_sessions(call.context(), call.user()?, call.write()?, device).await?;
-            // The owner logged out here, so the browser stays a known device.
-            if let Some(device) = &done.value {
-                set_device(&edge, &mut response, device);
-            }
-            headers::set_revision(response.headers_mut(), done.revision);
-            return Ok(response);
+#[derive(Deserialize, JsonSchema)]
+struct LogOutQuery {
+    /// `true` ends all sessions of the caller, not only this one.
+    #[schemars(extend("enum" = ["true"]))]
+    all: Option<String>,
+}
+
+/// Without a session, it only clears the cookies.
+async fn log_out(
+    State(app): State<App>,
+    cx: Context,
+    write: HttpResult<WriteContext>,
+    request: HeaderMap,
+    Query(query): Query<LogOutQuery>,
+) -> HttpResult<NoContent> {
+    let mut check = Check::default();
+    let all = check.flag("?all", query.all.as_deref());
+    check.done()?;
+    let mut response = HeaderMap::new();
+    set_cookie(&app, &mut response, SESSION_COOKIE, "/", "", 0);
+    set_cookie(&app, &mut response, REFRESH_COOKIE, "/session", "", 0);
+    if all {
+        let done = app.backend.end_sessions(write?, cookie(&request, DEVICE_COOKIE)).await?;
+        // The owner logged out here, so the browser stays a known device.
+        if let Some(device) = &done.value {
+            set_device(&app, &mut response, device);
         }
-        Some(_) => return Err(HttpProblem::field("?all", "invalid", "must be true if present")),
+        headers::set_revision(&mut response, done.revision);
+        return Ok(NoContent(response));
     }
-    let named = call.grant.and_then(|grant| Some((grant.caller.user, grant.session?)));
-    let by_cookie = || {
-        let token = cookie(&call.parts.headers, REFRESH_COOKIE)?;
-        edge.backend.session_of(token)
-    };
-    let Some((user, session)) = named.or_else(by_cookie) else { return Ok(response) };
-    if named.is_none() && !same_origin(&call.parts.headers) {
+    let by_token = cx.grant.and_then(|grant| Some((grant.caller.user, grant.session?)));
+    let by_cookie = || app.backend.session_of(cookie(&request, REFRESH_COOKIE)?);
+    let Some((user, session)) = by_token.or_else(by_cookie) else { return Ok(NoContent(response)) };
+    if by_token.is_none() && !same_origin(&request) {
         return Err(cross_site());
     }
-    match edge.backend.end_session(call.context(), user, session).await {
-        Ok(done) => headers::set_revision(response.headers_mut(), done.revision),
-        Err(crate::backend::Failure::NotFound(_)) => {}
+    match app.backend.end_session(cx, user, session).await {
+        Ok(done) => headers::set_revision(&mut response, done.revision),
+        Err(Failure::NotFound(_)) => {}
         Err(failure) => return Err(failure.into()),
     }
-    Ok(response)
+    Ok(NoContent(response))
 }
 
 /// The response with an access token for an account's session, in the body and as a cookie.
-pub fn access_answer(edge: &Edge, status: StatusCode, account: &Account, session: Option<SessionId>, refresh: Option<&Opened>) -> Outcome {
+pub fn token_response(
+    app: &AppState,
+    account: &Account,
+    session: Option<SessionId>,
+    refresh: Option<&Opened>,
+) -> JsonResult<SessionOut<'static>> {
     let caller = Caller { user: account.user, role: account.role };
-    let ttl = edge.config.token_ttl;
-    edge.follow_keys();
-    let token = edge.tokens.grant(&Grant { caller, version: Some(account.version), session }, ttl, edge.config.now_us());
+    let ttl = app.config.token_ttl;
+    app.follow_keys();
+    let token = app.tokens.grant(&Grant { caller, version: Some(account.version), session }, ttl, app.config.now_us());
     let token = token.map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
     let mut out = SessionOut::new(&token, ttl.as_secs(), account, session);
     if let Some(opened) = refresh {
         out = out.with_refresh(opened);
     }
-    let mut response = json::answer(status, &out);
-    set_cookie(edge, &mut response, SESSION_COOKIE, "/", &token, ttl.as_secs());
+    let mut response = JsonResponse::new(out);
+    set_cookie(app, response.headers_mut(), SESSION_COOKIE, "/", &token, ttl.as_secs());
     Ok(response)
 }
 
-/// The response with a session's tokens. The refresh token is in the body if `given`, otherwise in a cookie.
-pub fn opened_answer(edge: &Edge, status: StatusCode, opened: &Opened, given: bool) -> Outcome {
-    let mut response = access_answer(edge, status, &opened.account, Some(opened.session), given.then_some(opened))?;
-    if !given {
-        set_cookie(edge, &mut response, REFRESH_COOKIE, "/session", &opened.refresh_token, SESSION_LIFE.0 / 1000);
+/// The response with a session's tokens. The refresh token is in the body or in a cookie.
+pub fn session_response(app: &AppState, opened: &Opened, in_body: bool) -> JsonResult<SessionOut<'static>> {
+    let mut response = token_response(app, &opened.account, Some(opened.session), in_body.then_some(opened))?;
+    if !in_body {
+        set_cookie(app, response.headers_mut(), REFRESH_COOKIE, "/session", &opened.refresh_token, SESSION_LIFE.0 / 1000);
     }
     if let Some(device) = &opened.device {
-        set_device(edge, &mut response, device);
+        set_device(app, response.headers_mut(), device);
     }
     Ok(response)
 }
 
 /// Sets the cookie of a known device, so that other people's failed log-ins do not delay this browser.
-pub fn set_device(edge: &Edge, response: &mut Response<Body>, device: &str) {
-    set_cookie(edge, response, DEVICE_COOKIE, "/", device, DEVICE_LIFE_S);
+pub fn set_device(app: &AppState, response: &mut HeaderMap, device: &str) {
+    set_cookie(app, response, DEVICE_COOKIE, "/", device, DEVICE_LIFE_S);
 }
 
-fn drop_cookies(edge: &Edge, response: &mut Response<Body>) {
-    set_cookie(edge, response, SESSION_COOKIE, "/", "", 0);
-    set_cookie(edge, response, REFRESH_COOKIE, "/session", "", 0);
-}
-
-pub fn set_cookie(edge: &Edge, response: &mut Response<Body>, name: &str, path: &str, value: &str, max_age_s: u64) {
-    let secure = if edge.config.secure_cookies { "; Secure" } else { "" };
+pub fn set_cookie(app: &AppState, response: &mut HeaderMap, name: &str, path: &str, value: &str, max_age_s: u64) {
+    let secure = if app.config.secure_cookies { "; Secure" } else { "" };
     let cookie = format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}");
     if let Ok(value) = HeaderValue::try_from(cookie) {
-        response.headers_mut().append(header::SET_COOKIE, value);
+        response.append(header::SET_COOKIE, value);
     }
 }
 
 /// The client's address, user agent and device. The list of sessions shows where each was opened.
-pub fn visitor(call: &Call) -> Visitor {
-    let mut address = call.address.to_canonical().to_string();
-    address.truncate(ADDRESS_BYTES_MAX);
-    let device = cookie(&call.parts.headers, DEVICE_COOKIE).map(str::to_owned);
-    Visitor { address, agent: agent(&call.parts.headers), device }
+pub fn visitor(from: IpAddr, request: &HeaderMap) -> Visitor {
+    let mut address = from.to_canonical().to_string();
+    address.truncate(boxoffice_ledger::accounts::ADDRESS_BYTES_MAX);
+    let agent = request.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let agent = agent.chars().filter(|letter| (' '..='~').contains(letter)).take(AGENT_BYTES_MAX).collect();
+    Visitor { address, agent, device: cookie(request, DEVICE_COOKIE).map(str::to_owned) }
 }
 
-fn agent(headers: &HeaderMap) -> String {
-    let text = headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    text.chars().filter(|letter| (' '..='~').contains(letter)).take(AGENT_BYTES_MAX).collect()
+/// Body of `POST /session`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct LoginBody {
+    email: String,
+    password: String,
+    /// Whether to return the refresh token in the response instead of a cookie.
+    #[serde(default)]
+    refresh: bool,
+}
+
+/// Body of `POST /session/refresh`. Without a token, the cookie is used.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RefreshBody {
+    refresh_token: Option<String>,
+}
+
+/// A new access token.
+#[derive(Serialize, JsonSchema)]
+pub struct SessionOut<'a> {
+    #[schemars(extend("const" = "session"))]
+    object: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<Text<SessionId>>,
+    access_token: &'a str,
+    #[schemars(extend("const" = "Bearer"))]
+    token_type: &'static str,
+    expires_in: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    refresh_token: Option<&'a str>,
+    user: AccountOut<'a>,
+}
+
+impl<'a> SessionOut<'a> {
+    /// An access token that is valid for `expires_in` seconds.
+    pub fn new(token: &'a str, expires_in: u64, account: &'a Account, session: Option<SessionId>) -> Self {
+        let user = AccountOut::new(account, None);
+        let id = session.map(Text);
+        Self { object: "session", id, access_token: token, token_type: "Bearer", expires_in, refresh_token: None, user }
+    }
+
+    /// Adds the refresh token, for clients that store it themselves.
+    pub fn with_refresh(mut self, opened: &'a Opened) -> Self {
+        self.refresh_token = Some(&opened.refresh_token);
+        self
+    }
 }

@@ -1,17 +1,54 @@
 //! The web page, the API documentation and the help pages of problems.
 
-use std::sync::Arc;
-
-use axum::body::Body;
-use axum::http::{HeaderMap, HeaderValue, Response, StatusCode, header};
-
+use axum::extract::State;
+use axum::http::{HeaderValue, header};
+use axum::response::Response;
 use rust_embed::{EmbeddedFile, RustEmbed};
+use serde_json::{Value, json};
 
-use super::{Outcome, tagged};
-use crate::call::{self, Call};
-use crate::edge::Edge;
-use crate::error::{HttpProblem, help_page};
-use crate::json;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
+use crate::error::{Code, HttpProblem, help_page};
+use crate::extract::{Path, PathParam};
+use crate::headers;
+use crate::response::{HttpResult, with_media_type};
+use crate::state::{App, AppState};
+
+pub fn routes(routes: &mut Routes) {
+    let html: SchemaOf = |_| json!({"type": "string", "contentMediaType": "text/html"});
+    let document: SchemaOf = |_| json!({"type": "object", "required": ["openapi", "info", "paths"]});
+    routes
+        .get("/", PUBLIC, NO_SCOPE, page)
+        .ignore_query()
+        .summary("getPage", "Open the web page")
+        .local()
+        .response(200, "The web page.")
+        .media("text/html", html)
+        .etag();
+    routes
+        .get("/docs", PUBLIC, NO_SCOPE, docs)
+        .ignore_query()
+        .summary("getDocs", "Open the API documentation")
+        .description("Works offline: the page loads nothing from other sites.")
+        .local()
+        .response(200, "The web page.")
+        .media("text/html", html)
+        .etag();
+    routes
+        .get("/openapi.json", PUBLIC, NO_SCOPE, openapi)
+        .summary("getOpenApi", "Retrieve this OpenAPI document")
+        .local()
+        .response(200, "The document.")
+        .media("application/json", document)
+        .etag();
+    routes
+        .get("/problem/{code}", PUBLIC, NO_SCOPE, problem)
+        .ignore_query()
+        .summary("getProblem", "Open the help page of an error code")
+        .local()
+        .response(200, "The help page.")
+        .media("text/html", html);
+}
 
 /// The content security policy. Pages can load their own files and sockets, and images from the media host.
 pub fn policy(media_base: &str) -> HeaderValue {
@@ -31,26 +68,24 @@ pub fn policy(media_base: &str) -> HeaderValue {
 #[folder = "page/"]
 struct Files;
 
-/// `GET /`
-pub async fn page(edge: Arc<Edge>, call: Call) -> Outcome {
-    file(&edge, "/", &call.parts.headers).ok_or_else(|| HttpProblem::not_found("page"))
+async fn page(State(app): State<App>) -> HttpResult {
+    file(&app, "/").ok_or_else(|| HttpProblem::not_found("page"))
 }
 
-/// `GET /docs`
-pub async fn docs(edge: Arc<Edge>, call: Call) -> Outcome {
-    file(&edge, "/docs.html", &call.parts.headers).ok_or_else(|| HttpProblem::not_found("page"))
+async fn docs(State(app): State<App>) -> HttpResult {
+    file(&app, "/docs.html").ok_or_else(|| HttpProblem::not_found("page"))
 }
 
-/// `GET /openapi.json`
-pub async fn openapi(edge: Arc<Edge>, call: Call) -> Outcome {
-    let text = (edge.openapi)();
-    let mut response = json::answer_bytes(StatusCode::OK, text.into());
+async fn openapi(State(app): State<App>) -> Response {
+    let text = (app.openapi)();
+    let mut response = with_media_type("application/json", text);
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
-    Ok(tagged(&call, response, &format!("\"{}\"", &blake3::hash(text.as_bytes()).to_hex()[..16])))
+    headers::set_etag(response.headers_mut(), headers::content_version(text.as_bytes()));
+    response
 }
 
 /// A file of the page, if there is one at this path.
-pub fn file(edge: &Edge, path: &str, headers: &HeaderMap) -> Option<Response<Body>> {
+pub fn file(app: &AppState, path: &str) -> Option<Response> {
     let name = if path == "/" { "index.html" } else { path.strip_prefix('/')? };
     let kind = match name.rsplit_once('.')?.1 {
         "html" => "text/html; charset=utf-8",
@@ -64,31 +99,29 @@ pub fn file(edge: &Edge, path: &str, headers: &HeaderMap) -> Option<Response<Bod
         _ => return None,
     };
     let EmbeddedFile { data, metadata, .. } = Files::get(name)?;
-    let mut response = html(edge, Body::empty());
-    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(kind));
-    let hash: String = metadata.sha256_hash()[..16].iter().map(|byte| format!("{byte:02x}")).collect();
-    let tag = HeaderValue::try_from(format!("\"{hash}\"")).ok()?;
-    if call::has_tag(headers, tag.as_bytes()) {
-        *response.status_mut() = StatusCode::NOT_MODIFIED;
-    } else {
-        *response.body_mut() = Body::from(data.into_owned());
-    }
-    response.headers_mut().insert(header::ETAG, tag);
+    let mut response = with_policy(app, with_media_type(kind, data));
+    headers::set_etag(response.headers_mut(), metadata.sha256_hash()[..16].iter().map(|byte| format!("{byte:02x}")).collect::<String>());
     Some(response)
 }
 
-/// `GET /problem/{code}`
-pub async fn problem(edge: Arc<Edge>, call: Call) -> Outcome {
-    let page = help_page(call.param("code")).ok_or_else(|| HttpProblem::not_found("problem code"))?;
-    Ok(html(&edge, page.into()))
+impl PathParam for Code {
+    const OBJECT: &str = "problem code";
+
+    fn parse(text: &str) -> Option<Self> {
+        Self::by_name(text)
+    }
+
+    fn describe() -> (String, Value) {
+        ("The error code.".into(), json!({"type": "string", "enum": Self::all().map(|code| code.entry().name).collect::<Vec<_>>()}))
+    }
 }
 
-fn html(edge: &Edge, body: Body) -> Response<Body> {
-    let mut response = Response::new(body);
-    let headers = response.headers_mut();
-    headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8"));
-    headers.insert(header::CONTENT_SECURITY_POLICY, edge.policy.clone());
-    headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
-    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
+async fn problem(State(app): State<App>, Path(code): Path<Code>) -> Response {
+    with_policy(&app, with_media_type("text/html; charset=utf-8", help_page(code)))
+}
+
+fn with_policy(app: &AppState, mut response: Response) -> Response {
+    response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policy.clone());
+    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
     response
 }

@@ -1,57 +1,92 @@
-//! The caller's orders and tickets, and transfers of tickets.
+//! The caller's tickets, and the public keys for their codes.
 
-use std::sync::Arc;
-
-use axum::body::Body;
-use axum::http::{HeaderValue, Response, StatusCode, header};
+use axum::extract::State;
+use axum::http::{HeaderValue, header};
+use axum::response::IntoResponse;
+use base64::Engine;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
+use boxoffice_ledger::tickets::{TicketOffer, TicketRecord, TicketState};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use super::{Outcome, cacheable, linked};
-use crate::backend::{Drawing, Freshness, TicketFilter, When};
-use crate::call::Call;
-use crate::check::{Check, email};
-use crate::edge::Edge;
-use crate::error::HttpProblem;
+use super::event::EventOut;
+use super::seat::{AreaOut, SeatOut};
+use crate::backend::{Caller, Drawing, TicketFilter, TicketKey, TicketView, When, WriteContext};
+use crate::check::Check;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{GUEST, NO_SCOPE, PUBLIC, Routes, TICKETS};
+use crate::error::Code::WrongState;
+use crate::extract::{Linearizable, Paging, Path, PathParam, Query};
 use crate::headers;
-use crate::json::{self, KeysOut, OrderOut, OrderRecordOut, TicketOut, TransferBody, TransferOut};
+use crate::json::{self, Expand, ListOut, MoneyOut, Named, Rfc3339, Text, money};
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
+use crate::state::App;
+use crate::wire::TextForm;
 
-/// Policy for a drawing that is opened as a page: it can load and run nothing.
-const DRAWING_POLICY: &str = "default-src 'none'; sandbox";
-
-/// `GET /order/{id}`
-pub async fn order(edge: Arc<Edge>, call: Call) -> Outcome {
-    let order: OrderId = call.id("id", "order")?;
-    let found = edge.backend.order(call.fresh(Freshness::Linearizable), call.user()?, order).await?;
-    Ok(json::read(&found, &OrderOut::new(&found.value)))
+pub fn routes(routes: &mut Routes) {
+    let drawing: SchemaOf = |_| json!({"type": "string", "contentMediaType": "image/svg+xml"});
+    let page: SchemaOf = |_| json!({"type": "string", "contentMediaType": "application/pdf"});
+    routes
+        .get("/user/ticket", GUEST, TICKETS, list)
+        .summary("listTickets", "List the caller's tickets")
+        .response(200, "A page of tickets, newest first. `complete` says whether all groups could be read.")
+        .read()
+        .paged();
+    routes
+        .get("/user/ticket/{id}", GUEST, TICKETS, show)
+        .summary("getTicket", "Retrieve a ticket")
+        .description("Add `.svg` or `.pdf` to the id to get the ticket with its QR code, for a screen or a printer.")
+        .response(200, "The ticket. It includes the code if the ticket admits.")
+        .json::<TicketOut>()
+        .media("image/svg+xml", drawing)
+        .media("application/pdf", page)
+        .read()
+        .header("Content-Disposition", false)
+        .problems(&[WrongState]);
+    routes
+        .post("/user/ticket/{id}/reissue", GUEST, NO_SCOPE, reissue)
+        .summary("reissueTicket", "Replace the code of a ticket")
+        .description("Use it if somebody else may have a copy of the code. Printouts and screenshots of the old code no longer admit.")
+        .response(204, "The ticket has a new code.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .get("/.well-known/ticket-keys.json", PUBLIC, NO_SCOPE, keys)
+        .summary("getTicketKeys", "Retrieve the public keys for ticket codes")
+        .local()
+        .response(200, "A JWK set.");
 }
 
-/// `GET /user/order`
-pub async fn orders(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (limit, cursor) = call.page()?;
-    let found = edge.backend.orders(call.fresh(Freshness::Linearizable), call.user()?, limit, cursor).await?;
-    let list = json::list(found.value.items.iter().map(OrderRecordOut::new).collect(), found.value.next.clone());
-    let mut response = json::read(&found, &list);
-    linked(&call, &mut response, list.next_cursor());
-    Ok(response)
+#[derive(Deserialize, JsonSchema)]
+struct TicketQuery {
+    /// Only return tickets of upcoming events, or of past ones.
+    #[schemars(extend("enum" = ["upcoming", "past"]))]
+    when: Option<String>,
+    /// Only return items of this event.
+    #[schemars(with = "Text<EventId>")]
+    event: Option<String>,
 }
 
-/// `GET /user/ticket`
-pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (limit, cursor) = call.page()?;
-    let expand = call.expand()?;
-    let filter = filter(&call)?;
-    let found = edge.backend.tickets(call.fresh(Freshness::Linearizable), call.user()?, filter, limit, cursor).await?;
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    paging: Paging,
+    expand: Expand,
+    Query(query): Query<TicketQuery>,
+) -> JsonResult<ListOut<TicketOut<'static>>> {
+    let found = app.backend.tickets(cx, caller, filter(&query)?, paging.limit, paging.cursor()).await?;
     let page = &found.value.page;
     let data = page.items.iter().map(|ticket| TicketOut::new(ticket, expand.event)).collect();
     let list = json::list(data, page.next.clone()).complete(found.value.complete);
-    let mut response = json::read(&found, &list);
-    linked(&call, &mut response, list.next_cursor());
-    Ok(response)
+    Ok(JsonResponse::read(&found, list).next_page(&paging, page.next.as_deref()))
 }
 
-fn filter(call: &Call) -> Result<TicketFilter, HttpProblem> {
+fn filter(query: &TicketQuery) -> HttpResult<TicketFilter> {
     let mut check = Check::default();
-    let when = match call.asked("when") {
+    let when = match query.when.as_deref() {
         None => None,
         Some("upcoming") => Some(When::Upcoming),
         Some("past") => Some(When::Past),
@@ -60,36 +95,51 @@ fn filter(call: &Call) -> Result<TicketFilter, HttpProblem> {
             None
         }
     };
-    let event = call.asked("event").and_then(|text| check.id::<EventId>("?event", text));
+    let event = query.event.as_deref().and_then(|text| check.id("?event", text));
     check.done()?;
     Ok(TicketFilter { when, event })
 }
 
-/// `GET /user/ticket/{id}`, `GET /user/ticket/{id}.svg`, `GET /user/ticket/{id}.pdf`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let name = call.param("id");
-    for (ending, drawing) in [(".svg", Drawing::Svg), (".pdf", Drawing::Pdf)] {
-        if let Some(id) = name.strip_suffix(ending) {
-            let ticket = id.parse().map_err(|_| HttpProblem::not_found("ticket"))?;
-            return draw(&edge, &call, ticket, drawing).await;
-        }
+/// The id of a ticket in a path, with the drawing that its extension selects.
+struct TicketFile(TicketId, Option<Drawing>);
+
+impl PathParam for TicketFile {
+    const OBJECT: &str = "ticket";
+
+    fn parse(text: &str) -> Option<Self> {
+        let (id, drawing) = match text.split_once('.') {
+            None => (text, None),
+            Some((id, "svg")) => (id, Some(Drawing::Svg)),
+            Some((id, "pdf")) => (id, Some(Drawing::Pdf)),
+            Some(_) => return None,
+        };
+        Some(Self(id.parse().ok()?, drawing))
     }
-    let ticket: TicketId = call.id("id", "ticket")?;
-    let expand = call.expand()?;
-    let found = edge.backend.ticket(call.fresh(Freshness::Linearizable), call.user()?, ticket).await?;
-    Ok(json::read(&found, &TicketOut::new(&found.value, expand.event)))
+
+    fn describe() -> (String, Value) {
+        ("Id of the ticket.".into(), json!({"type": "string", "pattern": TicketId::pattern().replace('$', r"(\.svg|\.pdf)?$")}))
+    }
 }
 
-async fn draw(edge: &Edge, call: &Call, ticket: TicketId, drawing: Drawing) -> Outcome {
-    let found = edge.backend.draw_ticket(call.fresh(Freshness::Linearizable), call.user()?, ticket, drawing).await?;
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(TicketFile(ticket, drawing)): Path<TicketFile>,
+    expand: Expand,
+) -> HttpResult {
+    let Some(drawing) = drawing else {
+        let found = app.backend.ticket(cx, caller, ticket).await?;
+        return Ok(JsonResponse::read(&found, TicketOut::new(&found.value, expand.event)).into_response());
+    };
+    let found = app.backend.draw_ticket(cx, caller, ticket, drawing).await?;
     let (kind, ending) = match drawing {
         Drawing::Svg => ("image/svg+xml", "svg"),
         Drawing::Pdf => ("application/pdf", "pdf"),
     };
-    let mut response = Response::new(Body::from(found.value.clone()));
+    let mut response = with_media_type(kind, found.value);
     let headers = response.headers_mut();
-    headers.insert(header::CONTENT_TYPE, HeaderValue::from_static(kind));
-    headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(DRAWING_POLICY));
+    headers.insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
     // The name contains the id only, so no user input gets into the header.
     if let Ok(value) = HeaderValue::try_from(format!("inline; filename=\"{ticket}.{ending}\"")) {
         headers.insert(header::CONTENT_DISPOSITION, value);
@@ -98,55 +148,133 @@ async fn draw(edge: &Edge, call: &Call, ticket: TicketId, drawing: Drawing) -> O
     Ok(response)
 }
 
-/// `POST /user/ticket/{id}/transfer`. The response is the same whether or not the address has an account.
-pub async fn offer(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let ticket: TicketId = call.id("id", "ticket")?;
-    let body: TransferBody = json::parse(&call.body)?;
-    let to = email(&body.to).ok_or_else(|| HttpProblem::field("/to", "invalid", "must be an e-mail address of at most 254 bytes"))?;
-    // One e-mail leads to all offers for its recipient. Above the limit, the offer is made without another e-mail.
-    let notify = edge.limits.mail_for("offer", &to, call.address).is_ok();
-    let done = edge.backend.offer_ticket(call.context(), caller, request, ticket, to, notify).await?;
-    let mut response = json::written(StatusCode::CREATED, &done, &TransferOut::new(&done.value, done.revision));
-    headers::set_location(&mut response, &format!("/user/ticket/{ticket}"));
-    Ok(response)
-}
-
-/// `DELETE /user/ticket/{id}/transfer`
-pub async fn withdraw(edge: Arc<Edge>, call: Call) -> Outcome {
-    let ticket: TicketId = call.id("id", "ticket")?;
-    let done = edge.backend.withdraw_offer(call.context(), call.user()?, call.write()?, ticket).await?;
-    let mut response = Response::new(Body::empty());
-    *response.status_mut() = StatusCode::NO_CONTENT;
-    headers::set_revision(response.headers_mut(), done.revision);
-    Ok(response)
-}
-
-/// `POST /user/ticket/{id}/reissue`
-pub async fn reissue(edge: Arc<Edge>, call: Call) -> Outcome {
-    let ticket: TicketId = call.id("id", "ticket")?;
+async fn reissue(State(app): State<App>, write: WriteContext, Path(ticket): Path<TicketId>) -> HttpResult<NoContent> {
     // As few as e-mails: concurrent requests must not get far beyond the limit on codes per ticket.
-    edge.limits.mail(&format!("reissue {ticket} {}", call.user()?.user))?;
-    Ok(json::done(&edge.backend.reissue_ticket(call.context(), call.user()?, call.write()?, ticket).await?))
+    app.limits.mail(&format!("reissue {ticket} {}", write.caller.user))?;
+    Ok(NoContent::written(&app.backend.reissue_ticket(write, ticket).await?))
 }
 
-/// `GET /user/transfer`
-pub async fn offers(edge: Arc<Edge>, call: Call) -> Outcome {
-    let found = edge.backend.offers(call.fresh(Freshness::Linearizable), call.user()?).await?;
-    let data = found.value.page.items.iter().map(|ticket| TicketOut::new(ticket, false)).collect();
-    Ok(json::read(&found, &json::list(data, None).complete(found.value.complete)))
+async fn keys(State(app): State<App>) -> JsonResponse<KeysOut> {
+    JsonResponse::new(KeysOut::new(&app.backend.ticket_keys())).cacheable()
 }
 
-/// `POST /user/transfer/{id}/accept`
-pub async fn accept(edge: Arc<Edge>, call: Call) -> Outcome {
-    let ticket: TicketId = call.id("id", "offer")?;
-    let done = edge.backend.accept_offer(call.context(), call.user()?, call.write()?, ticket).await?;
-    Ok(json::written(StatusCode::OK, &done, &TicketOut::new(&done.value, false)))
+/// A ticket.
+#[derive(Serialize, JsonSchema)]
+pub struct TicketOut<'a> {
+    #[schemars(extend("const" = "ticket"))]
+    object: &'static str,
+    id: Text<TicketId>,
+    state: Named<TicketState>,
+    pending: bool,
+    event: EventRef<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event_summary: Option<EventSummary<'a>>,
+    order: Text<OrderId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seat: Option<SeatOut<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    area: Option<AreaOut<'a>>,
+    level: u16,
+    price: MoneyOut,
+    epoch: u32,
+    issued_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    offer: Option<OfferOut<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    code: Option<&'a str>,
 }
 
-/// `GET /.well-known/ticket-keys.json`
-pub async fn keys(edge: Arc<Edge>, _call: Call) -> Outcome {
-    let mut response = json::answer(StatusCode::OK, &KeysOut::new(&edge.backend.ticket_keys()));
-    cacheable(&mut response);
-    Ok(response)
+/// The offer of a ticket to another user.
+#[derive(Serialize, JsonSchema)]
+struct OfferOut<'a> {
+    to: &'a str,
+    expires_at: Rfc3339,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[serde(untagged)]
+enum EventRef<'a> {
+    Id(Text<EventId>),
+    Whole(Box<EventOut<'a>>),
+}
+
+/// The details of an event that are displayed with a ticket.
+#[derive(Serialize, JsonSchema)]
+struct EventSummary<'a> {
+    name: &'a str,
+    starts_at: Rfc3339,
+    time_zone: &'a str,
+    venue: &'a str,
+    city: &'a str,
+}
+
+impl<'a> TicketOut<'a> {
+    /// A ticket. Its event is included as a whole object if that is requested and the event is known.
+    pub fn new(view: &'a TicketView, expand_event: bool) -> Self {
+        let ticket: &TicketRecord = &view.ticket;
+        let summary = view.event.as_ref().map(|found| EventSummary {
+            name: &found.event.name,
+            starts_at: Rfc3339(found.event.starts_at),
+            time_zone: &found.venue.time_zone,
+            venue: &found.venue.name,
+            city: &found.venue.city,
+        });
+        let event = match &view.event {
+            Some(found) if expand_event => EventRef::Whole(Box::new(EventOut::new(found, Expand::default()))),
+            _ => EventRef::Id(Text(ticket.event)),
+        };
+        let offer = ticket.offer.as_ref().filter(|_| view.state == TicketState::Offered);
+        Self {
+            object: "ticket",
+            id: Text(ticket.id),
+            state: Named(view.state),
+            pending: view.pending,
+            event,
+            event_summary: summary,
+            order: Text(ticket.order),
+            seat: SeatOut::of_ticket(ticket),
+            area: AreaOut::of_ticket(ticket),
+            level: ticket.level.0,
+            price: money(ticket.price, ticket.currency),
+            epoch: ticket.epoch,
+            issued_at: Rfc3339(ticket.issued_at),
+            offer: offer.map(|offer: &TicketOffer| OfferOut { to: &offer.to, expires_at: Rfc3339(offer.until) }),
+            code: view.code.as_deref(),
+        }
+    }
+}
+
+/// The public keys that verify ticket codes: a JWK set (RFC 8037).
+#[derive(Serialize, JsonSchema)]
+struct KeysOut {
+    keys: Vec<JwkOut>,
+}
+
+#[derive(Serialize, JsonSchema)]
+pub struct JwkOut {
+    kty: &'static str,
+    crv: &'static str,
+    alg: &'static str,
+    #[serde(rename = "use")]
+    usage: &'static str,
+    kid: String,
+    x: String,
+}
+
+impl KeysOut {
+    fn new(keys: &[TicketKey]) -> Self {
+        Self { keys: key_list(keys) }
+    }
+}
+
+pub fn key_list(keys: &[TicketKey]) -> Vec<JwkOut> {
+    let key = |key: &TicketKey| JwkOut {
+        kty: "OKP",
+        crv: "Ed25519",
+        alg: "EdDSA",
+        usage: "sig",
+        kid: key.id.clone(),
+        x: BASE64_URL_SAFE_NO_PAD.encode(key.public),
+    };
+    keys.iter().map(key).collect()
 }

@@ -1,49 +1,229 @@
 //! Accounts: registration, password, e-mail address and role. Only registration reveals whether an address has an account
 //! (`docs/decisions/0008`).
 
-use std::sync::Arc;
-
-use axum::body::Body;
-use axum::http::{Method, Response, StatusCode};
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{Request, UserId};
+use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 use strum::VariantNames;
 
-use super::{Outcome, session};
+use super::session::{SessionOut, set_device, token_response};
 use crate::authenticate::{DEVICE_COOKIE, cookie};
-use crate::backend::{Account, Freshness, NewAccount};
-use crate::call::Call;
+use crate::backend::{Account, Caller, Context, NewAccount, Revision, WriteContext};
 use crate::check::{Check, email};
-use crate::edge::Edge;
+use crate::endpoint::{ADMIN, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
+use crate::error::Code::{BadCredentials, EmailTaken, LinkOver, NotFound, VersionMismatch, WrongState};
 use crate::error::{Code, HttpProblem};
-use crate::json::{
-    self, AccountOut, EmailBody, EmailChangeOut, EmailConfirmBody, PasswordBody, PasswordResetOut, RegisterBody, ResetBody,
-    ResetConfirmBody, RoleBody,
-};
-use crate::{headers, idempotency, password};
+use crate::extract::{AnonymousWrite, ClientAddress, Json, Linearizable, Path};
+use crate::json::{LINE, Named, Text};
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent, OneOf};
+use crate::state::App;
+use crate::{headers, password};
 
-/// `POST /user`
-pub async fn register(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: RegisterBody = json::parse(&call.body)?;
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/user", PUBLIC, NO_SCOPE, register)
+        .login_limits()
+        .summary("register", "Create an account")
+        .description("Common passwords are refused with the field error `too_common`.")
+        .request(json!({"email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
+        .response(201, "The account.")
+        .written()
+        .location()
+        .problems(&[EmailTaken]);
+    routes
+        .get("/user", GUEST, NO_SCOPE, show)
+        .summary("getUser", "Retrieve the caller's account")
+        .response(200, "The account.")
+        .read()
+        .problems(&[NotFound]);
+    routes
+        .post("/user/{id}/role", ADMIN, NO_SCOPE, set_role)
+        .summary("setRole", "Change the role of an account")
+        .request(json!({"role": "coordinator"}))
+        .response(200, "The account.")
+        .written()
+        .problems(&[WrongState]);
+    credential_routes(routes);
+}
+
+fn credential_routes(routes: &mut Routes) {
+    routes
+        .post("/user/password", USER, NO_SCOPE, change_password)
+        .login_limits()
+        .summary("changePassword", "Change the password")
+        .description(
+            "All other access to the account ends: sessions, API keys, mailed links and unconfirmed changes of the e-mail address.",
+        )
+        .request(json!({"old_password": "correct horse battery", "password": "staple battery horse"}))
+        .response(200, "A new access token. Earlier ones can no longer make changes.")
+        .written()
+        .header("Set-Cookie", true)
+        .problems(&[BadCredentials, NotFound, VersionMismatch]);
+    routes
+        .post("/user/password/reset", PUBLIC, NO_SCOPE, request_reset)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("askPasswordReset", "Request a password reset")
+        .description(
+            "Mails a link to set a new password. Guests get a link to their tickets instead. The response is the same whether or not the \
+             account exists.",
+        )
+        .request(json!({"email": "ada@example.com"}))
+        .response(202, "The link is mailed if the account exists.");
+    routes
+        .post("/user/password/reset/confirm", PUBLIC, NO_SCOPE, reset_password)
+        .login_limits()
+        .summary("resetPassword", "Set a new password with a mailed link")
+        .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
+        .response(204, "The password is changed, and all sessions are ended.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[LinkOver, VersionMismatch]);
+    routes
+        .post("/user/email", GUEST, NO_SCOPE, request_email_change)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("askEmailChange", "Request a change of the e-mail address")
+        .description(
+            "Mails a confirmation link to the new address. Send the current address to confirm that one. Guests have no password: they \
+             can correct a mistyped address in the session that bought the tickets.",
+        )
+        .request(json!({"email": "ada@new.example", "password": "correct horse battery"}))
+        .response(200, "The guest's address is changed, and the tickets are mailed to it.")
+        .response(202, "The confirmation link is mailed.")
+        .problems(&[BadCredentials, NotFound, WrongState]);
+    routes
+        .post("/user/email/confirm", OPTIONAL, NO_SCOPE, confirm_email)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("changeEmail", "Confirm an e-mail address with a mailed link")
+        .description(
+            "Confirms the current address, or changes it to the new one. Only accounts with a confirmed address can accept offered \
+             tickets.",
+        )
+        .request(json!({"token": "from-the-link"}))
+        .response(200, "The account.")
+        .problems(&[LinkOver, EmailTaken, WrongState, NotFound]);
+}
+
+async fn register(
+    State(app): State<App>,
+    write: AnonymousWrite,
+    request: HeaderMap,
+    Json(body): Json<RegisterBody>,
+) -> JsonResult<AccountOut<'static>> {
     let account = new_account(body.email, body.name, body.password)?;
-    // The caller is not logged in yet. The address identifies them, so that the idempotency keys of different clients never collide.
-    let request = request_of(&edge, &call, account.email.as_bytes())?;
-    let done = edge.backend.register(call.context(), request, account).await?;
-    let mut response = json::written(StatusCode::CREATED, &done, &AccountOut::new(&done.value, Some(done.revision)));
-    headers::set_location(&mut response, "/user");
-    remember_device(&edge, &call, &mut response, &done.value);
+    let done = app.backend.register(write.cx, write.request(&account.email), account).await?;
+    let mut response = JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))).created("/user".into());
+    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&request, DEVICE_COOKIE)));
     Ok(response)
 }
 
-/// Marks the browser as a known device, so that other people's failed log-ins do not delay this one.
-fn remember_device(edge: &Edge, call: &Call, response: &mut Response<Body>, account: &Account) {
-    let device = edge.backend.new_device(account, cookie(&call.parts.headers, DEVICE_COOKIE));
-    session::set_device(edge, response, &device);
+async fn show(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<AccountOut<'static>> {
+    let found = app.backend.account(cx, caller.user).await?;
+    Ok(JsonResponse::read(&found, AccountOut::new(&found.value, None)))
+}
+
+async fn set_role(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(user): Path<UserId>,
+    Json(body): Json<RoleBody>,
+) -> JsonResult<AccountOut<'static>> {
+    // `guest` cannot be assigned: guests are created by `POST /user/guest`, and become customers by the link in their mailbox.
+    let Some(role) = body.role.parse().ok().filter(|role| *role != Role::Guest) else {
+        let known = Role::VARIANTS[1..].join(", ");
+        return Err(HttpProblem::field("/role", "invalid", format!("must be one of {known}")));
+    };
+    let done = app.backend.set_role(write, user, role).await?;
+    Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
+}
+
+async fn change_password(
+    State(app): State<App>,
+    write: WriteContext,
+    ClientAddress(from): ClientAddress,
+    request: HeaderMap,
+    Json(body): Json<PasswordBody>,
+) -> JsonResult<SessionOut<'static>> {
+    check_new_password(&body.password)?;
+    app.limits.login_account(&write.caller.user.to_string(), None, from)?;
+    let keep = write.cx.grant.and_then(|grant| grant.session);
+    let done = app.backend.change_password(write, keep, body.old_password, body.password).await?;
+    let mut response = token_response(&app, &done.value, keep, None)?;
+    // The owner entered the password here, so the browser stays a known device.
+    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&request, DEVICE_COOKIE)));
+    headers::set_written(response.headers_mut(), &done);
+    Ok(response)
+}
+
+/// Responds at once, so that the time does not reveal whether the account exists.
+async fn request_reset(
+    State(app): State<App>,
+    ClientAddress(from): ClientAddress,
+    Json(body): Json<ResetBody>,
+) -> JsonResult<PasswordResetOut> {
+    let mut check = Check::default();
+    let email = email_field(&mut check, &body.email);
+    check.done()?;
+    app.limits.mail_for("reset", &email, from)?;
+    // If others have just requested links for this address, the link in those e-mails is still valid.
+    if app.limits.mail(&email).is_ok() {
+        app.backend.ask_password_reset(email);
+    }
+    Ok(JsonResponse::new(PasswordResetOut::default()).status(StatusCode::ACCEPTED))
+}
+
+async fn reset_password(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ResetConfirmBody>) -> HttpResult<NoContent> {
+    check_new_password(&body.password)?;
+    let done = app.backend.reset_password(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    let mut response = NoContent::written(&done);
+    set_device(&app, &mut response.0, &done.value);
+    Ok(response)
+}
+
+/// Only the link's recipient learns whether a new address has an account. A guest has no password, so their address changes at once.
+async fn request_email_change(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    ClientAddress(from): ClientAddress,
+    Json(body): Json<EmailBody>,
+) -> HttpResult<OneOf<SessionOut<'static>, EmailChangeOut<'static>>> {
+    let mut check = Check::default();
+    let email = email_field(&mut check, &body.email);
+    check.done()?;
+    app.limits.login_account(&caller.user.to_string(), None, from)?;
+    if caller.role == Role::Guest {
+        let session = cx.grant.and_then(|grant| grant.session);
+        let session = session.ok_or_else(|| HttpProblem::new(Code::WrongState, "This access token does not belong to a session."))?;
+        app.limits.mail_for("guest", &email, from)?;
+        let account = app.backend.correct_guest(cx, caller, session, &email).await?;
+        return token_response(&app, &account, Some(session), None).map(OneOf::First);
+    }
+    let Some(password) = body.password else { return Err(HttpProblem::field("/password", "missing", "missing field `password`")) };
+    // Counted apart from password reset links, so that these requests cannot block those for the same address.
+    app.limits.mail_for("confirm", &email, from)?;
+    app.backend.ask_email_change(cx, caller, password, email.clone()).await?;
+    Ok(OneOf::Second(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED)))
+}
+
+async fn confirm_email(
+    State(app): State<App>,
+    cx: Context,
+    caller: Option<Caller>,
+    Json(body): Json<EmailConfirmBody>,
+) -> JsonResult<AccountOut<'static>> {
+    let account = app.backend.change_email(cx, caller, &body.token).await?;
+    Ok(JsonResponse::new(AccountOut::new(&account, None)))
 }
 
 /// Checks the fields of a new account.
-pub fn new_account(email_given: String, name: String, password: String) -> Result<NewAccount, HttpProblem> {
+pub fn new_account(email_given: String, name: String, password: String) -> HttpResult<NewAccount> {
     let mut check = Check::default();
     let email = email_field(&mut check, &email_given);
     let name = check.line("/name", &name, PERSON_NAME_BYTES_MAX);
@@ -52,11 +232,11 @@ pub fn new_account(email_given: String, name: String, password: String) -> Resul
     Ok(NewAccount { email, name, password })
 }
 
-/// The request id of a write whose caller is not logged in. `scope` identifies the caller: their address or the token of a link.
-pub fn request_of(edge: &Edge, call: &Call, scope: &[u8]) -> Result<Request, HttpProblem> {
-    let key = idempotency::key_of(&call.parts.headers)?;
-    let method: &Method = &call.parts.method;
-    Ok(edge.requests.derive(scope, method, call.parts.uri.path(), key, &call.body))
+/// Checks the field `password` of a body without an e-mail address.
+pub fn check_new_password(text: &str) -> HttpResult<()> {
+    let mut check = Check::default();
+    password::check(&mut check, "/password", text, "");
+    check.done()
 }
 
 /// An e-mail address in its normal form.
@@ -67,96 +247,120 @@ pub fn email_field(check: &mut Check, text: &str) -> String {
     })
 }
 
-/// `GET /user`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let found = edge.backend.account(call.fresh(Freshness::Linearizable), call.user()?.user).await?;
-    Ok(json::read(&found, &AccountOut::new(&found.value, None)))
+/// Body of `POST /user`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RegisterBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+    #[schemars(length(max = PERSON_NAME_BYTES_MAX), pattern(LINE))]
+    name: String,
+    #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
+    password: String,
 }
 
-/// `POST /user/{id}/role`
-pub async fn set_role(edge: Arc<Edge>, call: Call) -> Outcome {
-    let user: UserId = call.id("id", "user")?;
-    let body: RoleBody = json::parse(&call.body)?;
-    // `guest` cannot be assigned: guests are created by `POST /user/guest`, and become customers by the link in their mailbox.
-    let Some(role) = body.role.parse().ok().filter(|role| *role != Role::Guest) else {
-        let known = Role::VARIANTS[1..].join(", ");
-        return Err(HttpProblem::field("/role", "invalid", format!("must be one of {known}")));
-    };
-    let done = edge.backend.set_role(call.context(), call.user()?, call.write()?, user, role).await?;
-    Ok(json::written(StatusCode::OK, &done, &AccountOut::new(&done.value, Some(done.revision))))
+/// Body of `POST /user/{id}/role`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RoleBody {
+    #[schemars(extend("enum" = ["customer", "gate", "coordinator", "operator", "admin"]))]
+    role: String,
 }
 
-/// `POST /user/password`: answers with a new access token. Earlier ones can no longer write.
-pub async fn change_password(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: PasswordBody = json::parse(&call.body)?;
-    let caller = call.user()?;
-    let mut check = Check::default();
-    password::check(&mut check, "/password", &body.password, "");
-    check.done()?;
-    edge.limits.login_account(&caller.user.to_string(), None, call.address)?;
-    let keep = call.grant.and_then(|grant| grant.session);
-    let (old, new) = (body.old_password, body.password);
-    let done = edge.backend.change_password(call.context(), caller, call.write()?, keep, old, new).await?;
-    let mut response = session::access_answer(&edge, StatusCode::OK, &done.value, keep, None)?;
-    // The owner entered the password here, so the browser stays a known device.
-    remember_device(&edge, &call, &mut response, &done.value);
-    headers::set_written(response.headers_mut(), &done);
-    Ok(response)
+/// Body of `POST /user/password`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PasswordBody {
+    old_password: String,
+    #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
+    password: String,
 }
 
-/// `POST /user/password/reset`: answers at once, and the same whether or not the account exists.
-pub async fn ask_reset(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: ResetBody = json::parse(&call.body)?;
-    let mut check = Check::default();
-    let email = email_field(&mut check, &body.email);
-    check.done()?;
-    edge.limits.mail_for("reset", &email, call.address)?;
-    // If others have just requested links for this address, the link in those e-mails is still valid.
-    if edge.limits.mail(&email).is_ok() {
-        edge.backend.ask_password_reset(email);
+/// Body of `POST /user/password/reset`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ResetBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+}
+
+/// Body of `POST /user/password/reset/confirm`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ResetConfirmBody {
+    token: String,
+    #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
+    password: String,
+}
+
+/// Body of `POST /user/email`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct EmailBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+    /// Required unless the caller is a guest, who has no password.
+    password: Option<String>,
+}
+
+/// Body of `POST /user/email/confirm`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct EmailConfirmBody {
+    token: String,
+}
+
+/// An account.
+#[derive(Serialize, JsonSchema)]
+pub struct AccountOut<'a> {
+    #[schemars(extend("const" = "user"))]
+    object: &'static str,
+    id: Text<UserId>,
+    email: &'a str,
+    name: &'a str,
+    role: Named<Role>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+impl<'a> AccountOut<'a> {
+    pub fn new(account: &'a Account, revision: Option<Revision>) -> Self {
+        Self {
+            object: "user",
+            id: Text(account.user),
+            email: &account.email,
+            name: &account.name,
+            role: Named(account.role),
+            revision: revision.map(Text),
+        }
     }
-    Ok(json::answer(StatusCode::ACCEPTED, &PasswordResetOut::default()))
 }
 
-/// `POST /user/password/reset/confirm`
-pub async fn reset_password(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: ResetConfirmBody = json::parse(&call.body)?;
-    let mut check = Check::default();
-    password::check(&mut check, "/password", &body.password, "");
-    check.done()?;
-    let request = request_of(&edge, &call, body.token.as_bytes())?;
-    let done = edge.backend.reset_password(call.context(), request, &body.token, body.password).await?;
-    let mut response = json::done(&done);
-    session::set_device(&edge, &mut response, &done.value);
-    Ok(response)
+/// A link to set a new password is sent, if the account exists.
+#[derive(Serialize, JsonSchema)]
+struct PasswordResetOut {
+    #[schemars(extend("const" = "password_reset"))]
+    object: &'static str,
+    #[schemars(extend("const" = "if there is an account"))]
+    mailed: &'static str,
 }
 
-/// `POST /user/email`: mails a link to the new address, or to the current one to confirm it. Only the link's recipient learns whether a
-/// new address has an account. A guest has no password, so their address changes at once.
-pub async fn ask_email(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: EmailBody = json::parse(&call.body)?;
-    let caller = call.user()?;
-    let mut check = Check::default();
-    let email = email_field(&mut check, &body.email);
-    check.done()?;
-    edge.limits.login_account(&caller.user.to_string(), None, call.address)?;
-    if caller.role == Role::Guest {
-        let session = call.grant.and_then(|grant| grant.session);
-        let session = session.ok_or_else(|| HttpProblem::new(Code::WrongState, "This access token does not belong to a session."))?;
-        edge.limits.mail_for("guest", &email, call.address)?;
-        let account = edge.backend.correct_guest(call.context(), caller, session, &email).await?;
-        return session::access_answer(&edge, StatusCode::OK, &account, Some(session), None);
+impl Default for PasswordResetOut {
+    fn default() -> Self {
+        Self { object: "password_reset", mailed: "if there is an account" }
     }
-    let Some(password) = body.password else { return Err(HttpProblem::field("/password", "missing", "missing field `password`")) };
-    // Counted apart from password reset links, so that these requests cannot block those for the same address.
-    edge.limits.mail_for("confirm", &email, call.address)?;
-    edge.backend.ask_email_change(call.context(), caller, password, email.clone()).await?;
-    Ok(json::answer(StatusCode::ACCEPTED, &EmailChangeOut::new(&email)))
 }
 
-/// `POST /user/email/confirm`
-pub async fn change_email(edge: Arc<Edge>, call: Call) -> Outcome {
-    let body: EmailConfirmBody = json::parse(&call.body)?;
-    let account = edge.backend.change_email(call.context(), call.caller, &body.token).await?;
-    Ok(json::answer(StatusCode::OK, &AccountOut::new(&account, None)))
+/// A link to confirm the new e-mail address is sent to that address.
+#[derive(Serialize, JsonSchema)]
+struct EmailChangeOut<'a> {
+    #[schemars(extend("const" = "email_change"))]
+    object: &'static str,
+    email: &'a str,
+}
+
+impl<'a> EmailChangeOut<'a> {
+    fn new(email: &'a str) -> Self {
+        Self { object: "email_change", email }
+    }
 }

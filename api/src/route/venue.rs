@@ -1,89 +1,151 @@
-//! Venues.
+//! Venues and their seating plans.
 
 use std::sync::Arc;
 
+use axum::extract::State;
 use axum::http::StatusCode;
-use boxoffice_ledger::ids::VenueId;
+use boxoffice_import::{Fix, ImportError, Problems, UnknownFix};
+use boxoffice_ledger::command::Venue;
+use boxoffice_ledger::ids::{PlanHash, VenueId};
 use boxoffice_ledger::limits::{LABEL_BYTES_MAX, NAME_BYTES_MAX};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::{Outcome, cacheable, linked, tagged};
-use crate::backend::{Freshness, Problem, VenueInput};
-use crate::bounds::CORRECTION_BYTES_MAX;
-use crate::call::Call;
+use crate::backend::{Caller, Context, Problem, Revision, VenueInput, WriteContext, Written};
 use crate::check::Check;
-use crate::edge::Edge;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
+use crate::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
 use crate::error::{Code, HttpProblem};
-use crate::headers;
-use crate::json::{self, CorrectionBody, VenueBody, VenueOut, VenuePlanOut, WarningOut};
-use boxoffice_import::{Fix, ImportError, UnknownFix};
+use crate::extract::{ClientAddress, IfMatch, Json, Paging, Path, Query, RawBody};
+use crate::json::{LINE, ListOut, Text};
+use crate::response::{HttpResult, JsonResponse, JsonResult};
+use crate::state::App;
 
-/// `GET /venue`
-pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (limit, cursor) = call.page()?;
-    let found = edge.backend.venues(call.fresh(Freshness::Local), limit, cursor).await?;
-    let list = json::list(found.value.items.iter().map(|venue| VenueOut::new(venue)).collect(), found.value.next.clone());
-    let mut response = json::read(&found, &list);
-    linked(&call, &mut response, list.next_cursor());
-    cacheable(&mut response);
-    Ok(response)
+/// Longest correction that can be proposed to the owner of a venue, in bytes.
+const CORRECTION_BYTES_MAX: usize = 2_000;
+
+pub fn routes(routes: &mut Routes) {
+    let plan: SchemaOf = |_| {
+        json!({
+            "type": "object",
+            "description": "A pretix seating plan, a seats.io chart, or the size of a plan to generate, such as `{\"bowl\": \
+                            {\"capacity\": 82500}}`. Errors are listed with JSON pointers.",
+        })
+    };
+    routes.get("/venue", PUBLIC, NO_SCOPE, list).summary("listVenues", "List venues").response(200, "A page of venues.").read().paged();
+    routes.get("/venue/{id}", PUBLIC, NO_SCOPE, show).summary("getVenue", "Retrieve a venue").response(200, "The venue.").read().etag();
+    routes
+        .post("/venue", COORDINATOR, EVENTS, create)
+        .summary("createVenue", "Create a venue")
+        .description("`name`, `city` and `time_zone` are required.")
+        .request(json!({"name": "Arena North", "city": "Bergen", "country": "NO", "time_zone": "Europe/Oslo"}))
+        .response(201, "The venue.")
+        .written()
+        .location()
+        .etag()
+        .problems(&[WrongState]);
+    routes
+        .patch("/venue/{id}", COORDINATOR, EVENTS, change)
+        .summary("changeVenue", "Update a venue")
+        .request(json!({"name": "Arena North West"}))
+        .response(200, "The venue.")
+        .written()
+        .etag()
+        .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
+    routes
+        .post("/venue/{id}/correction", COORDINATOR, EVENTS, propose_correction)
+        .summary("proposeCorrection", "Propose a correction to a venue")
+        .description(
+            "Every coordinator can create events at a venue, but only its owner and operators can change it. The owner gets the proposal \
+             by e-mail.",
+        )
+        .request(json!({"text": "The hall is called Gro\u{df}er Saal now."}))
+        .response(202, "The proposal is mailed to the owner.");
+    routes
+        .post("/venue/{id}/plan", COORDINATOR, EVENTS, put_plan)
+        .body_max(boxoffice_import::UPLOAD_BYTES_MAX)
+        .summary("putPlan", "Upload the seating plan of a venue")
+        .description("Existing events keep the plan that they were created with.")
+        .request_schema(plan)
+        .request(json!({
+            "name": "Hall", "categories": [{"name": "Stalls", "color": "#7f4a91"}],
+            "zones": [{"name": "A", "position": {"x": 0, "y": 0}, "rows": [{
+                "row_number": "1", "position": {"x": 0, "y": 0},
+                "seats": [{"seat_number": "1", "category": "Stalls", "position": {"x": 0, "y": 0}}],
+            }]}],
+        }))
+        .response(201, "The venue, with warnings about the plan.")
+        .written()
+        .etag()
+        .problems(&[WrongState]);
 }
 
-/// `GET /venue/{id}`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let venue: VenueId = call.id("id", "venue")?;
-    let found = edge.backend.venue(call.fresh(Freshness::Local), venue).await?;
-    let mut response = json::read(&found, &VenueOut::new(&found.value));
-    cacheable(&mut response);
-    Ok(tagged(&call, response, &format!("\"{}\"", found.value.version)))
+async fn list(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<VenueOut<'static>>> {
+    let found = app.backend.venues(cx, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, |venue| VenueOut::new(venue)).cacheable())
 }
 
-/// `POST /venue`
-pub async fn create(edge: Arc<Edge>, call: Call) -> Outcome {
-    put(edge, call, None).await
+async fn show(State(app): State<App>, cx: Context, Path(venue): Path<VenueId>) -> JsonResult<VenueOut<'static>> {
+    let found = app.backend.venue(cx, venue).await?;
+    Ok(JsonResponse::read(&found, VenueOut::new(&found.value)).etag(found.value.version).cacheable())
 }
 
-/// `PATCH /venue/{id}`
-pub async fn change(edge: Arc<Edge>, call: Call) -> Outcome {
-    let target = (call.id("id", "venue")?, call.if_match()?);
-    put(edge, call, Some(target)).await
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<VenueBody>) -> JsonResult<VenueOut<'static>> {
+    let done = app.backend.put_venue(write, None, input(&body, true)?).await?;
+    Ok(written(&done).created(format!("/venue/{}", done.value.id)))
 }
 
-async fn put(edge: Arc<Edge>, call: Call, target: Option<(VenueId, u64)>) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let input = input(&json::parse(&call.body)?, target.is_none())?;
-    let done = edge.backend.put_venue(call.context(), caller, request, target, input).await?;
-    let status = if target.is_none() { StatusCode::CREATED } else { StatusCode::OK };
-    let mut response = json::written(status, &done, &VenueOut::new(&done.value).at(done.revision));
-    if target.is_none() {
-        headers::set_location(&mut response, &format!("/venue/{}", done.value.id));
-    }
-    Ok(tagged(&call, response, &format!("\"{}\"", done.value.version)))
+async fn change(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(venue): Path<VenueId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<VenueBody>,
+) -> JsonResult<VenueOut<'static>> {
+    Ok(written(&app.backend.put_venue(write, Some((venue, version)), input(&body, false)?).await?))
 }
 
-/// `POST /venue/{id}/correction`: mails a correction to the venue's owner. Other coordinators cannot change the venue.
-pub async fn propose(edge: Arc<Edge>, call: Call) -> Outcome {
-    let venue: VenueId = call.id("id", "venue")?;
-    let body: CorrectionBody = json::parse(&call.body)?;
+fn written(done: &Written<Arc<Venue>>) -> JsonResponse<VenueOut<'static>> {
+    JsonResponse::written(done, VenueOut::new(&done.value).at(done.revision)).etag(done.value.version)
+}
+
+async fn propose_correction(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    ClientAddress(from): ClientAddress,
+    Path(venue): Path<VenueId>,
+    Json(body): Json<CorrectionBody>,
+) -> HttpResult<StatusCode> {
     let mut check = Check::default();
     let text = check.lines("/text", &body.text, CORRECTION_BYTES_MAX);
     if text.is_empty() {
         check.wrong("/text", "empty", "must describe the error and the correct value");
     }
     check.done()?;
-    edge.limits.mail_for("correction", &venue.to_string(), call.address)?;
-    edge.backend.propose_correction(call.context(), call.user()?, venue, text).await?;
-    let mut response = json::no_content();
-    *response.status_mut() = StatusCode::ACCEPTED;
-    Ok(response)
+    app.limits.mail_for("correction", &venue.to_string(), from)?;
+    app.backend.propose_correction(cx, caller, venue, text).await?;
+    Ok(StatusCode::ACCEPTED)
 }
 
-/// `POST /venue/{id}/plan`
-pub async fn put_plan(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let venue: VenueId = call.id("id", "venue")?;
-    let fix = call.asked("fix").map_or(Ok(Fix::None), str::parse);
+#[derive(Deserialize, JsonSchema)]
+struct PlanQuery {
+    /// Correct errors in the upload automatically.
+    #[schemars(extend("enum" = ["none", "renumber"]))]
+    fix: Option<String>,
+}
+
+async fn put_plan(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(venue): Path<VenueId>,
+    Query(query): Query<PlanQuery>,
+    RawBody(body): RawBody,
+) -> JsonResult<VenuePlanOut<'static>> {
+    let fix = query.fix.as_deref().map_or(Ok(Fix::None), str::parse);
     let fix = fix.map_err(|error: UnknownFix| HttpProblem::field("?fix", "invalid", error.to_string()))?;
-    let body = call.body.clone();
     // Parsing a seating plan of several megabytes would block a thread that serves other requests.
     let read = tokio::task::spawn_blocking(move || boxoffice_import::read_plan(&body, fix)).await;
     let imported = read.map_err(|_| HttpProblem::new(Code::Internal, "The plan could not be read."))?.map_err(refused)?;
@@ -92,10 +154,9 @@ pub async fn put_plan(edge: Arc<Edge>, call: Call) -> Outcome {
             problems.iter().map(|problem| Problem { pointer: String::new(), code: "invalid_plan", detail: problem.to_string() }).collect();
         return Err(HttpProblem::invalid(&problems));
     }
-    let done = edge.backend.put_plan(call.context(), caller, request, venue, imported.plan).await?;
+    let done = app.backend.put_plan(write, venue, imported.plan).await?;
     let venue = VenueOut::new(&done.value).at(done.revision);
-    let response = json::written(StatusCode::CREATED, &done, &VenuePlanOut::new(venue, &imported.warnings));
-    Ok(tagged(&call, response, &format!("\"{}\"", done.value.version)))
+    Ok(JsonResponse::written(&done, VenuePlanOut::new(venue, &imported.warnings)).status(StatusCode::CREATED).etag(done.value.version))
 }
 
 /// The problem for a refused upload. It names a fix if that fix alone corrects the upload.
@@ -117,7 +178,7 @@ fn refused(error: ImportError) -> HttpProblem {
     }
 }
 
-fn input(body: &VenueBody, new: bool) -> Result<VenueInput, HttpProblem> {
+fn input(body: &VenueBody, new: bool) -> HttpResult<VenueInput> {
     let mut check = Check::default();
     if new {
         for (pointer, field) in [("/name", &body.name), ("/city", &body.city), ("/time_zone", &body.time_zone)] {
@@ -149,6 +210,99 @@ fn input(body: &VenueBody, new: bool) -> Result<VenueInput, HttpProblem> {
 fn is_time_zone(name: &str) -> bool {
     let form = (1..=64).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_+-/".contains(&byte));
     form && (jiff::tz::db().is_definitively_empty() || jiff::tz::db().get(name).is_ok())
+}
+
+/// A venue.
+#[derive(Serialize, JsonSchema)]
+pub struct VenueOut<'a> {
+    #[schemars(extend("const" = "venue"))]
+    object: &'static str,
+    id: Text<VenueId>,
+    name: &'a str,
+    city: &'a str,
+    country: &'a str,
+    time_zone: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    layout: Option<Text<PlanHash>>,
+    capacity: u32,
+    version: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+impl<'a> VenueOut<'a> {
+    pub fn new(venue: &'a Venue) -> Self {
+        Self {
+            object: "venue",
+            id: Text(venue.id),
+            name: &venue.name,
+            city: &venue.city,
+            country: &venue.country,
+            time_zone: &venue.time_zone,
+            layout: venue.plan.map(Text),
+            capacity: venue.capacity,
+            version: venue.version,
+            revision: None,
+        }
+    }
+
+    /// Adds the revision that wrote the venue.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+/// A venue with the warnings about its new plan.
+#[derive(Serialize, JsonSchema)]
+struct VenuePlanOut<'a> {
+    #[serde(flatten)]
+    venue: VenueOut<'a>,
+    warnings: Vec<WarningOut<'a>>,
+    warnings_total: usize,
+}
+
+/// A warning about an upload.
+#[derive(Serialize, JsonSchema)]
+struct WarningOut<'a> {
+    pointer: &'a str,
+    code: &'static str,
+    detail: &'a str,
+}
+
+impl<'a> VenuePlanOut<'a> {
+    fn new(venue: VenueOut<'a>, warnings: &'a Problems) -> Self {
+        Self { venue, warnings: WarningOut::list(warnings), warnings_total: warnings.total() }
+    }
+}
+
+impl<'a> WarningOut<'a> {
+    /// The first warnings.
+    fn list(problems: &'a Problems) -> Vec<Self> {
+        problems.listed.iter().map(|one| Self { pointer: &one.pointer, code: one.code.into_str(), detail: &one.detail }).collect()
+    }
+}
+
+/// Body of `POST /venue/{id}/correction`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CorrectionBody {
+    /// Describes the error and the correct value.
+    #[schemars(length(max = CORRECTION_BYTES_MAX))]
+    text: String,
+}
+
+/// Body of `POST /venue` and `PATCH /venue/{id}`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct VenueBody {
+    #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
+    name: Option<String>,
+    #[schemars(length(max = LABEL_BYTES_MAX), pattern(LINE))]
+    city: Option<String>,
+    #[schemars(extend("pattern" = "^([A-Z]{2})?$"))]
+    country: Option<String>,
+    time_zone: Option<String>,
 }
 
 #[cfg(test)]

@@ -1,11 +1,13 @@
 //! The waiting page of a queue. One document serves everyone, for all events: its script reads the public state of the queue and computes
 //! the rest (`page/wait.html`). For browsers without scripts, the node computes it, a cookie has the pass, and the page reloads itself.
 
-use std::sync::{Arc, LazyLock};
+use std::net::IpAddr;
+use std::sync::LazyLock;
 
 use axum::body::Body;
-use axum::extract::Query;
-use axum::http::{HeaderValue, Response, Uri, header};
+use axum::extract::State;
+use axum::http::{HeaderMap, HeaderValue, Uri, header};
+use axum::response::Response;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use boxoffice_ledger::ids::{EventId, PersonId};
@@ -13,18 +15,22 @@ use boxoffice_ledger::merkle::sha256;
 use boxoffice_ledger::queue::{Positions, late_position, people_before};
 use boxoffice_ledger::seats::QueueState;
 use serde::Deserialize;
+use serde_json::json;
 
-use super::{Outcome, queue, session, tagged};
+use super::queue_pass::{QueuePassBody, prove};
+use super::session;
 use crate::authenticate::{cookie, cross_site};
-use crate::backend::{DrawView, QueuePlace, QueueView, SaleStage};
-use crate::call::{self, Call};
+use crate::backend::{Context, DrawView, QueuePlace, QueueView, SaleStage};
 use crate::compression::Coding;
-use crate::edge::Edge;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{BodyKind, NO_SCOPE, PUBLIC, Routes};
 use crate::error::{Code, HttpProblem};
-use crate::json::QueuePassBody;
+use crate::extract::{ClientAddress, Path, RawBody, number};
 use crate::page_cache::Variants;
 use crate::pass::Pass;
 use crate::poster::escaped;
+use crate::response::HttpResult;
+use crate::state::{App, AppState};
 
 /// After an upgrade, caches serve the previous document for some minutes.
 const CACHED: HeaderValue = HeaderValue::from_static("public, max-age=300, stale-while-revalidate=3600");
@@ -32,8 +38,8 @@ const CACHED: HeaderValue = HeaderValue::from_static("public, max-age=300, stale
 /// The cookie of a browser without scripts: `<pass>.<number>.<incarnation>`, followed by `.0` for the position of a bypass. It is sent to
 /// the event's waiting page only.
 const COOKIE: &str = "boxoffice_queue";
-const COOKIE_LIFE_S: u64 = 90 * 24 * 60 * 60;
 
+const COOKIE_LIFE_S: u64 = 90 * 24 * 60 * 60;
 /// The range of the time after which the page without scripts reloads itself, in seconds.
 const RELOAD_S: (u64, u64) = (5, 120);
 
@@ -52,6 +58,40 @@ const NONE_FREE: &str = "<p>Nothing is left at the moment, except perhaps access
 /// Shown during a pause to people whose turn has come. The cookie does not tell whether they have entered.
 const PAUSED: &str = "<h2>The queue is paused</h2><p>It is your turn when it continues. If you have already entered, you can still choose \
                       seats: open this page in a browser with JavaScript, and join with the same e-mail address there.</p>";
+
+pub fn routes(routes: &mut Routes) {
+    let html: SchemaOf = |_| json!({"type": "string", "contentMediaType": "text/html"});
+    routes
+        .get("/event/{id}/wait", PUBLIC, NO_SCOPE, show)
+        .ignore_query()
+        .summary("getWaitingPage", "Open the waiting page")
+        .description(
+            "The document is the same for everyone and all events, so that caches can serve it. A link can contain a proof of identity \
+             behind `#`: `email` and `code`, or `name` and `signature` of a partner.",
+        )
+        .local()
+        .response(200, "The web page.")
+        .media("text/html", html)
+        .compressed()
+        .etag();
+    routes
+        .get("/event/{id}/wait/plain", PUBLIC, NO_SCOPE, show_plain)
+        .ignore_query()
+        .summary("getPlainWaitingPage", "Open the waiting page for browsers without JavaScript")
+        .description("A cookie identifies the person. The page reloads itself.")
+        .local()
+        .response(200, "The web page.")
+        .media("text/html", html);
+    routes
+        .post("/event/{id}/wait/plain", PUBLIC, NO_SCOPE, join)
+        .no_idempotency_key()
+        .body_kind(BodyKind::Form)
+        .ignore_query()
+        .summary("joinOnWaitingPage", "Join a queue without JavaScript")
+        .description("The form of the waiting page, with `email` and `code`. Programs should use POST /event/{id}/queue.")
+        .response(200, "The web page.")
+        .media("text/html", html);
+}
 
 static PAGE: LazyLock<Page> = LazyLock::new(Page::new);
 
@@ -80,7 +120,7 @@ impl Page {
         Self { document: Variants::new(text.into_bytes(), None), policy, head }
     }
 
-    fn response(&self, body: Body) -> Response<Body> {
+    fn response(&self, body: Body) -> Response {
         let mut response = Response::new(body);
         response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8"));
         response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, self.policy.clone());
@@ -93,10 +133,8 @@ fn between<'a>(text: &'a str, from: &str, to: &str) -> &'a str {
     text.split_once(from).and_then(|(_, rest)| rest.split_once(to)).map_or("", |(inside, _)| inside)
 }
 
-/// `GET /event/{id}/wait`
-pub async fn show(_: Arc<Edge>, call: Call) -> Outcome {
-    call.id::<EventId>("id", "event")?;
-    let variant = PAGE.document.get(Coding::asked(&call.parts.headers));
+async fn show(_: Path<EventId>, coding: Coding) -> Response {
+    let variant = PAGE.document.get(coding);
     let mut response = PAGE.response(variant.bytes.clone().into());
     let headers = response.headers_mut();
     headers.insert(header::CACHE_CONTROL, CACHED);
@@ -104,7 +142,8 @@ pub async fn show(_: Arc<Edge>, call: Call) -> Outcome {
     if let Some(coding) = variant.coding.header() {
         headers.insert(header::CONTENT_ENCODING, coding);
     }
-    Ok(tagged(&call, response, variant.tag.to_str().unwrap_or_default()))
+    headers.insert(header::ETAG, variant.tag.clone());
+    response
 }
 
 /// The place of a person, as the cookie has it.
@@ -121,38 +160,42 @@ struct Place {
 /// What the page without scripts shows, as HTML, and after how many seconds it reloads itself.
 type Shown = (String, Option<u64>);
 
-/// `GET /event/{id}/wait/plain`
-pub async fn plain(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let known = cookie(&call.parts.headers, COOKIE).and_then(|text| place_in(&edge, event, text));
-    let mut place = known.filter(|_| call.parts.uri.query() != Some("join"));
-    let shown = look(&edge, &call, event, place.as_mut()).await;
-    let mut response = answer(&edge, &call, event, shown).await?;
+async fn show_plain(State(app): State<App>, cx: Context, Path(event): Path<EventId>, uri: Uri, request: HeaderMap) -> HttpResult {
+    let known = cookie(&request, COOKIE).and_then(|text| place_in(&app, event, text));
+    let mut place = known.filter(|_| uri.query() != Some("join"));
+    let shown = look(&app, cx, event, place.as_mut()).await;
+    let mut response = answer(&app, cx, event, shown).await?;
     if let Some(place) = place.filter(|place| Some(*place) != known) {
-        set_cookie(&edge, &mut response, event, place);
+        set_cookie(&app, &mut response, event, place);
     }
     Ok(response)
 }
 
-/// `POST /event/{id}/wait/plain`: the form of this page. With an address, it mails a code; with the code, the person joins.
-pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
+/// With an address, it mails a code; with the code, the person joins.
+async fn join(
+    State(app): State<App>,
+    cx: Context,
+    ClientAddress(from): ClientAddress,
+    Path(event): Path<EventId>,
+    request: HeaderMap,
+    RawBody(body): RawBody,
+) -> HttpResult {
     // Another site could replace the cookie with that of somebody else. `Origin` does not help: browsers hide it for this page's forms.
-    if call.parts.headers.get("sec-fetch-site").is_some_and(|site| site == "cross-site" || site == "same-site") {
+    if request.get("sec-fetch-site").is_some_and(|site| site == "cross-site" || site == "same-site") {
         return Err(cross_site());
     }
-    let Form { email, code } = Form::read(&call.body);
+    let Form { email, code } = serde_urlencoded::from_bytes(&body).unwrap_or_default();
     let code_form = format!(
         "<p>We are sending you a code. This can take some minutes.</p><form method=\"post\"><input type=\"hidden\" name=\"email\" \
          value=\"{}\"><label>Code from the e-mail<input name=\"code\" required></label><button>Join the queue</button></form>",
         escaped(&email)
     );
     let proof = QueuePassBody { email: Some(email), code: Some(code).filter(|code| !code.is_empty()), work: None, partner: None };
-    let shown = match add(&edge, &call, event, &proof).await {
+    let shown = match add(&app, cx, from, event, &proof).await {
         Ok(Some(mut place)) => {
-            let shown = look(&edge, &call, event, Some(&mut place)).await;
-            let mut response = answer(&edge, &call, event, shown).await?;
-            set_cookie(&edge, &mut response, event, place);
+            let shown = look(&app, cx, event, Some(&mut place)).await;
+            let mut response = answer(&app, cx, event, shown).await?;
+            set_cookie(&app, &mut response, event, place);
             return Ok(response);
         }
         Ok(None) => (code_form, None),
@@ -162,7 +205,7 @@ pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
             (format!("<p class=\"error\">{}</p>{form}", escaped(problem.detail.trim_start_matches('/'))), None)
         }
     };
-    answer(&edge, &call, event, Ok(shown)).await
+    answer(&app, cx, event, Ok(shown)).await
 }
 
 /// The fields of the page's forms.
@@ -173,55 +216,40 @@ struct Form {
     code: String,
 }
 
-impl Form {
-    /// Reads the body of a form, which has the syntax of a query.
-    fn read(body: &[u8]) -> Self {
-        let uri = std::str::from_utf8(body).ok().and_then(|text| format!("/?{text}").parse::<Uri>().ok());
-        uri.and_then(|uri| Query::try_from_uri(&uri).ok()).map_or_else(Self::default, |Query(form)| form)
-    }
-}
-
 /// The place of a person who proves who they are; `None` if a code was mailed.
-async fn add(edge: &Edge, call: &Call, event: EventId, proof: &QueuePassBody) -> Result<Option<Place>, HttpProblem> {
-    let Some((person, pass)) = queue::prove(edge, call, event, proof).await? else { return Ok(None) };
-    let incarnation = edge.backend.queue(call.context(), event).await?.value.incarnation;
-    find_place(edge, call, event, (person, pass), incarnation).await.map(Some)
+async fn add(app: &AppState, cx: Context, from: IpAddr, event: EventId, proof: &QueuePassBody) -> HttpResult<Option<Place>> {
+    let Some((person, pass)) = prove(app, cx, None, from, event, proof).await? else { return Ok(None) };
+    let incarnation = app.backend.queue(cx, event).await?.value.incarnation;
+    find_place(app, cx, event, (person, pass), incarnation).await.map(Some)
 }
 
 /// Adds a person to the queue, or finds their place. `incarnation` is the present one of the cluster.
-async fn find_place(
-    edge: &Edge,
-    call: &Call,
-    event: EventId,
-    (person, pass): (PersonId, Pass),
-    incarnation: u64,
-) -> Result<Place, HttpProblem> {
-    let QueuePlace { number, position, .. } = edge.backend.join_queue(call.context(), event, person).await?;
+async fn find_place(app: &AppState, cx: Context, event: EventId, (person, pass): (PersonId, Pass), incarnation: u64) -> HttpResult<Place> {
+    let QueuePlace { number, position, .. } = app.backend.join_queue(cx, event, person).await?;
     Ok(Place { pass, person, number, incarnation, is_bypass: position == Some(0) })
 }
 
-fn set_cookie(edge: &Edge, response: &mut Response<Body>, event: EventId, place: Place) {
+fn set_cookie(app: &AppState, response: &mut Response, event: EventId, place: Place) {
     let position = if place.is_bypass { ".0" } else { "" };
-    let text = format!("{}.{}.{}{position}", edge.passes.issue(event, place.pass), place.number, place.incarnation);
-    session::set_cookie(edge, response, COOKIE, &format!("/event/{event}/wait"), &text, COOKIE_LIFE_S);
+    let text = format!("{}.{}.{}{position}", app.passes.issue(event, place.pass), place.number, place.incarnation);
+    session::set_cookie(app, response.headers_mut(), COOKIE, &format!("/event/{event}/wait"), &text, COOKIE_LIFE_S);
 }
 
-fn place_in(edge: &Edge, event: EventId, text: &str) -> Option<Place> {
+fn place_in(app: &AppState, event: EventId, text: &str) -> Option<Place> {
     let mut parts = text.split('.');
-    let pass = edge.passes.read(event, parts.next()?)?;
-    let (number, incarnation) = (call::number(parts.next()?)?, call::number(parts.next()?)?);
+    let pass = app.passes.read(event, parts.next()?)?;
+    let (number, incarnation) = (number(parts.next()?)?, number(parts.next()?)?);
     Some(Place { pass, person: pass.person()?, number, incarnation, is_bypass: parts.next() == Some("0") })
 }
 
 /// The page around its content.
-async fn answer(edge: &Edge, call: &Call, event: EventId, shown: Result<Shown, HttpProblem>) -> Outcome {
+async fn answer(app: &AppState, cx: Context, event: EventId, shown: Result<Shown, HttpProblem>) -> HttpResult {
     let (content, reload_s) = match shown {
         // A browser does not repeat a failed request by itself, but it reloads a page.
         Err(problem) if problem.code != Code::NotFound => (format!("<p>{}</p>", escaped(&problem.detail)), Some(RELOAD_S.0)),
         shown => shown?,
     };
-    let name =
-        edge.backend.event(call.context(), None, event).await.map_or_else(|_| "Queue".to_owned(), |found| escaped(&found.value.event.name));
+    let name = app.backend.event(cx, None, event).await.map_or_else(|_| "Queue".to_owned(), |found| escaped(&found.value.event.name));
     let reload = reload_s.map_or_else(String::new, |seconds| format!("<meta http-equiv=\"refresh\" content=\"{seconds}\">"));
     let text = format!(
         "{}{reload}</head><body><header><a href=\"/\">boxoffice</a></header><main><h1>{name}</h1>\
@@ -232,17 +260,17 @@ async fn answer(edge: &Edge, call: &Call, event: EventId, shown: Result<Shown, H
 }
 
 /// What a person sees who has this place, or none. After a restore, it updates the place.
-async fn look(edge: &Edge, call: &Call, event: EventId, place: Option<&mut Place>) -> Result<Shown, HttpProblem> {
-    let queue = edge.backend.queue(call.context(), event).await?.value;
+async fn look(app: &AppState, cx: Context, event: EventId, place: Option<&mut Place>) -> HttpResult<Shown> {
+    let queue = app.backend.queue(cx, event).await?.value;
     let Some(place) = place else {
         let text = "<h2>Join the queue</h2><p>Without JavaScript, you can join with your e-mail address and keep your place.</p>";
         return Ok((format!("{text}{EMAIL_FORM}"), None));
     };
     // A restore from a backup may have lost the join. If it was kept, the person gets the same number.
     if place.incarnation != queue.incarnation && !is_over(&queue) {
-        *place = find_place(edge, call, event, (place.person, place.pass), queue.incarnation).await?;
+        *place = find_place(app, cx, event, (place.person, place.pass), queue.incarnation).await?;
     }
-    let draw = edge.backend.queue_draw(call.context(), event).await?.value;
+    let draw = app.backend.queue_draw(cx, event).await?.value;
     let (text, wait_s) = told(&queue, position(&draw, *place));
     // People who joined at the same time do not reload at the same time.
     let jitter = (place.person.0 % 8) as u64;

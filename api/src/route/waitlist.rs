@@ -1,56 +1,132 @@
 //! Waiting lists: join, show and leave them.
 
-use std::sync::Arc;
-
-use axum::http::StatusCode;
+use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::seats::WaitlistView;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::Outcome;
-use super::hold::buyer_context;
-use super::queue::{PASS, person_of};
-use crate::backend::{Freshness, WaitlistInput};
-use crate::call::Call;
+use super::hold::{HoldOut, buyer_context};
+use super::queue_pass::PassHeader;
+use crate::backend::{Caller, Context, WaitlistInput, WriteContext};
 use crate::check::Check;
-use crate::edge::Edge;
-use crate::json::{self, WaitlistBody, WaitlistEntryOut};
+use crate::endpoint::{BOOK, Routes, USER};
+use crate::error::Code::{AdmissionRequired, LimitReached, PaymentInProgress, Restoring, SaleNotOn, WrongState};
+use crate::extract::{Json, Linearizable, Path};
+use crate::json::{self, ListOut, Text};
+use crate::layout::Offer;
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::state::App;
 
-/// `POST /event/{id}/waitlist`
-pub async fn join(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, request) = (call.user()?, call.write()?);
-    let event: EventId = call.id("id", "event")?;
-    let WaitlistBody { quantity, max_price } = json::parse(&call.body)?;
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/event/{id}/waitlist", USER, BOOK, join)
+        .summary("joinWaitlist", "Join the waiting list of an event")
+        .description(
+            "For buyers who find nothing on sale. Seats that come back are held for 30 minutes for the first person on the list who can \
+             use them. They get an e-mail, and can pay this hold like any other. If the event has a queue, its positions are the order, \
+             and people without one follow. As long as seats are on sale, only people who entered from the queue can join. Anyone who is \
+             on the list can join again to change the number of seats or the price, and keeps their place.",
+        )
+        .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/pass, for the caller's position in the queue.")
+        .request(json!({"quantity": 2, "max_price": 5000}))
+        .response(200, "The caller's entry in the list.")
+        .written()
+        .problems(&[AdmissionRequired, LimitReached, SaleNotOn, Restoring, WrongState]);
+    routes
+        .get("/event/{id}/waitlist", USER, BOOK, show)
+        .summary("getWaitlistEntry", "Retrieve the caller's entry in a waiting list")
+        .response(200, "The entry, with the seats that are held for the caller.")
+        .read();
+    routes
+        .delete("/event/{id}/waitlist", USER, BOOK, leave)
+        .summary("leaveWaitlist", "Leave a waiting list")
+        .description("Releases the seats that are held for the caller.")
+        .response(204, "The caller is not on the list any more.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[PaymentInProgress, WrongState]);
+    routes
+        .get("/user/waitlist", USER, BOOK, list)
+        .summary("listWaitlists", "List the caller's waiting lists")
+        .description("Events whose sale is over are left out, unless seats are held for the caller.")
+        .response(200, "The caller's entries.");
+}
+
+async fn join(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    pass: PassHeader,
+    Json(WaitlistBody { quantity, max_price }): Json<WaitlistBody>,
+) -> JsonResult<WaitlistEntryOut<'static>> {
     let mut check = Check::default();
-    check.range("/quantity", quantity.into(), 1, edge.config.seats_per_hold_max as u64);
+    check.range("/quantity", quantity.into(), 1, app.config.seats_per_hold_max as u64);
     check.done()?;
-    let person = if call.parts.headers.contains_key(PASS) { Some(person_of(&edge, &call, event).await?) } else { None };
-    let input = WaitlistInput { quantity, max_price, person };
-    let done = edge.backend.join_waitlist(buyer_context(&edge, &call), caller, request, event, input).await?;
-    let names = edge.offers.of_event(&*edge.backend, call.context(), event).await.ok();
-    Ok(json::written(StatusCode::OK, &done, &WaitlistEntryOut::new(event, &done.value, names.as_deref())))
+    let person = if pass.0.is_some() { Some(pass.person(&app, write.cx, write.caller, event).await?) } else { None };
+    let done = app.backend.join_waitlist(buyer_context(&app, write), event, WaitlistInput { quantity, max_price, person }).await?;
+    let names = app.offers.of_event(&*app.backend, write.cx, event).await.ok();
+    Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, names.as_deref())))
 }
 
-/// `GET /event/{id}/waitlist`
-pub async fn show(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, event) = (call.user()?, call.id::<EventId>("id", "event")?);
-    let read = edge.backend.waitlist_entry(call.fresh(Freshness::Linearizable), caller, event).await?;
-    let names = edge.offers.of_event(&*edge.backend, call.context(), event).await?;
-    Ok(json::read(&read, &WaitlistEntryOut::new(event, &read.value, Some(&names))))
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<WaitlistEntryOut<'static>> {
+    let read = app.backend.waitlist_entry(cx, caller, event).await?;
+    let names = app.offers.of_event(&*app.backend, cx, event).await?;
+    Ok(JsonResponse::read(&read, WaitlistEntryOut::new(event, &read.value, Some(&names))))
 }
 
-/// `DELETE /event/{id}/waitlist`
-pub async fn leave(edge: Arc<Edge>, call: Call) -> Outcome {
-    let (caller, event) = (call.user()?, call.id::<EventId>("id", "event")?);
-    let done = edge.backend.leave_waitlist(call.context(), caller, call.write()?, event).await?;
-    Ok(json::done(&done))
+async fn leave(State(app): State<App>, write: WriteContext, Path(event): Path<EventId>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.leave_waitlist(write, event).await?))
 }
 
-/// `GET /user/waitlist`
-pub async fn list(edge: Arc<Edge>, call: Call) -> Outcome {
-    let found = edge.backend.waitlists(call.context(), call.user()?).await?;
+async fn list(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<WaitlistEntryOut<'static>>> {
+    let found = app.backend.waitlists(cx, caller).await?;
     let mut names = Vec::with_capacity(found.len());
     for (event, _) in &found {
-        names.push(edge.offers.of_event(&*edge.backend, call.context(), *event).await?);
+        names.push(app.offers.of_event(&*app.backend, cx, *event).await?);
     }
     let entries = found.iter().zip(&names).map(|((event, entry), names)| WaitlistEntryOut::new(*event, entry, Some(names)));
-    Ok(json::answer(StatusCode::OK, &json::list(entries.collect(), None)))
+    Ok(JsonResponse::new(json::list(entries.collect(), None)))
+}
+
+/// Body of `POST /event/{id}/waitlist`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct WaitlistBody {
+    /// Number of seats.
+    #[schemars(range(min = 1))]
+    quantity: u32,
+    /// Highest price of a seat, in minor units.
+    max_price: Option<u64>,
+}
+
+/// An entry in the waiting list of an event.
+#[derive(Serialize, JsonSchema)]
+struct WaitlistEntryOut<'a> {
+    #[schemars(extend("const" = "waitlist_entry"))]
+    object: &'static str,
+    event: Text<EventId>,
+    quantity: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    max_price: Option<u64>,
+    /// The caller's place in the list, from 1. Absent while seats are held for them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    position: Option<usize>,
+    /// The seats that are held for the caller.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    offer: Option<HoldOut<'a>>,
+}
+
+impl<'a> WaitlistEntryOut<'a> {
+    /// An entry with the names of the seats that are held.
+    fn new(event: EventId, entry: &WaitlistView, names: Option<&'a Offer>) -> Self {
+        let WaitlistView { quantity, max_price, position, offer } = entry;
+        let offer = offer.as_ref().map(|hold| HoldOut::new(hold, names, Some(event)));
+        Self { object: "waitlist_entry", event: Text(event), quantity: *quantity, max_price: *max_price, position: *position, offer }
+    }
 }

@@ -1,21 +1,23 @@
-//! `GET /event/{id}/seat/live`: a live map over a WebSocket, subprotocol `boxoffice.seat.v1`.
+//! A live seat map over a WebSocket, subprotocol `boxoffice.seat.v1`.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::FromRequestParts;
+use axum::extract::State;
+use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket, WebSocketUpgrade};
 use boxoffice_ledger::ids::EventId;
 use serde::Deserialize;
 use tokio::time::{Instant, timeout};
 
-use super::Outcome;
 use crate::backend::Failure;
-use crate::call::Call;
-use crate::edge::Edge;
+use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::error::{Code, HttpProblem};
+use crate::extract::{ClientAddress, Path};
 use crate::limits::SocketPermit;
 use crate::live::Drained;
+use crate::response::HttpResult;
+use crate::state::App;
 
 const PROTOCOL: &str = "boxoffice.seat.v1";
 /// Largest message that a client may send, in bytes.
@@ -28,12 +30,24 @@ const SILENCE: Duration = Duration::from_secs(60);
 /// Most subscribe messages on one socket per minute.
 const SUBSCRIBE_MAX: u32 = 30;
 const BYE: &str = "{\"type\":\"bye\",\"reason\":\"draining\",\"reconnect_ms\":[500,5000]}";
-
 const BAD_MESSAGE: u16 = 1008;
 const GOING_AWAY: u16 = 1012;
 const BAD_TOKEN: u16 = 4401;
 const NO_EVENT: u16 = 4404;
 const SLOW: u16 = 4408;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/event/{id}/seat/live", PUBLIC, NO_SCOPE, watch)
+        .summary("watchSeats", "Watch seats over a WebSocket")
+        .description(
+            "The subprotocol is `boxoffice.seat.v1`. Send `{\"type\":\"subscribe\",\"since\":81244}`; `since` and `token` are optional. \
+             The server sends `snapshot`, `delta` (`set` lists `[index, state]`), `resync` and `bye` messages. Close codes: 1008 invalid \
+             message, 1012 node is draining, 4401 invalid token, 4404 event not found, 4408 client too slow.",
+        )
+        .local()
+        .response(101, "The WebSocket is open.");
+}
 
 /// The message of a client: at the start, and again when it notices a gap.
 #[derive(Debug, Deserialize)]
@@ -49,20 +63,23 @@ struct Subscribe {
     sections: Option<Vec<String>>,
 }
 
-/// `GET /event/{id}/seat/live`: answers the handshake. The connection is then served in the background.
-pub async fn watch(edge: Arc<Edge>, mut call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let permit = edge.limits.socket(call.address)?;
-    let upgrade = WebSocketUpgrade::from_request_parts(&mut call.parts, &()).await;
+/// Responds to the handshake. The connection is then served in the background.
+async fn watch(
+    State(app): State<App>,
+    ClientAddress(from): ClientAddress,
+    Path(event): Path<EventId>,
+    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+) -> HttpResult {
+    let permit = app.limits.socket(from)?;
     let upgrade = upgrade.map_err(|refused| HttpProblem::new(Code::MalformedRequest, format!("Not a WebSocket handshake: {refused}.")))?;
     let upgrade = upgrade.protocols([PROTOCOL]).max_message_size(MESSAGE_BYTES_MAX).max_frame_size(MESSAGE_BYTES_MAX);
     let upgrade = upgrade.read_buffer_size(4 * 1024).write_buffer_size(0);
-    let drained = edge.hub.drained();
-    Ok(upgrade.on_upgrade(move |socket| Reader { edge, event, socket, _permit: permit }.run(drained)))
+    let drained = app.hub.drained();
+    Ok(upgrade.on_upgrade(move |socket| Reader { app, event, socket, _permit: permit }.run(drained)))
 }
 
 struct Reader {
-    edge: Arc<Edge>,
+    app: App,
     event: EventId,
     socket: WebSocket,
     _permit: SocketPermit,
@@ -95,7 +112,7 @@ impl Reader {
             Ok(asked) => asked?,
             Err(_) => return Err(End::Close(SLOW, "no subscribe message")),
         };
-        let hub = Arc::clone(&self.edge.hub);
+        let hub = Arc::clone(&self.app.hub);
         let mut subscription = match hub.subscribe(self.event, since).await {
             Ok(subscription) => subscription,
             Err(Failure::NotFound(_) | Failure::Rejected(..)) => return Err(End::Close(NO_EVENT, "event not found")),
@@ -149,7 +166,7 @@ impl Reader {
         if asked.kind != "subscribe" || !all {
             return Err(bad());
         }
-        if asked.token.is_some_and(|token| self.edge.grant_of(&token).is_none()) {
+        if asked.token.is_some_and(|token| self.app.grant_of(&token).is_none()) {
             return Err(End::Close(BAD_TOKEN, "invalid token"));
         }
         Ok(Some(asked.since.filter(|&since| since > 0)))

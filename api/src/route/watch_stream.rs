@@ -1,38 +1,66 @@
-//! `GET /event/{id}/seat/stream`: the messages of the live map as server-sent events. The id of an event is its revision, so a browser
-//! resumes with `Last-Event-ID`.
+//! A live seat map as server-sent events. The id of an event is its revision, so a browser resumes with `Last-Event-ID`.
 
 use std::convert::Infallible;
-use std::sync::Arc;
 use std::time::Duration;
 
+use axum::extract::State;
+use axum::http::HeaderMap;
 use axum::response::IntoResponse;
 use axum::response::sse::{Event, KeepAlive, Sse};
 use boxoffice_ledger::ids::EventId;
 use futures::stream::{self, Stream};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::json;
 
-use super::Outcome;
-use crate::call::{self, Call};
-use crate::edge::Edge;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::error::HttpProblem;
+use crate::extract::{ClientAddress, Path, Query, number};
 use crate::limits::SocketPermit;
 use crate::live::{Drained, Subscription};
+use crate::response::HttpResult;
+use crate::state::App;
 
 const COMMENT_EVERY: Duration = Duration::from_secs(20);
 /// Delay before a client reconnects to another node, in milliseconds. It is random, so that clients do not all reconnect at once.
 const RECONNECT_MS: std::ops::Range<u64> = 500..5000;
 
-/// `GET /event/{id}/seat/stream`
-pub async fn watch(edge: Arc<Edge>, call: Call) -> Outcome {
-    let event: EventId = call.id("id", "event")?;
-    let last = call.parts.headers.get("last-event-id").and_then(|value| value.to_str().ok()).or(call.asked("since"));
-    let since = match last.map(call::number::<u64>) {
+pub fn routes(routes: &mut Routes) {
+    let stream: SchemaOf =
+        |_| json!({"type": "string", "description": "Events `snapshot`, `delta`, `resync`, `bye`. Each id is a revision."});
+    routes
+        .get("/event/{id}/seat/stream", PUBLIC, NO_SCOPE, watch)
+        .summary("streamSeats", "Watch seats with server-sent events")
+        .description("Sends the same messages as the WebSocket. `Last-Event-ID` resumes the stream, like `since`.")
+        .local()
+        .response(200, "The stream of messages.")
+        .media("text/event-stream", stream);
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct StreamQuery {
+    /// Index of the last revision that the client has.
+    #[schemars(with = "u64")]
+    since: Option<String>,
+}
+
+async fn watch(
+    State(app): State<App>,
+    ClientAddress(from): ClientAddress,
+    Path(event): Path<EventId>,
+    Query(query): Query<StreamQuery>,
+    request: HeaderMap,
+) -> HttpResult {
+    let last = request.get("last-event-id").and_then(|value| value.to_str().ok()).or(query.since.as_deref());
+    let since = match last.map(number::<u64>) {
         None => None,
         Some(Some(since)) => Some(since).filter(|&since| since > 0),
         Some(None) => return Err(HttpProblem::field("?since", "invalid", "must be the index of a revision")),
     };
-    let permit = edge.limits.socket(call.address)?;
-    let subscription = edge.hub.subscribe(event, since).await?;
-    let reader = Reader { subscription, drained: edge.hub.drained(), ended: false, _permit: permit };
+    let permit = app.limits.socket(from)?;
+    let subscription = app.hub.subscribe(event, since).await?;
+    let reader = Reader { subscription, drained: app.hub.drained(), ended: false, _permit: permit };
     Ok(Sse::new(events(reader)).keep_alive(KeepAlive::new().interval(COMMENT_EVERY)).into_response())
 }
 

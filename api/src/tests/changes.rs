@@ -9,11 +9,11 @@ use futures::StreamExt;
 use serde_json::{Value, json};
 
 use super::fake::changes::webhook_id;
-use super::harness::{Edge, Reply};
+use super::harness::{Reply, TestApp};
 use crate::backend::Failure;
 
-async fn changes(edge: &Edge, role: Role, query: &str) -> Reply {
-    edge.as_role(role, "GET", &format!("/changes{query}"), "").await
+async fn changes(app: &TestApp, role: Role, query: &str) -> Reply {
+    app.as_role(role, "GET", &format!("/changes{query}"), "").await
 }
 
 fn lines(text: &str) -> Vec<Value> {
@@ -22,25 +22,25 @@ fn lines(text: &str) -> Vec<Value> {
 
 #[tokio::test]
 async fn a_page_has_ids_to_resume_from() {
-    let edge = Edge::new();
-    let reply = changes(&edge, Role::Coordinator, "").await;
+    let app = TestApp::new();
+    let reply = changes(&app, Role::Coordinator, "").await;
     assert_eq!((reply.status.as_u16(), reply.header("content-type")), (200, "application/x-ndjson"), "{}", reply.text);
     let all = lines(&reply.text);
     let kinds: Vec<&str> = all.iter().map(|line| line["type"].as_str().unwrap()).collect();
     assert_eq!(kinds, ["event.published", "seat.sold", "order.confirmed", "ticket.issued", "sale.moved"]);
     assert_eq!((&all[3]["id"], &all[3]["revision"]), (&json!("chg_3_7_3"), &json!("3:7")));
     assert!(all[2]["data"].get("user").is_none(), "coordinators are not told whose things are");
-    assert!(lines(&changes(&edge, Role::Operator, "").await.text)[2]["data"]["user"].is_string());
-    let first = changes(&edge, Role::Coordinator, "?limit=2").await;
+    assert!(lines(&changes(&app, Role::Operator, "").await.text)[2]["data"]["user"].is_string());
+    let first = changes(&app, Role::Coordinator, "?limit=2").await;
     assert_eq!(first.header("link"), "</changes?limit=2&after=chg_0_5_0,chg_3_7_0>; rel=\"next\"");
-    let rest = changes(&edge, Role::Coordinator, "?limit=2&after=chg_0_5_0,chg_3_7_0").await;
+    let rest = changes(&app, Role::Coordinator, "?limit=2&after=chg_0_5_0,chg_3_7_0").await;
     assert_eq!(lines(&rest.text)[0]["id"], "chg_3_7_1");
-    assert_eq!(changes(&edge, Role::Coordinator, "?after=now").await.text, "");
+    assert_eq!(changes(&app, Role::Coordinator, "?after=now").await.text, "");
 }
 
 #[tokio::test]
 async fn invalid_queries_are_refused_with_a_pointer() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     for (query, pointer) in [
         ("?after=chg_1", "?after"),
         ("?after=chg_1_2_3,chg_1_2_4", "?after"),
@@ -52,20 +52,20 @@ async fn invalid_queries_are_refused_with_a_pointer() {
         ("?follow=yes", "?follow"),
         ("?since=1", "?since"),
     ] {
-        let reply = changes(&edge, Role::Coordinator, query).await;
+        let reply = changes(&app, Role::Coordinator, query).await;
         assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{query}");
     }
-    assert!(edge.fake.writes().is_empty());
+    assert!(app.fake.writes().is_empty());
     let place = boxoffice_ledger::change::ChangeId { group: 3, index: 81, number: 0 };
-    edge.fake.fail(Some(Failure::ChangesGone(vec![place])));
-    let gone = changes(&edge, Role::Operator, "?after=chg_3_1_0").await;
+    app.fake.fail(Some(Failure::ChangesGone(vec![place])));
+    let gone = changes(&app, Role::Operator, "?after=chg_3_1_0").await;
     assert_eq!((gone.status.as_u16(), gone.code(), &gone.json["oldest"]), (410, "changes_gone", &json!(["chg_3_81_0"])));
 }
 
 #[tokio::test]
 async fn a_stream_resumes_from_the_last_event_id() {
-    let edge = Edge::new();
-    let token = edge.token(Role::Operator, 1);
+    let app = TestApp::new();
+    let token = app.token(Role::Operator, 1);
     let ask = |headers: &[(&str, &str)], path: &str| {
         let mut request = Request::builder().uri(path).header("authorization", format!("Bearer {token}"));
         for (name, value) in headers {
@@ -74,14 +74,14 @@ async fn a_stream_resumes_from_the_last_event_id() {
         request.body(Body::empty()).unwrap()
     };
     let first = ask(&[("accept", "text/event-stream"), ("last-event-id", "chg_0_5_0,chg_3_7_1")], "/changes?after=now");
-    let response = edge.api.answer(first, Ipv4Addr::LOCALHOST.into()).await;
+    let response = app.api.respond(first, Ipv4Addr::LOCALHOST.into()).await;
     assert_eq!(response.headers()["content-type"], "text/event-stream");
     let mut body = response.into_body().into_data_stream();
     let text = String::from_utf8(body.next().await.unwrap().unwrap().to_vec()).unwrap();
     let events: Vec<&str> = text.split_terminator("\n\n").collect();
     assert_eq!(events.len(), 2, "{text}");
     assert!(events[0].starts_with("id: chg_0_0_0,chg_3_7_3\nevent: ticket.issued\ndata: {\"id\":\"chg_3_7_3\""), "{text}");
-    let stays = edge.api.answer(ask(&[], "/changes?follow=true"), Ipv4Addr::LOCALHOST.into()).await;
+    let stays = app.api.respond(ask(&[], "/changes?follow=true"), Ipv4Addr::LOCALHOST.into()).await;
     let mut body = stays.into_body().into_data_stream();
     let text = String::from_utf8(body.next().await.unwrap().unwrap().to_vec()).unwrap();
     assert_eq!(lines(&text).len(), 5);
@@ -89,11 +89,11 @@ async fn a_stream_resumes_from_the_last_event_id() {
 
 #[tokio::test]
 async fn a_webhook_shows_its_secret_once() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let path = format!("/webhook/{}", webhook_id());
     let staff = async |method: &str, path: &str, body: Value| {
         let body = if body.is_null() { String::new() } else { body.to_string() };
-        edge.as_role(Role::Coordinator, method, path, &body).await
+        app.as_role(Role::Coordinator, method, path, &body).await
     };
     let made = staff("POST", "/webhook", json!({"url": "https://shop.example/in", "types": ["order.confirmed"]})).await;
     assert_eq!((made.status.as_u16(), &made.json["secret"]), (201, &json!("whsec_x")), "{}", made.text);
@@ -117,7 +117,7 @@ async fn a_webhook_shows_its_secret_once() {
 
 #[tokio::test]
 async fn invalid_webhooks_are_refused_with_a_pointer() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let replay = format!("/webhook/{}/replay", webhook_id());
     for (path, body, pointer) in [
         ("/webhook", json!({"url": ""}), "/url"),
@@ -129,10 +129,10 @@ async fn invalid_webhooks_are_refused_with_a_pointer() {
         (replay.as_str(), json!({"after": "chg_1_1_1", "change": "chg_1_1_1"}), "/after"),
         (replay.as_str(), json!({"change": "msg_1"}), "/change"),
     ] {
-        let reply = edge.as_role(Role::Coordinator, "POST", path, &body.to_string()).await;
+        let reply = app.as_role(Role::Coordinator, "POST", path, &body.to_string()).await;
         assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{body}");
     }
-    assert!(edge.fake.writes().is_empty(), "{:?}", edge.fake.writes());
+    assert!(app.fake.writes().is_empty(), "{:?}", app.fake.writes());
     let other = boxoffice_ledger::ids::WebhookId(7);
-    assert_eq!(edge.as_role(Role::Coordinator, "GET", &format!("/webhook/{other}"), "").await.status, 404);
+    assert_eq!(app.as_role(Role::Coordinator, "GET", &format!("/webhook/{other}"), "").await.status, 404);
 }

@@ -56,7 +56,7 @@ async fn the_client_buys_tickets() {
 #[tokio::test]
 async fn the_client_waits_for_tickets() {
     let server = Server::start(config()).await;
-    let user = client(&server).with_token(&server.edge.token(Role::Customer, 1));
+    let user = client(&server).with_token(&server.app.token(Role::Customer, 1));
     let event = event_id().to_string();
     let joined = user.join_waitlist(&event, 2, Some(9_900), "k1").await.unwrap();
     assert_eq!((joined.quantity, joined.position, joined.offer.is_some()), (2, Some(3), false));
@@ -68,7 +68,7 @@ async fn the_client_waits_for_tickets() {
 #[tokio::test]
 async fn coordinators_and_operators_have_their_calls() {
     let server = Server::start(config()).await;
-    let staff = client(&server).with_token(&server.edge.token(Role::Admin, 9));
+    let staff = client(&server).with_token(&server.app.token(Role::Admin, 9));
     let venue = staff.create_venue("Hall", "Berlin", "DE", "Europe/Berlin", "k1").await.unwrap();
     assert_eq!(staff.order_plan(&venue, "bowl", "B", 2_000, "k2").await.unwrap().levels, 2);
     staff.create_performer("X", "", "k3").await.unwrap();
@@ -103,11 +103,11 @@ async fn a_retry_at_another_node_has_the_same_key() {
     let cutter = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let cutter_url = format!("http://{}", cutter.local_addr().unwrap());
     tokio::spawn(async move { while cutter.accept().await.is_ok() {} });
-    let token = Some(server.edge.token(Role::Customer, 1));
+    let token = Some(server.app.token(Role::Customer, 1));
     let event = event_id().to_string();
     let client = Client::new(vec![gone_url.clone(), cutter_url.clone(), server.url()], token.clone()).unwrap();
     assert_eq!(client.hold(&event, &[1], "k").await.unwrap().seats[0].index, 1);
-    assert_eq!(server.edge.fake.inner.lock().seats[1], SeatState::Held);
+    assert_eq!(server.app.fake.inner.lock().seats[1], SeatState::Held);
 
     let nobody = Client::new(vec![gone_url.clone()], token.clone()).unwrap();
     let error = nobody.hold(&event, &[1], "k").await.unwrap_err();
@@ -121,28 +121,28 @@ async fn a_retry_at_another_node_has_the_same_key() {
 #[tokio::test]
 async fn unknown_and_definite_failures_are_told_apart() {
     let server = Server::start(config()).await;
-    let user = client(&server).with_token(&server.edge.token(Role::Customer, 1));
+    let user = client(&server).with_token(&server.app.token(Role::Customer, 1));
     let event = event_id().to_string();
     user.hold(&event, &[0], "k0").await.unwrap();
-    server.edge.fake.fail(Some(Failure::Unknown));
+    server.app.fake.fail(Some(Failure::Unknown));
     assert!(matches!(user.hold(&event, &[1], "k1").await.unwrap_err(), ClientError::Unknown));
-    server.edge.fake.fail(Some(Failure::NoQuorum(1)));
+    server.app.fake.fail(Some(Failure::NoQuorum(1)));
     let definite = user.hold(&event, &[1], "k1").await.unwrap_err();
     assert!(matches!(&definite, ClientError::Refused { status: 503, code, .. } if code == "no_quorum"), "{definite}");
     // The client retries until the server recovers.
     let held = tokio::spawn(async move { user.hold(&event, &[2], "k2").await });
     tokio::task::yield_now().await;
-    server.edge.fake.fail(None);
+    server.app.fake.fail(None);
     assert_eq!(held.await.unwrap().unwrap().seats[0].index, 2);
 }
 
 #[tokio::test]
 async fn the_record_of_a_queue_is_downloaded() {
     let server = Server::start(config()).await;
-    server.edge.fake.inner.lock().index = 1;
+    server.app.fake.inner.lock().index = 1;
     let arrived = std::cell::Cell::new((0, 0));
     let record = client(&server).queue_record(&event_id().to_string(), Vec::new(), |people, of| arrived.set((people, of))).await.unwrap();
     assert_eq!((record.state.count, record.state.threshold), (1, 0x00a1_f3c2_5b7e_9d04));
     assert_eq!((record.people, arrived.get()), (vec![PersonId(u128::from_be_bytes([5; 16]))], (1, 1)));
-    assert_eq!(server.edge.fake.inner.lock().freshness, Some(Freshness::Linearizable), "the draw is not older than the entries");
+    assert_eq!(server.app.fake.inner.lock().freshness, Some(Freshness::Linearizable), "the draw is not older than the entries");
 }

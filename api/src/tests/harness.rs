@@ -1,4 +1,4 @@
-//! The edge over a fake backend, and helpers to send requests to it.
+//! The API over a fake backend, and helpers to send requests to it.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -16,8 +16,8 @@ use crate::backend::Caller;
 use crate::config::ApiConfig;
 use crate::live::Hub;
 
-/// The edge over a fake backend.
-pub struct Edge {
+/// The API over a fake backend.
+pub struct TestApp {
     pub fake: Arc<Fake>,
     pub api: Api,
 }
@@ -60,8 +60,8 @@ pub fn config() -> ApiConfig {
     config
 }
 
-impl Edge {
-    /// An edge with the configuration of [`config`].
+impl TestApp {
+    /// An API with the configuration of [`config`].
     pub fn new() -> Self {
         Self::with(config())
     }
@@ -90,7 +90,7 @@ impl Edge {
         if !body.is_empty() && !headers.iter().any(|line| line.starts_with("content-type")) {
             request = request.header("content-type", "application/json");
         }
-        let response = self.api.answer(request.body(Body::from(body.to_owned())).unwrap(), Ipv4Addr::LOCALHOST.into()).await;
+        let response = self.api.respond(request.body(Body::from(body.to_owned())).unwrap(), Ipv4Addr::LOCALHOST.into()).await;
         let (parts, body) = response.into_parts();
         let endless = parts.headers.get("content-type").is_some_and(|kind| kind == "text/event-stream");
         let bytes = if endless { bytes::Bytes::new() } else { axum::body::to_bytes(body, usize::MAX).await.unwrap() };
@@ -101,7 +101,7 @@ impl Edge {
     /// Sends a request as a user with this role, with a new idempotency key.
     pub async fn as_role(&self, role: Role, method: &str, path: &str, body: &str) -> Reply {
         let token = format!("authorization: Bearer {}", self.token(role, 1));
-        let key = format!("idempotency-key: {}", self.api.edge().ids.take(&HeaderMap::new()).to_str().unwrap());
+        let key = format!("idempotency-key: {}", self.api.state().ids.take(&HeaderMap::new()).to_str().unwrap());
         self.send(method, path, &[&token, &key], body).await
     }
 

@@ -52,6 +52,6 @@ async fn connections_without_a_tls_handshake_are_closed() {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     assert!(answered, "the place was given back");
-    let metrics = server.edge.api.edge().metrics.text(Vec::new()).unwrap();
+    let metrics = server.app.api.state().metrics.text(Vec::new()).unwrap();
     assert!(metrics.contains("boxoffice_http_bad_handshakes_total 3"), "{metrics}");
 }

@@ -4,11 +4,11 @@ use boxoffice_ledger::command::Role;
 use serde_json::json;
 
 use super::fake::{event_id, performer_id, venue_id};
-use super::harness::Edge;
+use super::harness::TestApp;
 
 /// Sends a request as a coordinator, who can do all that a customer can, and expects this status and this pointer or code.
-async fn refused(edge: &Edge, method: &str, path: &str, body: &str, status: u16, says: &str) {
-    let reply = edge.staff(method, path, body).await;
+async fn refused(app: &TestApp, method: &str, path: &str, body: &str, status: u16, says: &str) {
+    let reply = app.staff(method, path, body).await;
     let shown: String = format!("{method} {path} {body}").chars().take(160).collect();
     assert_eq!(reply.status.as_u16(), status, "{shown}\n{}", reply.text);
     let pointers: Vec<&str> = reply.json["errors"].as_array().into_iter().flatten().filter_map(|one| one["pointer"].as_str()).collect();
@@ -18,7 +18,7 @@ async fn refused(edge: &Edge, method: &str, path: &str, body: &str, status: u16,
 
 #[tokio::test]
 async fn bad_holds_are_refused_at_the_edge() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let path = format!("/event/{}/hold", event_id());
     let ids = |count: usize| json!({"seats": (0..count).collect::<Vec<_>>()}).to_string();
     let deep = format!("{{\"seats\":{}1{}}}", "[".repeat(20_000), "]".repeat(20_000));
@@ -64,15 +64,15 @@ async fn bad_holds_are_refused_at_the_edge() {
         ("seats=1", 400, "malformed_request"),
     ];
     for (body, status, says) in rows {
-        refused(&edge, "POST", &path, body, *status, says).await;
+        refused(&app, "POST", &path, body, *status, says).await;
     }
-    refused(&edge, "POST", &path, &format!("[{}]", "1,".repeat(40_000)), 413, "payload_too_large").await;
-    assert_eq!(edge.fake.writes(), Vec::<String>::new());
+    refused(&app, "POST", &path, &format!("[{}]", "1,".repeat(40_000)), 413, "payload_too_large").await;
+    assert_eq!(app.fake.writes(), Vec::<String>::new());
 }
 
 #[tokio::test]
 async fn bad_paths_and_queries_are_refused_at_the_edge() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let event = event_id();
     let long = "x".repeat(3_000);
     let rows: &[(&str, String, u16, &str)] = &[
@@ -115,15 +115,15 @@ async fn bad_paths_and_queries_are_refused_at_the_edge() {
         ("POST", "/nothing".into(), 404, "not_found"),
     ];
     for (method, path, status, says) in rows {
-        refused(&edge, method, path, "", *status, says).await;
+        refused(&app, method, path, "", *status, says).await;
     }
-    assert_eq!(edge.fake.writes(), Vec::<String>::new());
-    assert_eq!(edge.staff("DELETE", "/event", "").await.header("allow"), "GET, HEAD, POST");
+    assert_eq!(app.fake.writes(), Vec::<String>::new());
+    assert_eq!(app.staff("DELETE", "/event", "").await.header("allow"), "GET, HEAD, POST");
 }
 
 #[tokio::test]
 async fn bad_events_are_refused_at_the_edge() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let good = json!({
         "name": "Final", "venue": venue_id().to_string(), "performers": [performer_id().to_string()], "currency": "EUR",
         "starts_at": "2032-07-19T15:00:00-04:00", "prices": [100, 0],
@@ -158,18 +158,18 @@ async fn bad_events_are_refused_at_the_edge() {
     for (field, value, pointer) in rows {
         let mut body = good.clone();
         body[field] = value;
-        refused(&edge, "POST", "/event", &body.to_string(), 422, pointer).await;
+        refused(&app, "POST", "/event", &body.to_string(), 422, pointer).await;
     }
     let mut body = good.clone();
     body["venue"] = json!(boxoffice_ledger::ids::VenueId(9).to_string());
-    refused(&edge, "POST", "/event", &body.to_string(), 422, "/venue").await;
-    assert_eq!(edge.fake.writes(), Vec::<String>::new());
-    assert_eq!(edge.staff("POST", "/event", &good.to_string()).await.status.as_u16(), 201);
+    refused(&app, "POST", "/event", &body.to_string(), 422, "/venue").await;
+    assert_eq!(app.fake.writes(), Vec::<String>::new());
+    assert_eq!(app.staff("POST", "/event", &good.to_string()).await.status.as_u16(), 201);
 }
 
 #[tokio::test]
 async fn bad_accounts_venues_and_blocks_are_refused_at_the_edge() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let event = event_id();
     let block = format!("/event/{event}/block");
     let pay = format!("/event/{event}/hold/{}/pay", boxoffice_ledger::ids::HoldId(5));
@@ -196,17 +196,17 @@ async fn bad_accounts_venues_and_blocks_are_refused_at_the_edge() {
         (&pay, &method, "/payment_method"),
     ];
     for (path, body, pointer) in rows {
-        refused(&edge, "POST", path, body, 422, pointer).await;
+        refused(&app, "POST", path, body, 422, pointer).await;
     }
-    let reply = edge.as_role(Role::Admin, "POST", &role, r#"{"role":"god"}"#).await;
+    let reply = app.as_role(Role::Admin, "POST", &role, r#"{"role":"god"}"#).await;
     assert_eq!(reply.json["errors"][0]["pointer"], "/role");
-    assert_eq!(edge.fake.writes(), Vec::<String>::new());
+    assert_eq!(app.fake.writes(), Vec::<String>::new());
 }
 
 #[tokio::test]
 async fn headers_are_checked() {
-    let edge = Edge::new();
-    let token = format!("authorization: Bearer {}", edge.token(Role::Coordinator, 1));
+    let app = TestApp::new();
+    let token = format!("authorization: Bearer {}", app.token(Role::Coordinator, 1));
     let hold = format!("/event/{}/hold", event_id());
     let event = format!("/event/{}", event_id());
     let long = format!("idempotency-key: {}", "k".repeat(256));
@@ -226,9 +226,9 @@ async fn headers_are_checked() {
     ];
     for (method, path, headers, status, code) in rows {
         let headers: Vec<&str> = [token.as_str()].into_iter().chain(headers.iter().copied()).collect();
-        let reply = edge.send(method, path, &headers, if *method == "GET" { "" } else { seat }).await;
+        let reply = app.send(method, path, &headers, if *method == "GET" { "" } else { seat }).await;
         assert_eq!((reply.status.as_u16(), reply.code()), (*status, *code), "{method} {path} {headers:?} {}", reply.text);
     }
-    let stale = edge.send("PATCH", &event, &[&token, "if-match: \"3\""], r#"{"name":"x"}"#).await;
+    let stale = app.send("PATCH", &event, &[&token, "if-match: \"3\""], r#"{"name":"x"}"#).await;
     assert_eq!((stale.status.as_u16(), &stale.json["current"]), (412, &json!(4)));
 }

@@ -5,7 +5,7 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
 use super::fake::event_id;
-use super::harness::{Edge, config};
+use super::harness::{TestApp, config};
 use crate::config::{ApiConfig, Network, Rate, RateLimits};
 
 const RIGHT: &str = r#"{"email":"ada@example.org","password":"correct horse"}"#;
@@ -21,24 +21,24 @@ fn tight() -> ApiConfig {
 
 #[tokio::test]
 async fn clients_above_the_limit_learn_when_to_retry() {
-    let edge = Edge::with(tight());
-    edge.get("/event").await;
-    edge.get("/event").await;
-    let reply = edge.get("/event").await;
+    let app = TestApp::with(tight());
+    app.get("/event").await;
+    app.get("/event").await;
+    let reply = app.get("/event").await;
     assert_eq!((reply.status.as_u16(), reply.code()), (429, "rate_limited"));
     assert!(reply.header("retry-after").parse::<u64>().unwrap() > 10);
     assert_eq!(reply.header("ratelimit-policy"), "\"address\";q=1;w=60");
     assert!(reply.header("ratelimit").starts_with("\"address\";r=0;t="));
-    assert_eq!(edge.get("/healthz").await.status, 200, "probes have a limit of their own");
+    assert_eq!(app.get("/healthz").await.status, 200, "probes have a limit of their own");
 }
 
 #[tokio::test]
 async fn probes_files_and_unknown_paths_have_a_wide_limit() {
     for path in ["/healthz", "/readyz", "/metrics", "/style.css", "/nowhere"] {
-        let edge = Edge::with(tight());
+        let app = TestApp::with(tight());
         let mut passed = 0;
         for _ in 0..40 {
-            passed += u32::from(edge.get(path).await.status != 429);
+            passed += u32::from(app.get(path).await.status != 429);
         }
         assert!((20..40).contains(&passed), "{path}: {passed} of 40");
     }
@@ -48,20 +48,20 @@ async fn probes_files_and_unknown_paths_have_a_wide_limit() {
 #[tokio::test]
 async fn all_devices_of_an_address_count_towards_its_limit() {
     let limits = RateLimits { address: Rate { per_minute: 1, burst: 3 }, ..config().limits };
-    let edge = Edge::with(ApiConfig { limits, ..config() });
+    let app = TestApp::with(ApiConfig { limits, ..config() });
     let mut statuses = Vec::new();
     for device in 0..4 {
         let cookie = format!("cookie: boxoffice_device=device-{device}");
-        statuses.push(edge.send("POST", "/session", &[&cookie], RIGHT).await.status.as_u16());
+        statuses.push(app.send("POST", "/session", &[&cookie], RIGHT).await.status.as_u16());
     }
     assert_eq!(statuses, [201, 201, 201, 429]);
 }
 
 #[tokio::test]
 async fn one_address_does_not_occupy_the_threads_that_hash_passwords() {
-    let edge = Edge::new();
-    let busy = edge.fake.log_ins.write().await;
-    let mut waiting: FuturesUnordered<_> = (0..20).map(|_| edge.send("POST", "/session", &[], RIGHT)).collect();
+    let app = TestApp::new();
+    let busy = app.fake.log_ins.write().await;
+    let mut waiting: FuturesUnordered<_> = (0..20).map(|_| app.send("POST", "/session", &[], RIGHT)).collect();
     for _ in 0..4 {
         let refused = waiting.next().await.unwrap();
         assert_eq!((refused.status.as_u16(), refused.code(), refused.header("retry-after")), (503, "overloaded", "1"));
@@ -73,31 +73,31 @@ async fn one_address_does_not_occupy_the_threads_that_hash_passwords() {
 #[tokio::test]
 async fn a_trusted_network_has_no_address_limit_but_its_users_have_theirs() {
     let trusted = vec![Network::parse("127.0.0.0/8").unwrap()];
-    let edge = Edge::with(ApiConfig { exempt: trusted, ..tight() });
+    let app = TestApp::with(ApiConfig { exempt: trusted, ..tight() });
     for _ in 0..10 {
-        assert_eq!(edge.get("/event").await.status, 200);
+        assert_eq!(app.get("/event").await.status, 200);
     }
-    let token = format!("authorization: Bearer {}", edge.token(Role::Customer, 1));
-    edge.send("GET", "/event", &[&token], "").await;
-    edge.send("GET", "/event", &[&token], "").await;
-    let reply = edge.send("GET", "/event", &[&token], "").await;
+    let token = format!("authorization: Bearer {}", app.token(Role::Customer, 1));
+    app.send("GET", "/event", &[&token], "").await;
+    app.send("GET", "/event", &[&token], "").await;
+    let reply = app.send("GET", "/event", &[&token], "").await;
     assert_eq!((reply.status.as_u16(), reply.header("ratelimit-policy")), (429, "\"user\";q=1;w=60"));
-    let other = format!("authorization: Bearer {}", edge.token(Role::Customer, 2));
-    assert_eq!(edge.send("GET", "/event", &[&other], "").await.status, 200);
+    let other = format!("authorization: Bearer {}", app.token(Role::Customer, 2));
+    assert_eq!(app.send("GET", "/event", &[&other], "").await.status, 200);
 }
 
 #[tokio::test]
 async fn passwords_cannot_be_guessed_fast() {
     let trusted = vec![Network::parse("127.0.0.0/8").unwrap()];
-    let edge = Edge::with(ApiConfig { exempt: trusted, ..tight() });
+    let app = TestApp::with(ApiConfig { exempt: trusted, ..tight() });
     let body = r#"{"email":"Ada@example.org","password":"wrong one"}"#;
     for _ in 0..2 {
-        let reply = edge.send("POST", "/session", &[], body).await;
+        let reply = app.send("POST", "/session", &[], body).await;
         assert_eq!((reply.status.as_u16(), reply.code()), (401, "bad_credentials"));
     }
     let right = body.replace("wrong one", "correct horse").replace("Ada", " aDA");
-    assert_eq!(edge.send("POST", "/session", &[], &right).await.status, 429, "the account, not the spelling, is limited");
-    let unknown = edge.send("POST", "/session", &[], r#"{"email":"not an e-mail","password":"x"}"#).await;
+    assert_eq!(app.send("POST", "/session", &[], &right).await.status, 429, "the account, not the spelling, is limited");
+    let unknown = app.send("POST", "/session", &[], r#"{"email":"not an e-mail","password":"x"}"#).await;
     assert_eq!((unknown.status.as_u16(), unknown.code()), (401, "bad_credentials"));
 }
 
@@ -105,8 +105,8 @@ async fn passwords_cannot_be_guessed_fast() {
 #[tokio::test]
 async fn one_address_cannot_open_guests_without_end() {
     let limits = RateLimits { guest_address: Rate { per_minute: 1, burst: 2 }, ..config().limits };
-    let edge = Edge::with(ApiConfig { limits, ..config() });
-    let open = async |name: &str| edge.send("POST", "/user/guest", &[], &format!(r#"{{"email":"{name}@example.org"}}"#)).await;
+    let app = TestApp::with(ApiConfig { limits, ..config() });
+    let open = async |name: &str| app.send("POST", "/user/guest", &[], &format!(r#"{{"email":"{name}@example.org"}}"#)).await;
     assert_eq!([open("a").await.status.as_u16(), open("b").await.status.as_u16()], [201, 201]);
     let third = open("c").await;
     assert_eq!((third.status.as_u16(), third.header("ratelimit-policy")), (429, "\"guest\";q=1;w=60"));
@@ -114,24 +114,24 @@ async fn one_address_cannot_open_guests_without_end() {
 
 #[tokio::test]
 async fn an_overloaded_node_refuses_at_once() {
-    let edge = Edge::with(ApiConfig { requests_max: 0, ..config() });
-    let reply = edge.get("/event").await;
+    let app = TestApp::with(ApiConfig { requests_max: 0, ..config() });
+    let reply = app.get("/event").await;
     assert_eq!((reply.status.as_u16(), reply.code(), reply.header("retry-after")), (503, "overloaded", "1"));
-    assert_eq!(edge.get("/healthz").await.status, 200);
-    let edge = Edge::with(ApiConfig { sockets_max: 0, ..config() });
-    let reply = edge.get(&format!("/event/{}/seat/stream", event_id())).await;
+    assert_eq!(app.get("/healthz").await.status, 200);
+    let app = TestApp::with(ApiConfig { sockets_max: 0, ..config() });
+    let reply = app.get(&format!("/event/{}/seat/stream", event_id())).await;
     assert_eq!((reply.status.as_u16(), reply.code()), (503, "overloaded"));
 }
 
 #[tokio::test]
 async fn holds_are_shed_before_they_are_read_unless_they_have_a_pass() {
-    let (edge, path) = (Edge::new(), format!("/event/{}/hold", event_id()));
-    edge.fake.inner.lock().is_overloaded = true;
-    let reply = edge.user("POST", &path, "not JSON").await;
+    let (app, path) = (TestApp::new(), format!("/event/{}/hold", event_id()));
+    app.fake.inner.lock().is_overloaded = true;
+    let reply = app.user("POST", &path, "not JSON").await;
     assert_eq!((reply.status.as_u16(), reply.code(), reply.header("retry-after")), (503, "overloaded", "1"));
     assert_eq!((reply.header("connection"), reply.json["request_id"].as_str()), ("", Some(reply.header("x-request-id"))));
-    assert!(edge.fake.inner.lock().calls.is_empty());
-    assert_eq!(edge.send("POST", &path, &["expect: 100-continue"], "{}").await.header("connection"), "close");
-    assert_eq!(edge.send("POST", &path, &["boxoffice-pass: any"], "{}").await.status, 401, "the route decides");
-    assert_eq!(edge.get(&path).await.status, 405);
+    assert!(app.fake.inner.lock().calls.is_empty());
+    assert_eq!(app.send("POST", &path, &["expect: 100-continue"], "{}").await.header("connection"), "close");
+    assert_eq!(app.send("POST", &path, &["boxoffice-pass: any"], "{}").await.status, 401, "the route decides");
+    assert_eq!(app.get(&path).await.status, 405);
 }

@@ -11,7 +11,7 @@ use boxoffice_ledger::time::Timestamp;
 use serde_json::json;
 
 use super::fake::event_id;
-use super::harness::Edge;
+use super::harness::TestApp;
 use crate::backend::{Failure, Problem, Revision};
 
 const AT: Revision = Revision { incarnation: 0, group: 3, index: 41 };
@@ -92,12 +92,12 @@ fn rejections() -> Vec<Rejection> {
 }
 
 async fn hold_with(failure: Failure) -> super::harness::Reply {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let path = format!("/event/{}/hold", event_id());
     // The first hold caches the layout, so that only the second hold itself fails.
-    edge.user("POST", &path, r#"{"seats":[19]}"#).await;
-    edge.fake.fail(Some(failure));
-    edge.user("POST", &path, r#"{"seats":[0]}"#).await
+    app.user("POST", &path, r#"{"seats":[19]}"#).await;
+    app.fake.fail(Some(failure));
+    app.user("POST", &path, r#"{"seats":[0]}"#).await
 }
 
 #[tokio::test]
@@ -141,11 +141,11 @@ async fn every_failure_has_its_status_and_code() {
 
 #[tokio::test]
 async fn a_taken_seat_is_named_with_what_is_free_instead() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let path = format!("/event/{}/hold", event_id());
-    edge.user("POST", &path, r#"{"seats":[3]}"#).await;
-    edge.fake.move_seats(&[4], SeatState::Killed);
-    let lost = edge.user("POST", &path, r#"{"seats":["A-1-4",4,5]}"#).await;
+    app.user("POST", &path, r#"{"seats":[3]}"#).await;
+    app.fake.move_seats(&[4], SeatState::Killed);
+    let lost = app.user("POST", &path, r#"{"seats":["A-1-4",4,5]}"#).await;
     assert_eq!((lost.status.as_u16(), lost.code()), (409, "seat_unavailable"));
     assert_eq!(lost.json["title"], "Seats already taken");
     let conflicts = json!([
@@ -177,17 +177,17 @@ async fn areas_orphans_prices_and_limits_are_explained() {
 
 #[tokio::test]
 async fn a_declined_card_keeps_the_hold() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let path = format!("/event/{}/hold", event_id());
-    let hold = edge.user("POST", &path, r#"{"seats":[0]}"#).await.json["id"].as_str().unwrap().to_owned();
-    let paid = edge.user("POST", &format!("{path}/{hold}/pay"), r#"{"payment_method":"declined"}"#).await;
+    let hold = app.user("POST", &path, r#"{"seats":[0]}"#).await.json["id"].as_str().unwrap().to_owned();
+    let paid = app.user("POST", &format!("{path}/{hold}/pay"), r#"{"payment_method":"declined"}"#).await;
     assert_eq!((paid.status.as_u16(), paid.code()), (402, "payment_declined"));
     assert_eq!((&paid.json["decline_code"], &paid.json["hold"]["id"]), (&json!("card_declined"), &json!(hold)));
 }
 
 #[tokio::test]
 async fn a_plan_with_double_seats_is_refused_with_the_list_and_the_fix() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let seat = |number: &str| json!({"seat_number": number, "seat_guid": number, "position": {"x": 1, "y": 1}, "category": "A"});
     let row = json!({"row_number": "1", "position": {"x": 0, "y": 0}, "seats": [seat("1"), seat("1")]});
     let plan = json!({
@@ -195,15 +195,15 @@ async fn a_plan_with_double_seats_is_refused_with_the_list_and_the_fix() {
         "zones": [{"name": "Z", "position": {"x": 0, "y": 0}, "rows": [row], "areas": []}],
     });
     let path = format!("/venue/{}/plan", super::fake::venue_id());
-    let refused = edge.staff("POST", &path, &plan.to_string()).await;
+    let refused = app.staff("POST", &path, &plan.to_string()).await;
     assert_eq!((refused.status.as_u16(), refused.code()), (422, "validation_failed"), "{}", refused.text);
     assert!(refused.json["errors"].as_array().unwrap().iter().any(|one| one["code"] == "duplicate_seat"), "{}", refused.text);
     assert_eq!(refused.json["fix"], "?fix=renumber");
-    let fixed = edge.staff("POST", &format!("{path}?fix=renumber"), &plan.to_string()).await;
+    let fixed = app.staff("POST", &format!("{path}?fix=renumber"), &plan.to_string()).await;
     assert_eq!(fixed.status.as_u16(), 201, "{}", fixed.text);
     assert!(fixed.json["warnings_total"].as_u64().unwrap() > 0);
     for (body, status) in [("[1,", 400), ("{}", 422), (r#"{"zones":[]}"#, 422)] {
-        assert_eq!(edge.staff("POST", &path, body).await.status.as_u16(), status, "{body}");
+        assert_eq!(app.staff("POST", &path, body).await.status.as_u16(), status, "{body}");
     }
-    assert_eq!(edge.staff("POST", &format!("{path}?fix=magic"), &plan.to_string()).await.json["errors"][0]["pointer"], "?fix");
+    assert_eq!(app.staff("POST", &format!("{path}?fix=magic"), &plan.to_string()).await.json["errors"][0]["pointer"], "?fix");
 }

@@ -4,9 +4,9 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{OrderId, Slot, TicketId};
 
 use super::fake::{event_id, image_id, performer_id, plan_hash, venue_id};
-use super::harness::Edge;
+use super::harness::TestApp;
 use crate::endpoint::{Access, Key, Route, Verb};
-use crate::router::ROUTES;
+use crate::route::ROUTES;
 
 /// The path of a route with ids that exist.
 fn path(route: &Route) -> String {
@@ -30,17 +30,8 @@ fn path(route: &Route) -> String {
         .replace("{number}", "0")
 }
 
-fn verb(route: &Route) -> &'static str {
-    match route.method {
-        Verb::Get => "GET",
-        Verb::Post => "POST",
-        Verb::Patch => "PATCH",
-        Verb::Delete => "DELETE",
-    }
-}
-
-/// The least role that a route needs; `None` = public. This list is separate from the table of routes on purpose, so that a mistake in
-/// the table is noticed here.
+/// The least role that a route needs; `None` = public. This list is separate from the routes on purpose, so that a mistake in one of
+/// them is noticed here.
 fn expected(route: &Route) -> Option<Role> {
     match (route.method, route.path) {
         (Verb::Get, "/event/{id}/sale") | (Verb::Post, "/order/{id}/cancel") => Some(Role::Coordinator),
@@ -86,25 +77,25 @@ fn expected(route: &Route) -> Option<Role> {
 
 #[tokio::test]
 async fn every_route_admits_the_expected_roles_only() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     // Metrics are also open to trusted networks: `operators_look_at_the_node` tests them.
-    for route in ROUTES.iter().filter(|route| route.path != "/metrics") {
+    for route in ROUTES.all.iter().filter(|route| route.path != "/metrics") {
         let least = expected(route);
         let required = if let Access::Role(role) = route.access { Some(role) } else { None };
-        assert_eq!(required, least, "{} {}", verb(route), route.path);
-        let anyone = edge.send(verb(route), &path(route), &["idempotency-key: k"], "").await;
+        assert_eq!(required, least, "{} {}", route.method.name(), route.path);
+        let anyone = app.send(route.method.name(), &path(route), &["idempotency-key: k"], "").await;
         // These answer 401 for credentials in their bodies and cookies.
         let login = matches!(route.path, "/session" | "/session/refresh" | "/user/password") && route.method == Verb::Post;
-        assert!(login || (anyone.status == 401) == least.is_some(), "{} {}: {}", verb(route), route.path, anyone.status);
+        assert!(login || (anyone.status == 401) == least.is_some(), "{} {}: {}", route.method.name(), route.path, anyone.status);
         if least.is_some() {
             assert_eq!((anyone.code(), anyone.header("www-authenticate")), ("unauthenticated", "Bearer"));
         }
         for role in [Role::Guest, Role::Customer, Role::Gate, Role::Coordinator, Role::Operator, Role::Admin] {
-            let reply = edge.as_role(role, verb(route), &path(route), "").await;
+            let reply = app.as_role(role, route.method.name(), &path(route), "").await;
             let allowed = least.is_none_or(|least| role >= least);
-            assert_eq!(reply.code() != "forbidden", allowed, "{} {} as {role:?}", verb(route), route.path);
-            assert!(reply.status != 401 || login, "{} {} as {role:?}", verb(route), route.path);
-            assert!(reply.status != 500, "{} {} as {role:?}: {}", verb(route), route.path, reply.text);
+            assert_eq!(reply.code() != "forbidden", allowed, "{} {} as {role:?}", route.method.name(), route.path);
+            assert!(reply.status != 401 || login, "{} {} as {role:?}", route.method.name(), route.path);
+            assert!(reply.status != 500, "{} {} as {role:?}: {}", route.method.name(), route.path, reply.text);
         }
     }
 }
@@ -136,30 +127,37 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/cluster/rebalance",
         "/cluster/reset-time",
     ];
-    for route in ROUTES.iter().filter(|route| route.method != Verb::Get) {
+    for route in ROUTES.all.iter().filter(|route| route.method != Verb::Get) {
         if free.contains(&route.path) && route.method == Verb::Post {
             assert_eq!(route.key, Key::None, "{}", route.path);
             continue;
         }
         let optional = matches!(route.method, Verb::Patch | Verb::Delete);
-        assert_eq!(route.key == Key::Optional, optional, "{} {}", verb(route), route.path);
-        assert_eq!(route.key == Key::Required, !optional, "{} {}", verb(route), route.path);
+        assert_eq!(route.key == Key::Optional, optional, "{} {}", route.method.name(), route.path);
+        assert_eq!(route.key == Key::Required, !optional, "{} {}", route.method.name(), route.path);
     }
+}
+
+#[test]
+fn keys_never_manage_accounts() {
+    let private = ["/user/password", "/user/email", "/user/guest", "/session", "/key", "/admin/key"];
+    let is_private = |route: &&Route| private.iter().any(|start| route.path.starts_with(start));
+    assert!(ROUTES.all.iter().filter(is_private).all(|route| route.scope.is_none()));
 }
 
 #[tokio::test]
 async fn bad_tokens_are_refused_everywhere_alike() {
-    let edge = Edge::new();
-    let good = edge.token(Role::Operator, 1);
+    let app = TestApp::new();
+    let good = app.token(Role::Operator, 1);
     let other = super::harness::config();
-    let foreign = Edge::with(crate::config::ApiConfig { secret: [43; 32], ..other }).token(Role::Operator, 1);
+    let foreign = TestApp::with(crate::config::ApiConfig { secret: [43; 32], ..other }).token(Role::Operator, 1);
     let (head, rest) = good.split_once('.').unwrap();
     let tampered = format!("{head}.f{}", &rest[1..]);
     for value in
         [format!("Bearer {foreign}"), format!("Bearer {tampered}"), "Bearer ".into(), "Bearer x".into(), format!("Basic {good}"), good]
     {
         for path in ["/status", "/event"] {
-            let reply = edge.send("GET", path, &[&format!("authorization: {value}")], "").await;
+            let reply = app.send("GET", path, &[&format!("authorization: {value}")], "").await;
             assert_eq!((reply.status.as_u16(), reply.code()), (401, "unauthenticated"), "{path} {value}");
             assert_eq!(reply.json["detail"], "Send a valid access token.");
         }
@@ -168,8 +166,8 @@ async fn bad_tokens_are_refused_everywhere_alike() {
 
 #[tokio::test]
 async fn a_cookie_changes_things_only_from_our_own_pages() {
-    let edge = Edge::new();
-    let cookie = format!("cookie: boxoffice_session={}", edge.token(Role::Customer, 1));
+    let app = TestApp::new();
+    let cookie = format!("cookie: boxoffice_session={}", app.token(Role::Customer, 1));
     let hold = format!("/event/{}/hold", event_id());
     let key = "idempotency-key: k";
     for (headers, status) in [
@@ -183,27 +181,27 @@ async fn a_cookie_changes_things_only_from_our_own_pages() {
         (&["host: box.example"][..], 403),
     ] {
         let all: Vec<&str> = [cookie.as_str(), key].into_iter().chain(headers.iter().copied()).collect();
-        let reply = edge.send("POST", &hold, &all, r#"{"seats":[1]}"#).await;
+        let reply = app.send("POST", &hold, &all, r#"{"seats":[1]}"#).await;
         assert_eq!(reply.status.as_u16(), status, "{headers:?} {}", reply.text);
         assert_eq!(reply.code() == "cross_site", status == 403, "{headers:?}");
     }
-    assert_eq!(edge.send("GET", "/user", &[&cookie, "sec-fetch-site: cross-site"], "").await.status, 200);
-    let stale = edge.send("GET", "/event", &["cookie: boxoffice_session=old"], "").await;
+    assert_eq!(app.send("GET", "/user", &[&cookie, "sec-fetch-site: cross-site"], "").await.status, 200);
+    let stale = app.send("GET", "/event", &["cookie: boxoffice_session=old"], "").await;
     assert_eq!(stale.status, 200, "a stale cookie is a visitor");
     assert_eq!(stale.header("access-control-allow-origin"), "");
 }
 
 #[tokio::test]
 async fn other_peoples_objects_are_not_found() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let hold = format!("/event/{}/hold", event_id());
-    let own = edge.user("POST", &hold, r#"{"seats":[1]}"#).await.json["id"].as_str().unwrap().to_owned();
-    let token = format!("authorization: Bearer {}", edge.token(Role::Customer, 2));
+    let own = app.user("POST", &hold, r#"{"seats":[1]}"#).await.json["id"].as_str().unwrap().to_owned();
+    let token = format!("authorization: Bearer {}", app.token(Role::Customer, 2));
     let nothing = boxoffice_ledger::ids::HoldId(77).to_string();
     for (method, rest) in [("GET", ""), ("DELETE", ""), ("POST", "/extend"), ("POST", "/pay")] {
         let mut replies = Vec::new();
         for id in [&own, &nothing] {
-            let reply = edge.send(method, &format!("{hold}/{id}{rest}"), &[&token, "idempotency-key: k"], "").await;
+            let reply = app.send(method, &format!("{hold}/{id}{rest}"), &[&token, "idempotency-key: k"], "").await;
             assert_eq!(reply.status.as_u16(), 404, "{method} {rest}");
             replies.push((reply.json["detail"].clone(), reply.json["title"].clone()));
         }

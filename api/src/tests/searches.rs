@@ -2,13 +2,13 @@
 
 use serde_json::json;
 
-use super::harness::Edge;
+use super::harness::TestApp;
 
 #[tokio::test]
 async fn hits_carry_availability_and_facets() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     let path = "/event/search?q=radio&facets=venue,month,venue&performer=prf_00000000000000000000000000";
-    let found = edge.get(&format!("{path}&currency=EUR&min_price=0&max_price=5000&available=true&on_sale=true&expand=venue")).await;
+    let found = app.get(&format!("{path}&currency=EUR&min_price=0&max_price=5000&available=true&on_sale=true&expand=venue")).await;
     assert_eq!(found.status, 200, "{}", found.text);
     assert_eq!(found.json["data"][0]["availability"], "few");
     assert_eq!(found.json["data"][0]["object"], "event");
@@ -21,23 +21,23 @@ async fn hits_carry_availability_and_facets() {
         ])
     );
     assert!(!found.header("boxoffice-revision").is_empty() && !found.header("boxoffice-age-ms").is_empty());
-    assert_eq!(edge.get("/event/search/radio").await.json.get("facets"), None, "only if they are asked for");
+    assert_eq!(app.get("/event/search/radio").await.json.get("facets"), None, "only if they are asked for");
 }
 
 #[tokio::test]
 async fn suggestions_are_a_list() {
-    let edge = Edge::new();
-    let found = edge.get("/event/suggest?q=mid&limit=3").await;
+    let app = TestApp::new();
+    let found = app.get("/event/suggest?q=mid&limit=3").await;
     assert_eq!(found.status, 200, "{}", found.text);
     assert_eq!(found.json["data"][0], json!({"object": "suggestion", "kind": "performer", "text": "Midnight Radio", "events": 1}));
     assert_eq!(found.json["has_more"], false);
-    edge.get("/event/suggest?q=mid").await;
-    assert_eq!(edge.fake.writes(), ["suggest mid 3", "suggest mid 8"]);
+    app.get("/event/suggest?q=mid").await;
+    assert_eq!(app.fake.writes(), ["suggest mid 3", "suggest mid 8"]);
 }
 
 #[tokio::test]
 async fn bad_searches_are_refused_by_name() {
-    let edge = Edge::new();
+    let app = TestApp::new();
     for (query, pointer) in [
         ("suggest", "?q"),
         ("suggest?q=%20", "?q"),
@@ -55,7 +55,7 @@ async fn bad_searches_are_refused_by_name() {
         ("search?q=a&from=soon", "?from"),
         ("search?q=a&city=%20", "?city"),
     ] {
-        let reply = edge.get(&format!("/event/{query}")).await;
+        let reply = app.get(&format!("/event/{query}")).await;
         assert_eq!((reply.status.as_u16(), reply.json["errors"][0]["pointer"].as_str()), (422, Some(pointer)), "{query}: {}", reply.text);
     }
 }

@@ -54,7 +54,7 @@ async fn a_request_that_never_ends_delays_the_server_only_until_the_timeout() {
 async fn the_server_waits_until_every_socket_is_closed() {
     let mut server = start().await;
     let (mut unsubscribed, _) = connect_async(format!("ws://{}/event/{}/seat/live", server.address, event_id())).await.unwrap();
-    let slow_socket = server.edge.api.edge().hub.drained();
+    let slow_socket = server.app.api.state().hub.drained();
     server.stop.take().unwrap().send(()).unwrap();
     let told = timeout(SOON, unsubscribed.next()).await.unwrap().unwrap().unwrap();
     assert!(told.to_text().unwrap().contains("\"bye\""), "{told}");
@@ -68,9 +68,9 @@ async fn the_server_waits_for_a_socket_that_opens_during_the_shutdown() {
     let mut server = start().await;
     let mut request = begin_request(&server).await;
     server.stop.take().unwrap().send(()).unwrap();
-    timeout(SOON, server.edge.api.edge().hub.drained().wait()).await.unwrap();
+    timeout(SOON, server.app.api.state().hub.drained().wait()).await.unwrap();
     assert!(timeout(MOMENT, &mut server.done).await.is_err(), "the request has no answer yet");
-    let late_socket = server.edge.api.edge().hub.drained();
+    let late_socket = server.app.api.state().hub.drained();
     request.write_all(b"{}").await.unwrap();
     read_until(&mut request, "").await;
     assert!(timeout(MOMENT, &mut server.done).await.is_err(), "a socket is still open");

@@ -21,7 +21,7 @@ use tokio_tungstenite::tungstenite::protocol::Message;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 
 use super::fake::{GROUP, event_id};
-use super::harness::{Edge, config};
+use super::harness::{TestApp, config};
 use crate::config::{ApiConfig, Network};
 use crate::connections::{ADDRESS_MAX, IDLE_MIN};
 use crate::server::serve;
@@ -29,9 +29,9 @@ use crate::server::serve;
 /// A timeout that is long enough on a busy machine. Passing tests never wait that long.
 pub const SOON: Duration = Duration::from_secs(20);
 
-/// An edge that listens on a port.
+/// An API that listens on a port.
 pub struct Server {
-    pub edge: Edge,
+    pub app: TestApp,
     pub address: SocketAddr,
     pub stop: Option<oneshot::Sender<()>>,
     pub done: JoinHandle<()>,
@@ -40,16 +40,16 @@ pub struct Server {
 impl Server {
     /// Serves on a free port.
     pub async fn start(config: ApiConfig) -> Self {
-        let edge = Edge::with(config);
+        let app = TestApp::with(config);
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let (stop, stopped) = oneshot::channel();
-        let api = edge.api.clone();
+        let api = app.api.clone();
         let done = tokio::spawn(async move {
             let ended = async move { drop(stopped.await) };
             serve(listener, api, Box::pin(ended)).await.unwrap();
         });
-        Self { edge, address, stop: Some(stop), done }
+        Self { app, address, stop: Some(stop), done }
     }
 
     pub fn url(&self) -> String {
@@ -137,7 +137,7 @@ impl Socket {
 #[tokio::test]
 async fn a_socket_gets_a_snapshot_and_then_deltas_without_a_gap() {
     let server = Server::start(config()).await;
-    server.edge.fake.move_seats(&[5], SeatState::Sold);
+    server.app.fake.move_seats(&[5], SeatState::Sold);
     let mut socket = server.socket().await;
     socket.say(json!({"type": "subscribe", "sections": ["all"]})).await;
     let snapshot = socket.next().await.unwrap();
@@ -150,11 +150,11 @@ async fn a_socket_gets_a_snapshot_and_then_deltas_without_a_gap() {
     let mut last = 0;
     for round in 0..50_u32 {
         let state = [SeatState::Held, SeatState::Pinned, SeatState::Sold, SeatState::Available][round as usize % 4];
-        last = server.edge.fake.move_seats(&[round % 7, round % 3 + 10], state);
+        last = server.app.fake.move_seats(&[round % 7, round % 3 + 10], state);
     }
     socket.until(last).await;
     assert!(socket.seen.len() < 20, "coalesced: {}", socket.seen.len());
-    let map = server.edge.get(&format!("/event/{}/seat?limit=100", event_id())).await;
+    let map = server.app.get(&format!("/event/{}/seat?limit=100", event_id())).await;
     for seat in map.json["list"]["data"].as_array().unwrap() {
         let index = seat["index"].as_u64().unwrap() as u32;
         let state = crate::json::STATE_NAMES[usize::from(*socket.seats.get(&index).unwrap_or(&if index == 5 { 2 } else { 0 }))];
@@ -173,7 +173,7 @@ async fn areas_and_the_sale_itself_are_live_too() {
     socket.next().await.unwrap();
     let event = event_id();
     let area = Change::Area { event, area: AreaIndex(0), available: 90, held: 3, sold: 7, before: [90, 4, 6] };
-    server.edge.fake.publish(101, &[area, Change::Sale { event, from: SaleState::OnSale, state: SaleState::Paused }]);
+    server.app.fake.publish(101, &[area, Change::Sale { event, from: SaleState::OnSale, state: SaleState::Paused }]);
     let delta = socket.next().await.unwrap();
     assert_eq!(delta, json!({"type": "delta", "prev": 100, "rev": 101, "set": [], "agg": {"Floor": [90, 3, 7]}, "sale": "paused"}));
 }
@@ -186,7 +186,7 @@ async fn price_changes_are_in_deltas_and_snapshots() {
     assert_eq!(socket.next().await.unwrap()["prices"], json!({"0": 12_500, "1": 9_900}));
     let cause = PriceCause::TierExhausted { tier: 1, taken: 10 };
     let change = PriceChange { version: 1, at: Timestamp(5), from: 12_500, to: 13_000, cause };
-    server.edge.fake.publish(101, &[Change::Price { event: event_id(), level: LevelIndex(0), change: change.into() }]);
+    server.app.fake.publish(101, &[Change::Price { event: event_id(), level: LevelIndex(0), change: change.into() }]);
     let told = json!([{"level": 0, "amount": 13_000, "from": 12_500, "version": 1, "cause": "tier_exhausted"}]);
     let delta = json!({"type": "delta", "prev": 100, "rev": 101, "set": [], "currency": "EUR", "prices": told});
     assert_eq!(socket.next().await.unwrap(), delta);
@@ -203,7 +203,7 @@ async fn price_changes_are_in_deltas_and_snapshots() {
 #[tokio::test]
 async fn a_reader_resumes_where_it_was() {
     let server = Server::start(config()).await;
-    let fake = &server.edge.fake;
+    let fake = &server.app.fake;
     let mut one = server.socket().await;
     one.say(json!({"type": "subscribe"})).await;
     one.next().await.unwrap();
@@ -247,16 +247,16 @@ async fn an_installed_snapshot_is_sent_as_a_delta() {
     socket.say(json!({"type": "subscribe"})).await;
     socket.next().await.unwrap();
     {
-        let mut inner = server.edge.fake.inner.lock();
+        let mut inner = server.app.fake.inner.lock();
         inner.index = 500;
         inner.seats[3] = SeatState::Sold;
     }
-    server.edge.fake.hub.get().unwrap().reset(GROUP);
+    server.app.fake.hub.get().unwrap().reset(GROUP);
     let delta = socket.next().await.unwrap();
     assert_eq!((&delta["prev"], &delta["rev"], &delta["set"]), (&json!(100), &json!(500), &json!([[3, 2]])));
     // The state is from an earlier index: readers start over with a snapshot.
-    server.edge.fake.inner.lock().index = 50;
-    server.edge.fake.hub.get().unwrap().reset(GROUP);
+    server.app.fake.inner.lock().index = 50;
+    server.app.fake.hub.get().unwrap().reset(GROUP);
     assert_eq!(socket.next().await.unwrap()["type"], "resync");
     let snapshot = socket.next().await.unwrap();
     assert_eq!((&snapshot["type"], &snapshot["rev"]), (&json!("snapshot"), &json!(50)));
@@ -297,10 +297,10 @@ async fn a_stream_sends_the_same_and_resumes() {
         text.contains("content-type: text/event-stream") && text.contains("event: snapshot\nid: 100\ndata: {\"type\":\"snapshot\""),
         "{text}"
     );
-    server.edge.fake.move_seats(&[1], SeatState::Held);
+    server.app.fake.move_seats(&[1], SeatState::Held);
     let text = read_until(&mut stream, "}\n\n").await;
     assert!(text.contains("event: delta\nid: 101\ndata: {\"type\":\"delta\",\"prev\":100,\"rev\":101,\"set\":[[1,1]]"), "{text}");
-    server.edge.fake.move_seats(&[2], SeatState::Held);
+    server.app.fake.move_seats(&[2], SeatState::Held);
     let text = read_until(&mut stream, "}\n\n").await;
     assert!(text.contains("id: 102"), "{text}");
     let again = server.raw(format!("GET {path} HTTP/1.1\r\nhost: x\r\nlast-event-id: 101\r\n\r\n").as_bytes(), "}\n\n").await;
@@ -394,7 +394,7 @@ async fn idle_connections_are_closed_and_streams_stay_open() {
     for _ in 0..3 {
         assert_eq!(server.raw(b"GET /healthz HTTP/1.1\r\nhost: x\r\n\r\n", "").await.matches("HTTP/1.1 200").count(), 1);
     }
-    server.edge.fake.move_seats(&[3], SeatState::Held);
+    server.app.fake.move_seats(&[3], SeatState::Held);
     assert!(read_until(&mut stream, "}\n\n").await.contains("delta"));
 }
 
@@ -463,7 +463,7 @@ async fn many_readers_and_writers_agree_in_the_end() {
                 for round in 0..200_u32 {
                     // Each writer has its own seats. Changes are published one at a time, as a group applies its log.
                     let state = if round % 2 == 0 { SeatState::Held } else { SeatState::Sold };
-                    server.edge.fake.apply_seats(&[writer * 5 + round % 5], state);
+                    server.app.fake.apply_seats(&[writer * 5 + round % 5], state);
                     tokio::task::yield_now().await;
                 }
             })
@@ -483,13 +483,13 @@ async fn many_readers_and_writers_agree_in_the_end() {
     for writer in writers {
         writer.await.unwrap();
     }
-    let last = server.edge.fake.apply_seats(&[0], SeatState::Available);
+    let last = server.app.fake.apply_seats(&[0], SeatState::Available);
     for reader in readers {
         let mut socket = reader.await.unwrap();
         let base = socket.seen[0]["state"].as_str().unwrap().to_owned();
         socket.until(last).await;
         let packed = base64::Engine::decode(&base64::engine::general_purpose::STANDARD, base).unwrap();
-        for (seat, &state) in (0..).zip(&server.edge.fake.inner.lock().seats) {
+        for (seat, &state) in (0..).zip(&server.app.fake.inner.lock().seats) {
             let first = packed[seat as usize / 4] >> (seat % 4 * 2) & 3;
             assert_eq!(*socket.seats.get(&seat).unwrap_or(&first), state.two_bits(), "seat {seat}");
         }

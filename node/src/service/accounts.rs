@@ -1,6 +1,6 @@
 //! Accounts: registration, look-up by address, passwords and roles.
 
-use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, Freshness, NewAccount, Read, Written};
+use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, Freshness, NewAccount, Read, WriteContext, Written};
 use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
@@ -102,17 +102,11 @@ impl Service {
     }
 
     /// Sets the role of an account.
-    pub async fn set_role(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        user: UserId,
-        role: Role,
-    ) -> Answer<Written<backend::Account>> {
+    pub async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> Answer<Written<backend::Account>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Admin)?;
         if role == Role::Admin && !self.claimed(cx).await? {
-            self.end_claim(cx, caller, follows(request)).await?;
+            self.end_claim(WriteContext { request: follows(request), ..write }).await?;
         }
         let command = AccountCommand::SetRole { request, user, role, actor: caller.user };
         let applied = self.write_account(cx, user, &AccountCommand::Audited(asked(cx, caller, command))).await?;

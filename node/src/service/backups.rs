@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, BackupStatus, BackupView, Backups, Caller, Context, Failure, Measure, Read, RecoveryView, Sample, Written,
+    Answer, BackupStatus, BackupView, Backups, Context, Failure, Measure, Read, RecoveryView, Sample, WriteContext, Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_cluster_config::backup::Backup;
@@ -14,7 +14,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::backups::BackupCommand;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Role};
-use boxoffice_ledger::ids::{BackupId, Request, Slot};
+use boxoffice_ledger::ids::{BackupId, Slot};
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::history::History;
@@ -58,7 +58,8 @@ impl BackupJobs {
 
 #[async_trait]
 impl Backups for Service {
-    async fn ask_backup(&self, cx: Context, caller: Caller, request: Request) -> Answer<Written<BackupId>> {
+    async fn ask_backup(&self, write: WriteContext) -> Answer<Written<BackupId>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Operator)?;
         let command = CatalogCommand::BackupStatus(BackupCommand::Ask { request, backup: self.next_backup_id() });
         let command = CatalogCommand::Audited(asked(cx, caller, command));

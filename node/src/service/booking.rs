@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision, SaleRound, SaleStage, Written,
+    Answer, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision, SaleRound, SaleStage, WriteContext, Written,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -31,7 +31,8 @@ const SHED: Failure = Failure::Overloaded(1_000);
 
 #[async_trait]
 impl Booking for Service {
-    async fn hold(&self, cx: Context, caller: Caller, request: Request, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
+    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
+        let WriteContext { cx, caller, request } = write;
         self.must_be_open()?;
         let sale_round = self.round_number(cx, event, input.sale_round).await?;
         if let Some(applied) = self.decided_hold(request, event, &input, sale_round)? {
@@ -39,7 +40,7 @@ impl Booking for Service {
         }
         let in_flight = self.shed_if_overloaded(caller, event, &input)?;
         let _permit = self.permit_to_hold(event)?;
-        let command = self.hold_command(cx, caller, request, event, input, sale_round).await?;
+        let command = self.hold_command(write, event, input, sale_round).await?;
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         self.pace_batches(event, in_flight)?;
         hold_of(applied)
@@ -60,7 +61,8 @@ impl Booking for Service {
         found.filter(|found| found.value.hold.user == caller.user).ok_or(Failure::NotFound("hold"))
     }
 
-    async fn extend_hold(&self, cx: Context, caller: Caller, request: Request, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+        let WriteContext { cx, caller, request } = write;
         belongs(event, hold)?;
         if self.sale_view(event).is_some_and(|sale| sale.stage == SaleStage::Closed) {
             // Held seats can still be paid until the hold expires, but not extended.
@@ -71,9 +73,10 @@ impl Booking for Service {
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 
-    async fn release_hold(&self, cx: Context, caller: Caller, request: Request, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+        let WriteContext { cx, caller, request } = write;
         belongs(event, hold)?;
-        self.leave_bank(cx, caller, request, event, hold, None).await?;
+        self.leave_bank(write, event, hold, None).await?;
         let command = SeatCommand::Release { request, event, hold, actor: Actor::User(caller.user) };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
@@ -103,15 +106,8 @@ impl Service {
     }
 
     /// The command for a hold, with a new id and this caller's limits.
-    async fn hold_command(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        input: HoldInput,
-        sale_round: Option<u64>,
-    ) -> Answer<SeatCommand> {
+    async fn hold_command(&self, write: WriteContext, event: EventId, input: HoldInput, sale_round: Option<u64>) -> Answer<SeatCommand> {
+        let WriteContext { cx, caller, request } = write;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
         let HoldInput { choice, expect_total, promo, .. } = input;

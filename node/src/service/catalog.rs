@@ -4,13 +4,14 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleStage, SeatMap, SectionCount, VenueInput, Written,
+    Answer, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleStage, SeatMap, SectionCount, VenueInput,
+    WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{BlobChunk, CatalogCommand, Event, EventStatus, Performer, Role, Venue};
-use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, Slot, UserId, VenueId};
+use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, UserId, VenueId};
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::plan::Plan;
 use boxoffice_ledger::plan::encode_plan;
@@ -53,14 +54,8 @@ impl Catalog for Service {
         found.ok_or(Failure::NotFound("venue"))
     }
 
-    async fn put_venue(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        target: Option<(VenueId, u64)>,
-        input: VenueInput,
-    ) -> Answer<Written<Arc<Venue>>> {
+    async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput) -> Answer<Written<Arc<Venue>>> {
+        let WriteContext { cx, caller, .. } = write;
         need(caller, Role::Coordinator)?;
         let mut venue = match target {
             Some((id, version)) => Venue { version, ..self.own_venue(cx, caller, id).await? },
@@ -87,7 +82,7 @@ impl Catalog for Service {
         if venue.version != 0 && shown != [&venue.name, &venue.city, &venue.country, &venue.time_zone].map(String::clone) {
             self.must_not_show_elsewhere(caller, |event| event.venue == venue.id)?;
         }
-        self.put_venue_entry(cx, caller, request, venue).await
+        self.put_venue_entry(write, venue).await
     }
 
     async fn propose_correction(&self, cx: Context, caller: Caller, id: VenueId, text: String) -> Answer<()> {
@@ -103,7 +98,8 @@ impl Catalog for Service {
     }
 
     /// Writes the chunks of the plan first, then the venue with the plan's hash.
-    async fn put_plan(&self, cx: Context, caller: Caller, request: Request, id: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>> {
+    async fn put_plan(&self, write: WriteContext, id: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>> {
+        let WriteContext { cx, caller, .. } = write;
         need(caller, Role::Coordinator)?;
         let venue = self.own_venue(cx, caller, id).await?;
         let capacity = plan.capacity();
@@ -120,7 +116,7 @@ impl Catalog for Service {
                 }
             }
         }
-        self.put_venue_entry(cx, caller, request, Venue { plan: Some(hash), capacity, ..venue }).await
+        self.put_venue_entry(write, Venue { plan: Some(hash), capacity, ..venue }).await
     }
 
     async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<Arc<Performer>>>> {
@@ -140,12 +136,11 @@ impl Catalog for Service {
 
     async fn put_performer(
         &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
+        write: WriteContext,
         target: Option<(PerformerId, u64)>,
         input: PerformerInput,
     ) -> Answer<Written<Arc<Performer>>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Coordinator)?;
         let mut performer = match target {
             Some((id, version)) => {
@@ -193,7 +188,8 @@ impl Service {
         Ok(())
     }
 
-    async fn put_venue_entry(&self, cx: Context, caller: Caller, request: Request, venue: Venue) -> Answer<Written<Arc<Venue>>> {
+    async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> Answer<Written<Arc<Venue>>> {
+        let WriteContext { cx, caller, request } = write;
         let command = CatalogCommand::Audited(asked(cx, caller, CatalogCommand::PutVenue { request, venue }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = VenueId(self.stored(cx, &applied).await?);

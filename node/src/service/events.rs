@@ -6,7 +6,7 @@ use std::time::Instant;
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     Answer, Caller, Context, CreatedEvent, EventFilter, EventPatch, EventView, Events, Failure, Freshness, NewEvent, Page, Problem, Read,
-    SaleStage, SaleView, Written,
+    SaleStage, SaleView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -51,7 +51,8 @@ impl Events for Service {
         Ok(visible.map(|view| self.with_sale(view)))
     }
 
-    async fn create_event(&self, cx: Context, caller: Caller, request: Request, new: NewEvent) -> Answer<Written<CreatedEvent>> {
+    async fn create_event(&self, write: WriteContext, new: NewEvent) -> Answer<Written<CreatedEvent>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Coordinator)?;
         let venue = self.find(cx, &self.catalog, |catalog| catalog.venue(new.venue).map(|venue| venue.plan)).await?;
         let Some(venue) = venue else { return Err(invalid("/venue", "no_such_venue", "this venue does not exist")) };
@@ -98,15 +99,8 @@ impl Events for Service {
         Ok(applied.written(CreatedEvent { view, ready }))
     }
 
-    async fn update_event(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        id: EventId,
-        version: u64,
-        patch: EventPatch,
-    ) -> Answer<Written<EventView>> {
+    async fn update_event(&self, write: WriteContext, id: EventId, version: u64, patch: EventPatch) -> Answer<Written<EventView>> {
+        let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         event.version = version;
         event.name = patch.name.unwrap_or(event.name);
@@ -136,17 +130,11 @@ impl Events for Service {
         if let Err(refusal) = checked {
             self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
         }
-        self.put_event(cx, caller, request, event).await
+        self.put_event(write, event).await
     }
 
-    async fn publish_event(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        id: EventId,
-        open: Option<bool>,
-    ) -> Answer<Written<EventView>> {
+    async fn publish_event(&self, write: WriteContext, id: EventId, open: Option<bool>) -> Answer<Written<EventView>> {
+        let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         if event.starts_at <= self.clock() {
             let refusal = invalid("/starts_at", "in_the_past", "the event would already have started: change its start first");
@@ -159,20 +147,14 @@ impl Events for Service {
             event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
         }
         event.status = EventStatus::Published;
-        let mut written = self.put_event(cx, caller, request, event).await?;
+        let mut written = self.put_event(write, event).await?;
         self.wait_until_on_sale(cx, id).await;
         written.value = self.event_view(id).unwrap_or(written.value);
         Ok(written)
     }
 
-    async fn postpone_event(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        id: EventId,
-        starts_at: Timestamp,
-    ) -> Answer<Written<EventView>> {
+    async fn postpone_event(&self, write: WriteContext, id: EventId, starts_at: Timestamp) -> Answer<Written<EventView>> {
+        let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         let before = event.starts_at;
         move_start(&mut event, starts_at);
@@ -180,17 +162,11 @@ impl Events for Service {
         if let Err(refusal) = self.must_be_sellable(&event) {
             self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
         }
-        self.put_event(cx, caller, request, event).await
+        self.put_event(write, event).await
     }
 
-    async fn move_sale(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        id: EventId,
-        action: SaleAction,
-    ) -> Answer<Written<SaleState>> {
+    async fn move_sale(&self, write: WriteContext, id: EventId, action: SaleAction) -> Answer<Written<SaleState>> {
+        let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         if matches!(action, SaleAction::Open | SaleAction::Resume) && event.sales_end() <= self.clock() {
             let refusal = invalid("/sales_end_at", "in_the_past", "the sale has ended: PATCH /event/{id} with a later sales_end_at first");
@@ -210,21 +186,20 @@ impl Events for Service {
         if cancels {
             event.status = EventStatus::Cancelled;
             let request = Request { id: RequestId(request.id.0 ^ u128::MAX), fingerprint: request.fingerprint };
-            self.put_event(cx, caller, request, event).await?;
+            self.put_event(WriteContext { cx, caller, request }, event).await?;
         }
         Ok(applied.written(state))
     }
 
     async fn block_seats(
         &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
+        write: WriteContext,
         event: EventId,
         seats: Vec<SeatIndex>,
         action: BlockAction,
         reason: String,
     ) -> Answer<Written<Vec<HoldId>>> {
+        let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let command = SeatCommand::Block { request, event, seats, action, reason };
         #[cfg(feature = "next-level")]
@@ -335,7 +310,8 @@ impl Service {
         if manages(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
     }
 
-    async fn put_event(&self, cx: Context, caller: Caller, request: Request, event: Event) -> Answer<Written<EventView>> {
+    async fn put_event(&self, write: WriteContext, event: Event) -> Answer<Written<EventView>> {
+        let WriteContext { cx, caller, request } = write;
         let id = event.id;
         let command = CatalogCommand::Audited(asked(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;

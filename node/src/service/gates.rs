@@ -6,7 +6,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     Answer, Caller, Context, EventTicket, Failure, GateInput, GateView, Gates, OfflineScan, Page, Read, Revision, ScanInput, ScanReport,
-    ScanView, TicketKey, Uploaded, Written,
+    ScanView, TicketKey, Uploaded, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Text};
 use boxoffice_ledger::command::{Event, SeatCommand};
@@ -23,7 +23,8 @@ use crate::tickets::keys::typed;
 
 #[async_trait]
 impl Gates for Service {
-    async fn set_gate(&self, cx: Context, caller: Caller, request: Request, event: EventId, gate: GateInput) -> Answer<Written<()>> {
+    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> Answer<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let action = TicketAction::SetGate { gate: gate.name, users: gate.users, is_closed: gate.is_closed };
         let command = SeatCommand::Audited(asked(cx, caller, SeatCommand::Ticket { request, event, action }));

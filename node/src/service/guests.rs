@@ -2,7 +2,9 @@
 //! groups about tickets. Opening the link again continues a hand-over that was interrupted.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, Freshness, Grant, Guests, Opened, Transfers, Visitor, Written};
+use boxoffice_api::backend::{
+    Answer, Caller, Context, Failure, Freshness, Grant, Guests, Opened, Transfers, Visitor, WriteContext, Written,
+};
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{EventId, Request, SessionId, TicketId, UserId};
@@ -225,7 +227,7 @@ impl Service {
         let cx = Context { grant: cx.grant.map(|grant| Grant { version: Some(guest.version), ..grant }), ..cx };
         let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(_, ticket)| {
             let request = new_id::request(b"boxoffice 2026 guest reissue", ticket.0, &guest.email_changes.to_le_bytes());
-            self.reissue_ticket(cx, Caller { user: guest.id, role: guest.role }, request, ticket)
+            self.reissue_ticket(WriteContext { cx, caller: Caller { user: guest.id, role: guest.role }, request }, ticket)
         });
         let mut failures = futures::future::join_all(writes).await.into_iter().filter_map(Result::err).map(Failure::first);
         // Some tickets keep their codes, such as those that were used.

@@ -30,8 +30,8 @@ impl Identity for Service {
         self.account(cx, user).await
     }
 
-    async fn set_role(&self, cx: Context, caller: Caller, request: Request, user: UserId, role: Role) -> Answer<Written<Account>> {
-        self.set_role(cx, caller, request, user, role).await
+    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> Answer<Written<Account>> {
+        self.set_role(write, user, role).await
     }
 
     async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> Answer<Opened> {
@@ -62,8 +62,8 @@ impl Identity for Service {
         self.end_session(cx, user, session).await
     }
 
-    async fn end_sessions(&self, cx: Context, caller: Caller, request: Request, device: Option<&str>) -> Answer<Written<Option<String>>> {
-        self.end_sessions(cx, caller, request, device).await
+    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>> {
+        self.end_sessions(write, device).await
     }
 
     fn standing(&self, grant: &Grant) -> Standing {
@@ -74,16 +74,8 @@ impl Identity for Service {
         self.confirmed_standing(cx, grant).await
     }
 
-    async fn change_password(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        keep: Option<SessionId>,
-        old: String,
-        new: String,
-    ) -> Answer<Written<Account>> {
-        self.change_password(cx, caller, request, keep, old, new).await
+    async fn change_password(&self, write: WriteContext, keep: Option<SessionId>, old: String, new: String) -> Answer<Written<Account>> {
+        self.change_password(write, keep, old, new).await
     }
 
     fn ask_password_reset(&self, email: String) {
@@ -106,8 +98,8 @@ impl Identity for Service {
         self.change_email(cx, caller, token).await
     }
 
-    async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<KeyView>> {
-        self.create_key(cx, caller, request, new).await
+    async fn create_key(&self, write: WriteContext, new: NewKey) -> Answer<Written<KeyView>> {
+        self.create_key(write, new).await
     }
 
     async fn keys(&self, cx: Context, user: UserId) -> Answer<Read<Vec<KeyView>>> {
@@ -126,8 +118,8 @@ impl Identity for Service {
         self.signing_epochs()
     }
 
-    async fn rotate_signing_key(&self, cx: Context, caller: Caller, request: Request, overlap: Millis) -> Answer<Written<u32>> {
-        self.rotate_signing_key(cx, caller, request, overlap).await
+    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> Answer<Written<u32>> {
+        self.rotate_signing_key(write, overlap).await
     }
 
     async fn claimed(&self, cx: Context) -> Answer<bool> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Address, Answer, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision, Written,
+    Address, Answer, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision, WriteContext, Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -32,15 +32,8 @@ impl Membership for Service {
         Ok(members.map(|members| members.all().map(|member| self.member_view(&status, member)).collect()))
     }
 
-    async fn invite_member(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        peer: String,
-        http: String,
-        ttl: Millis,
-    ) -> Answer<Written<Invited>> {
+    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Admin)?;
         let token = self.credentials.of_request(Kind::Join, Named { user: caller.user, object: 0 }, request);
         let command = MemberCommand::Invite { request, peer, http, token: self.credentials.hash(&token), ttl };
@@ -79,13 +72,15 @@ impl Membership for Service {
         }))
     }
 
-    async fn drain_member(&self, cx: Context, caller: Caller, request: Request, node: u64, drain: bool) -> Answer<Written<MemberView>> {
+    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> Answer<Written<MemberView>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Operator)?;
         let command = if drain { MemberCommand::Drain { request, node } } else { MemberCommand::Undrain { request, node } };
         self.moved_member(cx, caller, command).await
     }
 
-    async fn remove_member(&self, cx: Context, caller: Caller, request: Request, node: u64) -> Answer<Written<MemberView>> {
+    async fn remove_member(&self, write: WriteContext, node: u64) -> Answer<Written<MemberView>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Admin)?;
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
         let known = self.catalog.read().members().get(node).map(|member| member.state);

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     Answer, AttemptView, Caller, Context, DisputeView, Failure, OrderView, Orders, Progress, Read, RefundCounts, RefundInput, RefundView,
-    SaleStage, SaleStatus, SaleView, Written,
+    SaleStage, SaleStatus, SaleView, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Rfc3339, Text, money};
 use boxoffice_ledger::command::{Event, MoneyCommand, Role, SeatCommand};
@@ -23,14 +23,8 @@ type Found = (EventId, Currency, boxoffice_ledger::seats::OrderView);
 #[async_trait]
 impl Orders for Service {
     /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends the refund to the provider.
-    async fn refund(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        order: OrderId,
-        input: RefundInput,
-    ) -> Answer<Written<RefundView>> {
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> Answer<Written<RefundView>> {
+        let WriteContext { cx, caller, request } = write;
         let ((event, currency, view), _) = self.order_of(cx, caller, order).await?;
         let needs_staff = input.staff || input.block || input.amount.is_some();
         let actor = if view.order.user == caller.user && !needs_staff {

@@ -4,7 +4,9 @@
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Booking, Caller, Checkout, Context, Failure, HoldView, Payment, Progress, Revision, Written};
+use boxoffice_api::backend::{
+    Answer, Booking, Caller, Checkout, Context, Failure, HoldView, Payment, Progress, Revision, WriteContext, Written,
+};
 use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
 use boxoffice_ledger::money::Money;
@@ -47,15 +49,8 @@ impl ActivePayment {
 
 #[async_trait]
 impl Checkout for Service {
-    async fn pay(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        hold: HoldId,
-        method: String,
-    ) -> Answer<Written<Payment>> {
+    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> Answer<Written<Payment>> {
+        let WriteContext { cx, caller, request } = write;
         belongs(event, hold)?;
         self.must_be_open()?;
         if !self.provider.takes_payments() {
@@ -63,7 +58,7 @@ impl Checkout for Service {
         }
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let attempt = attempt_of(request, event);
-        self.leave_bank(cx, caller, request, event, hold, Some(attempt)).await?;
+        self.leave_bank(write, event, hold, Some(attempt)).await?;
         // The provider limits the number of requests, so only buyers who can pay may cause one.
         let found = self.get_hold(cx, caller, event, hold).await;
         let can_pay = found.is_ok_and(|found| matches!(found.value.hold.state, HoldState::Active | HoldState::Paying));
@@ -93,15 +88,8 @@ impl Service {
     ///
     /// # Errors
     /// `AttemptLive` while another payment is in progress. This refusal is not in the log, so the same request can succeed later.
-    pub(super) async fn leave_bank(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        hold: HoldId,
-        new: Option<AttemptId>,
-    ) -> Answer<()> {
+    pub(super) async fn leave_bank(&self, write: WriteContext, event: EventId, hold: HoldId, new: Option<AttemptId>) -> Answer<()> {
+        let WriteContext { cx, caller, request } = write;
         let (seats, group) = (self.seats(event)?, self.event_group(event));
         let paid_by_another = || {
             let seats = seats.read();

@@ -2,10 +2,10 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing, Read, Written,
+    Answer, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing, Read, WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
-use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
@@ -32,14 +32,8 @@ impl Pricing for Service {
         self.of_prices(cx, event, |sale| history(sale, level, after, limit), "price level").await
     }
 
-    async fn set_price_policy(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        change: PolicyChange,
-    ) -> Answer<Written<PricesView>> {
+    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> Answer<Written<PricesView>> {
+        let WriteContext { cx, caller, request } = write;
         let terms = self.own_event(cx, caller, event).await?.terms;
         let PolicyChange { level, policy, reason } = change;
         let price = terms.prices.get(usize::from(level.0)).copied().unwrap_or(0);

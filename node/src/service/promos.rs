@@ -1,9 +1,11 @@
 //! Promo codes and allocations. The event's group decides; the catalog says who owns the event.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{AllocationInput, Answer, Caller, Context, Failure, Freshness, Page, PromoView, Promotions, Read, Written};
+use boxoffice_api::backend::{
+    AllocationInput, Answer, Caller, Context, Failure, Freshness, Page, PromoView, Promotions, Read, WriteContext, Written,
+};
 use boxoffice_ledger::command::SeatCommand;
-use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::promos::PromoAction;
 use boxoffice_ledger::seats::{AllocationView, EventSale, Promo, SeatLedger, Tally};
@@ -13,17 +15,11 @@ use super::{Applied, Service, asked, refused};
 
 #[async_trait]
 impl Promotions for Service {
-    async fn put_promo(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        action: PromoAction,
-    ) -> Answer<Written<PromoView>> {
+    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> Answer<Written<PromoView>> {
+        let WriteContext { cx, .. } = write;
         let (PromoAction::Create { code, .. } | PromoAction::Switch { code, .. }) = &action else { return Err(Failure::Unknown) };
         let code = code.clone();
-        let applied = self.promo_write(cx, caller, request, event, action).await?;
+        let applied = self.promo_write(write, event, action).await?;
         let view = self.written_to(cx, event, &applied, |sale| sale.promo(&code).map(|found| view(sale, found))).await?;
         Ok(applied.written(view))
     }
@@ -49,17 +45,11 @@ impl Promotions for Service {
         self.of_sale(cx, caller, event, "code", |sale| sale.promo(code).map(|found| view(sale, found))).await
     }
 
-    async fn allocate(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        input: AllocationInput,
-    ) -> Answer<Written<AllocationView>> {
+    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> Answer<Written<AllocationView>> {
+        let WriteContext { cx, .. } = write;
         let AllocationInput { name, put_back, seats, areas } = input;
         let action = PromoAction::Allocate { name: name.clone(), put_back, seats, areas };
-        let applied = self.promo_write(cx, caller, request, event, action).await?;
+        let applied = self.promo_write(write, event, action).await?;
         let find = |sale: &EventSale| sale.allocations().into_iter().find(|known| *known.name == *name);
         let found = self.written_to(cx, event, &applied, find).await?;
         Ok(applied.written(found))
@@ -71,14 +61,8 @@ impl Promotions for Service {
 }
 
 impl Service {
-    async fn promo_write(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        action: PromoAction,
-    ) -> Answer<Applied<SeatOutcome>> {
+    async fn promo_write(&self, write: WriteContext, event: EventId, action: PromoAction) -> Answer<Applied<SeatOutcome>> {
+        let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let command = SeatCommand::Audited(asked(cx, caller, SeatCommand::Promo { request, event, action }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;

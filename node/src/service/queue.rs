@@ -9,12 +9,12 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     Answer, Caller, Context, DrawView, Failure, Freshness, Joining, Measure, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues,
-    Read, Revision, SaleRound, SaleStage, Sample, Written,
+    Read, Revision, SaleRound, SaleStage, Sample, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
-use boxoffice_ledger::ids::{EventId, PersonId, Request, UserId};
+use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::merkle::{Hash, TILE};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::queue::{
@@ -45,14 +45,8 @@ enum Turn {
 
 #[async_trait]
 impl Queues for Service {
-    async fn create_queue(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        terms: QueueTerms,
-    ) -> Answer<Written<DrawView>> {
+    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> Answer<Written<DrawView>> {
+        let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         if terms.closes_at >= self.sale_end(event) {
             return Err(invalid("/closes_at", "out_of_range", "must be before the end of the sale, or nobody could buy"));
@@ -65,15 +59,8 @@ impl Queues for Service {
         Ok(applied.written(view))
     }
 
-    async fn control_queue(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        action: QueueAction,
-        reason: String,
-    ) -> Answer<Written<()>> {
+    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> Answer<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let applied = self.queue_write(cx, Some(caller), QueueCommand::Control { request, event, action, reason }).await?;
         Ok(applied.written(()))

@@ -3,7 +3,7 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, Failure, Freshness, Page, Read, TicketPage, TicketView, Transfer, Transfers, Written,
+    Answer, Caller, Context, Failure, Freshness, Page, Read, TicketPage, TicketView, Transfer, Transfers, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId};
@@ -26,15 +26,8 @@ const CODES_MAX: u32 = 5;
 impl Transfers for Service {
     /// The response does not reveal whether an account has that address. Since anyone can register with any address, only an account that
     /// has confirmed it can accept.
-    async fn offer_ticket(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        ticket: TicketId,
-        to: String,
-        notify: bool,
-    ) -> Answer<Written<Transfer>> {
+    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> Answer<Written<Transfer>> {
+        let WriteContext { cx, caller, request } = write;
         let account = self.own_account_now(cx, caller).await?;
         if *account.email == *to {
             return Err(invalid("/to", "own_address", "the ticket already belongs to you"));
@@ -46,7 +39,7 @@ impl Transfers for Service {
             TicketOutcome::Moved { until: Some(until), .. } => {
                 if let Err(failure) = self.must_still_have_access(cx).await {
                     let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
-                    self.withdraw_offer(cx, caller, request, ticket).await?;
+                    self.withdraw_offer(WriteContext { cx, caller, request }, ticket).await?;
                     return Err(failure);
                 }
                 Ok(applied.written(Transfer { ticket, to, until }))
@@ -55,13 +48,15 @@ impl Transfers for Service {
         }
     }
 
-    async fn withdraw_offer(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>> {
+    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
         let event = self.event_of_ticket(cx, ticket).await?;
         let action = TicketAction::Withdraw { ticket, user: caller.user };
         Ok(self.ticket_write(cx, event, request, action).await?.written(()))
     }
 
-    async fn reissue_ticket(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<()>> {
+    async fn reissue_ticket(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
         let event = self.event_of_ticket(cx, ticket).await?;
         let seats = self.seats(event)?;
         let found = self.read(Context { freshness: Freshness::Linearizable, ..cx }, seats, |ledger| ledger.ticket(event, ticket)).await?;
@@ -91,7 +86,8 @@ impl Transfers for Service {
         Ok(Read { value: TicketPage { page: Page { items, next: None }, complete }, revision, age_ms })
     }
 
-    async fn accept_offer(&self, cx: Context, caller: Caller, request: Request, ticket: TicketId) -> Answer<Written<TicketView>> {
+    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<TicketView>> {
+        let WriteContext { cx, caller, request } = write;
         let email = self.confirmed_email(cx, caller).await?;
         let event = match self.event_of_ticket(cx, ticket).await {
             Err(Failure::NotFound(_)) => return Err(Failure::NotFound("offer")),
@@ -122,7 +118,7 @@ impl Service {
         };
         for ticket in offered {
             let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
-            if self.withdraw_offer(cx, caller, request, ticket).await.is_err() {
+            if self.withdraw_offer(WriteContext { cx, caller, request }, ticket).await.is_err() {
                 tracing::debug!(%ticket, "failed to withdraw an offer from before all access to its owner's account ended");
             }
         }

@@ -1,23 +1,17 @@
 //! Waiting lists. The event's group offers the seats that come back to the people on the list.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, Read, WaitlistInput, Waitlists, Written};
+use boxoffice_api::backend::{Answer, Caller, Context, Failure, Read, WaitlistInput, Waitlists, WriteContext, Written};
 use boxoffice_ledger::command::QueueCommand;
-use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::{SeatLedger, WaitlistView};
 
 use super::Service;
 
 #[async_trait]
 impl Waitlists for Service {
-    async fn join_waitlist(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        event: EventId,
-        input: WaitlistInput,
-    ) -> Answer<Written<WaitlistView>> {
+    async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> Answer<Written<WaitlistView>> {
+        let WriteContext { cx, caller, request } = write;
         self.must_be_open()?;
         let WaitlistInput { quantity, max_price, person } = input;
         let _permit = self.permit_to_hold(event)?;
@@ -35,7 +29,8 @@ impl Waitlists for Service {
         Ok(applied.written(view))
     }
 
-    async fn leave_waitlist(&self, cx: Context, caller: Caller, request: Request, event: EventId) -> Answer<Written<()>> {
+    async fn leave_waitlist(&self, write: WriteContext, event: EventId) -> Answer<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
         let applied = self.queue_write(cx, None, QueueCommand::LeaveWaitlist { request, event, user: caller.user }).await?;
         Ok(applied.written(()))
     }

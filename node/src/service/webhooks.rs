@@ -5,7 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     Answer, Caller, Context, DeliveryView, Failure, Freshness, Read, Replay, Replayed, WebhookAdmin, WebhookInput, WebhookPatch,
-    WebhookView, Written,
+    WebhookView, WriteContext, Written,
 };
 use boxoffice_api::change_message::{message, test_message};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -27,7 +27,8 @@ use crate::webhooks::{Sent, check_url, sign};
 
 #[async_trait]
 impl WebhookAdmin for Service {
-    async fn create_webhook(&self, cx: Context, caller: Caller, request: Request, new: WebhookInput) -> Answer<Written<WebhookView>> {
+    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> Answer<Written<WebhookView>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Coordinator)?;
         self.check_url(&new.url)?;
         if let Some(event) = new.event {
@@ -73,14 +74,8 @@ impl WebhookAdmin for Service {
         Ok(hook.map(|hook| self.as_it_stands(hook)))
     }
 
-    async fn change_webhook(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        id: WebhookId,
-        patch: WebhookPatch,
-    ) -> Answer<Written<WebhookView>> {
+    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> Answer<Written<WebhookView>> {
+        let WriteContext { cx, caller, request } = write;
         if let Some(url) = &patch.url {
             self.check_url(url)?;
         }
@@ -92,13 +87,15 @@ impl WebhookAdmin for Service {
         self.written_webhook(cx, &applied, false).await
     }
 
-    async fn rotate_webhook(&self, cx: Context, caller: Caller, request: Request, id: WebhookId) -> Answer<Written<WebhookView>> {
+    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<WebhookView>> {
+        let WriteContext { cx, caller, request } = write;
         self.own_webhook(cx, caller, id).await?;
         let applied = self.webhook_write(cx, WebhookCommand::Rotate { request, webhook: id }).await?;
         self.written_webhook(cx, &applied, true).await
     }
 
-    async fn delete_webhook(&self, cx: Context, caller: Caller, request: Request, id: WebhookId) -> Answer<Written<()>> {
+    async fn delete_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
         self.own_webhook(cx, caller, id).await?;
         let applied = self.webhook_write(cx, WebhookCommand::Delete { request, webhook: id }).await?;
         Ok(applied.written(()))
@@ -112,7 +109,8 @@ impl WebhookAdmin for Service {
         Ok(Replayed::sent(name, sent.status, sent.error))
     }
 
-    async fn replay_webhook(&self, cx: Context, caller: Caller, request: Request, id: WebhookId, replay: Replay) -> Answer<Replayed> {
+    async fn replay_webhook(&self, write: WriteContext, id: WebhookId, replay: Replay) -> Answer<Replayed> {
+        let WriteContext { cx, caller, request } = write;
         let webhook = self.own_webhook(cx, caller, id).await?;
         match replay {
             Replay::One(change) => self.send_again(cx, &webhook, change).await,

@@ -6,12 +6,12 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
-    wire backend bounds config changes cache bare_handler cursor audit_denials event_version poster proxy_protocol request_log connections
+    wire backend config changes cache bare_handler cursor audit_denials event_version poster proxy_protocol request_log connections
     wake api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
-    auth call change_message client live page_cache queue_page edge refusal
-    endpoint authenticate route router
-    exchange fast_path pipeline shedding openapi dispatch api server
+    auth change_message live page_cache queue_page state refusal
+    endpoint extract response authenticate page_response route client
+    exchange middleware fast_path shedding openapi router api server
 ";
 
 const LEDGER: &str = "

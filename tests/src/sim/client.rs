@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Answer, Backend, Caller, Context, Failure, Freshness, HoldInput, Payment, Revision, SaleRound};
+use boxoffice_api::backend::{Answer, Backend, Caller, Context, Failure, Freshness, HoldInput, Payment, Revision, SaleRound, WriteContext};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, Request, RequestId, Slot, UserId};
@@ -220,12 +220,12 @@ async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Answer<(
             let choice = Choice::Chosen { seats, areas: Vec::new() };
             // If the event has a queue, the ledger knows who has entered.
             let input = HoldInput { choice, expect_total: None, promo: None, sale_round, has_entered: true };
-            backend.hold(cx, caller, request, event, input).await?
+            backend.hold(WriteContext { cx, caller, request }, event, input).await?
         }
-        Op::Extend(event, hold) => backend.extend_hold(cx, caller, request, event, hold).await?,
-        Op::Release(event, hold) => backend.release_hold(cx, caller, request, event, hold).await?,
+        Op::Extend(event, hold) => backend.extend_hold(WriteContext { cx, caller, request }, event, hold).await?,
+        Op::Release(event, hold) => backend.release_hold(WriteContext { cx, caller, request }, event, hold).await?,
         Op::Pay(event, hold) => {
-            let written = backend.pay(cx, caller, request, event, hold, "card".to_owned()).await?;
+            let written = backend.pay(WriteContext { cx, caller, request }, event, hold, "card".to_owned()).await?;
             let done = match written.value {
                 Payment::Confirmed(confirmation) => Done::Paid(confirmation),
                 Payment::Pending(_) => Done::Pending,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Answer, Backend, Caller, Freshness, NewEvent, VenueInput};
+use boxoffice_api::backend::{Answer, Backend, Caller, Freshness, NewEvent, VenueInput, WriteContext};
 use boxoffice_ledger::command::{EventStatus, RefundPolicy, Role, SaleTerms};
 use boxoffice_ledger::ids::{EventId, Slot, UserId, VenueId};
 use boxoffice_ledger::merkle::Hash;
@@ -56,14 +56,14 @@ pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
     let shared = rng.clone();
     let venue = insist(world, move |backend| {
         let (cx, place) = (context(&shared, Freshness::Local), place());
-        async move { backend.put_venue(cx, coordinator(), request, None, place).await }
+        async move { backend.put_venue(WriteContext { cx, caller: coordinator(), request }, None, place).await }
     })
     .await;
     let venue = venue.value.id;
     let (request, shared, plan) = (fresh_request(&rng), rng.clone(), plan(world.options.seats));
     insist(world, move |backend| {
         let (cx, plan) = (context(&shared, Freshness::Local), plan.clone());
-        async move { backend.put_plan(cx, coordinator(), request, venue, plan).await }
+        async move { backend.put_plan(WriteContext { cx, caller: coordinator(), request }, venue, plan).await }
     })
     .await;
     let mut events = Vec::new();
@@ -71,7 +71,7 @@ pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
         let (request, shared, price) = (fresh_request(&rng), rng.clone(), world.options.price);
         let created = insist(world, move |backend| {
             let (cx, event) = (context(&shared, Freshness::Local), event(venue, price));
-            async move { backend.create_event(cx, coordinator(), request, event).await }
+            async move { backend.create_event(WriteContext { cx, caller: coordinator(), request }, event).await }
         })
         .await;
         events.push(created.value.view.event.id);
@@ -95,7 +95,7 @@ pub async fn queue(world: &World, event: EventId) -> Hash {
     let (request, terms) = (fresh_request(&rng), terms(if rng.per_mille(400) { Timestamp(0) } else { soon }));
     let created = insist(world, move |backend| {
         let (cx, terms) = (context(&rng, Freshness::Local), terms.clone());
-        async move { backend.create_queue(cx, coordinator(), request, event, terms).await }
+        async move { backend.create_queue(WriteContext { cx, caller: coordinator(), request }, event, terms).await }
     });
     created.await.value.commitment
 }

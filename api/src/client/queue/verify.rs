@@ -8,7 +8,8 @@ use boxoffice_ledger::merkle::{Hash, TILE, leaves, root};
 use boxoffice_ledger::queue::{BEACON_DELAY, FIRST_LATE, Positions, commitment, late_position, seed};
 
 use super::{PublishedQueue, QueueClosing, QueueEntry, QueueRecord};
-use crate::json::{Position, Rfc3339};
+use crate::json::Rfc3339;
+use crate::route::queue::Position;
 
 const TILE_PEOPLE: usize = TILE as usize;
 

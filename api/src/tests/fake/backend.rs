@@ -32,21 +32,13 @@ impl Events for Fake {
         if hidden { Err(Failure::NotFound("event")) } else { self.read(cx, self.view(None)) }
     }
 
-    async fn create_event(&self, _: Context, _: Caller, _: Request, event: NewEvent) -> Answer<Written<CreatedEvent>> {
+    async fn create_event(&self, _: WriteContext, event: NewEvent) -> Answer<Written<CreatedEvent>> {
         self.enter("create_event")?;
         let ready = !self.inner.lock().not_ready;
         self.written(CreatedEvent { view: self.view(Some(event)), ready })
     }
 
-    async fn update_event(
-        &self,
-        _: Context,
-        _: Caller,
-        _: Request,
-        event: EventId,
-        version: u64,
-        patch: EventPatch,
-    ) -> Answer<Written<EventView>> {
+    async fn update_event(&self, _: WriteContext, event: EventId, version: u64, patch: EventPatch) -> Answer<Written<EventView>> {
         self.enter("update_event")?;
         self.known(event)?;
         if version != 4 {
@@ -60,13 +52,13 @@ impl Events for Fake {
         self.written(view)
     }
 
-    async fn publish_event(&self, _: Context, _: Caller, _: Request, event: EventId, _: Option<bool>) -> Answer<Written<EventView>> {
+    async fn publish_event(&self, _: WriteContext, event: EventId, _: Option<bool>) -> Answer<Written<EventView>> {
         self.enter("publish_event")?;
         self.known(event)?;
         self.written(self.view(None))
     }
 
-    async fn postpone_event(&self, _: Context, _: Caller, _: Request, event: EventId, starts_at: Timestamp) -> Answer<Written<EventView>> {
+    async fn postpone_event(&self, _: WriteContext, event: EventId, starts_at: Timestamp) -> Answer<Written<EventView>> {
         self.enter("postpone_event")?;
         self.known(event)?;
         let mut view = self.view(None);
@@ -76,7 +68,7 @@ impl Events for Fake {
         self.written(view)
     }
 
-    async fn move_sale(&self, _: Context, _: Caller, _: Request, event: EventId, action: SaleAction) -> Answer<Written<SaleState>> {
+    async fn move_sale(&self, _: WriteContext, event: EventId, action: SaleAction) -> Answer<Written<SaleState>> {
         self.enter(&format!("move_sale {action:?}"))?;
         self.known(event)?;
         self.written(SaleState::Paused)
@@ -84,9 +76,7 @@ impl Events for Fake {
 
     async fn block_seats(
         &self,
-        _: Context,
-        _: Caller,
-        _: Request,
+        _: WriteContext,
         _: EventId,
         seats: Vec<SeatIndex>,
         action: BlockAction,
@@ -120,14 +110,7 @@ impl Catalog for Fake {
         if venue == venue_id() { self.read(cx, self.the_venue()) } else { Err(Failure::NotFound("venue")) }
     }
 
-    async fn put_venue(
-        &self,
-        _: Context,
-        _: Caller,
-        _: Request,
-        _: Option<(VenueId, u64)>,
-        input: VenueInput,
-    ) -> Answer<Written<Arc<Venue>>> {
+    async fn put_venue(&self, _: WriteContext, _: Option<(VenueId, u64)>, input: VenueInput) -> Answer<Written<Arc<Venue>>> {
         self.enter("put_venue")?;
         let mut venue = (*self.the_venue()).clone();
         venue.name = input.name.unwrap_or(venue.name);
@@ -138,7 +121,7 @@ impl Catalog for Fake {
         self.enter(&format!("propose_correction {text}"))
     }
 
-    async fn put_plan(&self, _: Context, _: Caller, _: Request, _: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>> {
+    async fn put_plan(&self, _: WriteContext, _: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>> {
         self.enter(&format!("put_plan {}", plan.seat_count()))?;
         self.written(self.the_venue())
     }
@@ -153,14 +136,7 @@ impl Catalog for Fake {
         if performer == performer_id() { self.read(cx, self.the_performer()) } else { Err(Failure::NotFound("performer")) }
     }
 
-    async fn put_performer(
-        &self,
-        _: Context,
-        _: Caller,
-        _: Request,
-        _: Option<(PerformerId, u64)>,
-        _: PerformerInput,
-    ) -> Answer<Written<Arc<Performer>>> {
+    async fn put_performer(&self, _: WriteContext, _: Option<(PerformerId, u64)>, _: PerformerInput) -> Answer<Written<Arc<Performer>>> {
         self.enter("put_performer")?;
         self.written(self.the_performer())
     }
@@ -172,7 +148,8 @@ impl Booking for Fake {
         if self.inner.lock().is_overloaded { Err(Failure::Overloaded(1_000)) } else { Ok(()) }
     }
 
-    async fn hold(&self, _: Context, caller: Caller, request: Request, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
+    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
+        let WriteContext { caller, request, .. } = write;
         self.enter("hold")?;
         self.known(event)?;
         let HoldInput { choice, promo, sale_round, has_entered, .. } = input;
@@ -226,13 +203,15 @@ impl Booking for Fake {
         self.read(cx, HoldView { hold, payment: None })
     }
 
-    async fn extend_hold(&self, _: Context, caller: Caller, _: Request, _: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn extend_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+        let WriteContext { caller, .. } = write;
         self.enter("extend_hold")?;
         let hold = self.the_hold(caller, hold)?;
         self.written(hold)
     }
 
-    async fn release_hold(&self, _: Context, caller: Caller, _: Request, _: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn release_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+        let WriteContext { caller, .. } = write;
         self.enter("release_hold")?;
         let hold = self.the_hold(caller, hold)?;
         let numbers: Vec<u32> = hold.seats.iter().map(|seat| seat.0).collect();
@@ -243,7 +222,8 @@ impl Booking for Fake {
 
 #[async_trait]
 impl Orders for Fake {
-    async fn refund(&self, _: Context, _: Caller, request: Request, order: OrderId, input: RefundInput) -> Answer<Written<RefundView>> {
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> Answer<Written<RefundView>> {
+        let WriteContext { request, .. } = write;
         self.enter("refund")?;
         if order != self.order_id() {
             return Err(Failure::NotFound("order"));
@@ -337,27 +317,21 @@ impl Tickets for Fake {
 
 #[async_trait]
 impl Transfers for Fake {
-    async fn offer_ticket(
-        &self,
-        _: Context,
-        caller: Caller,
-        _: Request,
-        ticket: TicketId,
-        to: String,
-        notify: bool,
-    ) -> Answer<Written<Transfer>> {
+    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> Answer<Written<Transfer>> {
+        let WriteContext { caller, .. } = write;
         self.enter(&format!("offer_ticket {to} {notify}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;
         self.written(Transfer { ticket, to, until: EXPIRES })
     }
 
-    async fn reissue_ticket(&self, _: Context, _: Caller, _: Request, _: TicketId) -> Answer<Written<()>> {
+    async fn reissue_ticket(&self, _: WriteContext, _: TicketId) -> Answer<Written<()>> {
         self.enter("reissue_ticket")?;
         self.written(())
     }
 
-    async fn withdraw_offer(&self, _: Context, caller: Caller, _: Request, ticket: TicketId) -> Answer<Written<()>> {
+    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>> {
+        let WriteContext { caller, .. } = write;
         self.enter("withdraw_offer")?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;
@@ -369,7 +343,8 @@ impl Transfers for Fake {
         self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: true })
     }
 
-    async fn accept_offer(&self, _: Context, caller: Caller, _: Request, ticket: TicketId) -> Answer<Written<TicketView>> {
+    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<TicketView>> {
+        let WriteContext { caller, .. } = write;
         self.enter("accept_offer")?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         self.written(found.ok_or(Failure::NotFound("offer"))?)
@@ -378,7 +353,8 @@ impl Transfers for Fake {
 
 #[async_trait]
 impl Checkout for Fake {
-    async fn pay(&self, _: Context, caller: Caller, _: Request, _: EventId, hold: HoldId, method: String) -> Answer<Written<Payment>> {
+    async fn pay(&self, write: WriteContext, _: EventId, hold: HoldId, method: String) -> Answer<Written<Payment>> {
+        let WriteContext { caller, .. } = write;
         self.enter(&format!("pay {method}"))?;
         let mut hold = self.the_hold(caller, hold)?;
         match method.as_str() {

@@ -2,11 +2,11 @@
 
 use async_trait::async_trait;
 use boxoffice_ledger::backups::{BackupNote, Recovery};
-use boxoffice_ledger::ids::{BackupId, Request};
+use boxoffice_ledger::ids::BackupId;
 use boxoffice_ledger::time::Timestamp;
 
 use super::Fake;
-use crate::backend::{Answer, BackupStatus, BackupView, Backups, Caller, Context, Failure, Read, RecoveryView, Written};
+use crate::backend::{Answer, BackupStatus, BackupView, Backups, Context, Failure, Read, RecoveryView, WriteContext, Written};
 use crate::wire::{Rfc3339, Text};
 
 /// The requested backup.
@@ -21,7 +21,7 @@ fn ended(failure: &str) -> BackupView {
 
 #[async_trait]
 impl Backups for Fake {
-    async fn ask_backup(&self, _: Context, _: Caller, _: Request) -> Answer<Written<BackupId>> {
+    async fn ask_backup(&self, _: WriteContext) -> Answer<Written<BackupId>> {
         self.enter("ask_backup")?;
         Ok(Written { value: backup_id(), revision: self.revision(), replayed: false })
     }

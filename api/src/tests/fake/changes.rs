@@ -82,7 +82,8 @@ impl ChangeFeed for Fake {
 
 #[async_trait]
 impl WebhookAdmin for Fake {
-    async fn create_webhook(&self, _: Context, caller: Caller, _: Request, new: WebhookInput) -> Answer<Written<WebhookView>> {
+    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> Answer<Written<WebhookView>> {
+        let WriteContext { caller, .. } = write;
         self.enter(&format!("create_webhook {new:?}"))?;
         self.written(self.the_webhook(caller, &new.url, new.types, Some("whsec_x")))
     }
@@ -98,26 +99,21 @@ impl WebhookAdmin for Fake {
         self.read(cx, self.the_webhook(caller, "https://shop.example/in", vec![], None))
     }
 
-    async fn change_webhook(
-        &self,
-        _: Context,
-        caller: Caller,
-        _: Request,
-        id: WebhookId,
-        patch: WebhookPatch,
-    ) -> Answer<Written<WebhookView>> {
+    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> Answer<Written<WebhookView>> {
+        let WriteContext { caller, .. } = write;
         self.enter(&format!("change_webhook {patch:?}"))?;
         self.known_webhook(id)?;
         self.written(self.the_webhook(caller, "https://shop.example/in", vec![], None))
     }
 
-    async fn rotate_webhook(&self, _: Context, caller: Caller, _: Request, id: WebhookId) -> Answer<Written<WebhookView>> {
+    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<WebhookView>> {
+        let WriteContext { caller, .. } = write;
         self.enter("rotate_webhook")?;
         self.known_webhook(id)?;
         self.written(self.the_webhook(caller, "https://shop.example/in", vec![], Some("whsec_y")))
     }
 
-    async fn delete_webhook(&self, _: Context, _: Caller, _: Request, id: WebhookId) -> Answer<Written<()>> {
+    async fn delete_webhook(&self, _: WriteContext, id: WebhookId) -> Answer<Written<()>> {
         self.enter("delete_webhook")?;
         self.known_webhook(id)?;
         self.written(())
@@ -129,7 +125,7 @@ impl WebhookAdmin for Fake {
         Ok(Replayed::sent("msg_1".into(), 500, "it answered 500".into()))
     }
 
-    async fn replay_webhook(&self, _: Context, _: Caller, _: Request, id: WebhookId, replay: Replay) -> Answer<Replayed> {
+    async fn replay_webhook(&self, _: WriteContext, id: WebhookId, replay: Replay) -> Answer<Replayed> {
         self.enter(&format!("replay_webhook {replay:?}"))?;
         self.known_webhook(id)?;
         Ok(match replay {

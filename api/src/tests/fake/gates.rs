@@ -12,7 +12,7 @@ use crate::wire::Named;
 
 #[async_trait]
 impl Gates for Fake {
-    async fn set_gate(&self, _: Context, _: Caller, _: Request, event: EventId, gate: GateInput) -> Answer<Written<()>> {
+    async fn set_gate(&self, _: WriteContext, event: EventId, gate: GateInput) -> Answer<Written<()>> {
         self.enter(&format!("set_gate {} {}", gate.name, gate.users.len()))?;
         self.known(event)?;
         self.written(())

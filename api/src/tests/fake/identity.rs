@@ -33,7 +33,7 @@ impl Identity for Fake {
         self.read(cx, self.account_of(user, "ada@example.org"))
     }
 
-    async fn set_role(&self, _: Context, _: Caller, _: Request, user: UserId, role: Role) -> Answer<Written<Account>> {
+    async fn set_role(&self, _: WriteContext, user: UserId, role: Role) -> Answer<Written<Account>> {
         self.enter("set_role")?;
         self.written(Account { role, ..self.account_of(user, "ada@example.org") })
     }
@@ -74,7 +74,7 @@ impl Identity for Fake {
         if session == SESSION { self.written(()) } else { Err(Failure::NotFound("session")) }
     }
 
-    async fn end_sessions(&self, _: Context, _: Caller, _: Request, device: Option<&str>) -> Answer<Written<Option<String>>> {
+    async fn end_sessions(&self, _: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>> {
         self.enter("end_sessions")?;
         self.written(device.map(|_| "device-3".into()))
     }
@@ -88,15 +88,8 @@ impl Identity for Fake {
         Ok(Standing::Good)
     }
 
-    async fn change_password(
-        &self,
-        _: Context,
-        caller: Caller,
-        _: Request,
-        _: Option<SessionId>,
-        old: String,
-        _: String,
-    ) -> Answer<Written<Account>> {
+    async fn change_password(&self, write: WriteContext, _: Option<SessionId>, old: String, _: String) -> Answer<Written<Account>> {
+        let WriteContext { caller, .. } = write;
         self.enter("change_password")?;
         if old != "correct horse" {
             return Err(Failure::BadCredentials);
@@ -122,7 +115,7 @@ impl Identity for Fake {
         if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkOver) }
     }
 
-    async fn create_key(&self, _: Context, _: Caller, _: Request, new: NewKey) -> Answer<Written<KeyView>> {
+    async fn create_key(&self, _: WriteContext, new: NewKey) -> Answer<Written<KeyView>> {
         self.enter("create_key")?;
         self.written(KeyView { key: Some(KEY.into()), ..KeyView::new(KeyId(9), new) })
     }
@@ -149,7 +142,7 @@ impl Identity for Fake {
         if epochs.is_empty() { vec![KeyEpoch::default()] } else { epochs }
     }
 
-    async fn rotate_signing_key(&self, _: Context, _: Caller, _: Request, overlap: Millis) -> Answer<Written<u32>> {
+    async fn rotate_signing_key(&self, _: WriteContext, overlap: Millis) -> Answer<Written<u32>> {
         self.enter(&format!("rotate_signing_key {}", overlap.0))?;
         let until = Some(Timestamp(u64::MAX));
         self.inner.lock().epochs = vec![KeyEpoch { number: 0, until }, KeyEpoch { number: 1, until: None }];

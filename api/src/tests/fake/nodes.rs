@@ -26,7 +26,7 @@ impl Membership for Fake {
         self.read(cx, vec![member(1, MemberState::Active), member(2, MemberState::Invited)])
     }
 
-    async fn invite_member(&self, _: Context, _: Caller, _: Request, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>> {
+    async fn invite_member(&self, _: WriteContext, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>> {
         self.enter(&format!("invite_member {peer} {http} {}", ttl.0))?;
         self.written(Invited { node: 4, token: TOKEN.into(), expires_at: Rfc3339(EXPIRES) })
     }
@@ -49,7 +49,7 @@ impl Membership for Fake {
         })
     }
 
-    async fn drain_member(&self, _: Context, _: Caller, _: Request, node: u64, drain: bool) -> Answer<Written<MemberView>> {
+    async fn drain_member(&self, _: WriteContext, node: u64, drain: bool) -> Answer<Written<MemberView>> {
         self.enter(&format!("drain_member {node} {drain}"))?;
         if node != 1 {
             return Err(Failure::NotFound("member"));
@@ -57,7 +57,7 @@ impl Membership for Fake {
         self.written(member(1, if drain { MemberState::Draining } else { MemberState::Active }))
     }
 
-    async fn remove_member(&self, _: Context, _: Caller, _: Request, node: u64) -> Answer<Written<MemberView>> {
+    async fn remove_member(&self, _: WriteContext, node: u64) -> Answer<Written<MemberView>> {
         self.enter(&format!("remove_member {node}"))?;
         if node != 2 {
             let detail = format!("n{node} is needed");

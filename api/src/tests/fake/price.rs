@@ -70,14 +70,7 @@ impl Pricing for Fake {
         self.read(cx, PriceHistory { currency: euro(), changes: vec![(LevelIndex(0), changed())], next: Some((LevelIndex(0), 1)) })
     }
 
-    async fn set_price_policy(
-        &self,
-        _: Context,
-        _: Caller,
-        _: Request,
-        event: EventId,
-        change: PolicyChange,
-    ) -> Answer<Written<PricesView>> {
+    async fn set_price_policy(&self, _: WriteContext, event: EventId, change: PolicyChange) -> Answer<Written<PricesView>> {
         self.enter(&format!("set_price_policy {change:?}"))?;
         self.known(event)?;
         let (low, high) = change.policy.bounds(12_500);

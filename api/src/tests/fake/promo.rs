@@ -31,7 +31,7 @@ impl Fake {
 
 #[async_trait]
 impl Promotions for Fake {
-    async fn put_promo(&self, _: Context, _: Caller, _: Request, event: EventId, action: PromoAction) -> Answer<Written<PromoView>> {
+    async fn put_promo(&self, _: WriteContext, event: EventId, action: PromoAction) -> Answer<Written<PromoView>> {
         self.enter(&format!("put_promo {action:?}"))?;
         self.known(event)?;
         match action {
@@ -53,7 +53,7 @@ impl Promotions for Fake {
         if code == "SUMMER" { self.read(cx, self.the_promo(code, self.summer(), true)) } else { Err(Failure::NotFound("code")) }
     }
 
-    async fn allocate(&self, _: Context, _: Caller, _: Request, event: EventId, input: AllocationInput) -> Answer<Written<AllocationView>> {
+    async fn allocate(&self, _: WriteContext, event: EventId, input: AllocationInput) -> Answer<Written<AllocationView>> {
         self.enter(&format!("allocate {} {} {:?}", input.put_back, input.seats.len(), input.areas))?;
         self.known(event)?;
         let free = input.seats.len() as u32;

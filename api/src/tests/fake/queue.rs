@@ -27,21 +27,13 @@ impl Fake {
 
 #[async_trait]
 impl Queues for Fake {
-    async fn create_queue(&self, _: Context, _: Caller, _: Request, event: EventId, terms: QueueTerms) -> Answer<Written<DrawView>> {
+    async fn create_queue(&self, _: WriteContext, event: EventId, terms: QueueTerms) -> Answer<Written<DrawView>> {
         self.enter("create_queue")?;
         self.known(event)?;
         self.written(self.the_draw(Some(terms)))
     }
 
-    async fn control_queue(
-        &self,
-        _: Context,
-        _: Caller,
-        _: Request,
-        event: EventId,
-        action: QueueAction,
-        reason: String,
-    ) -> Answer<Written<()>> {
+    async fn control_queue(&self, _: WriteContext, event: EventId, action: QueueAction, reason: String) -> Answer<Written<()>> {
         let action = if let QueueAction::Bypass(_) = action { "Bypass".into() } else { format!("{action:?}") };
         self.enter(&format!("control_queue {action} {reason}"))?;
         self.known(event)?;

@@ -14,21 +14,15 @@ impl Fake {
 
 #[async_trait]
 impl Waitlists for Fake {
-    async fn join_waitlist(
-        &self,
-        _: Context,
-        caller: Caller,
-        _: Request,
-        event: EventId,
-        input: WaitlistInput,
-    ) -> Answer<Written<WaitlistView>> {
+    async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> Answer<Written<WaitlistView>> {
+        let WriteContext { caller, .. } = write;
         let WaitlistInput { quantity, max_price, person } = input;
         self.enter(&format!("join_waitlist {quantity} {max_price:?} {}", person.is_some()))?;
         self.known(event)?;
         self.written(WaitlistView { quantity, max_price, ..self.waiting(caller) })
     }
 
-    async fn leave_waitlist(&self, _: Context, _: Caller, _: Request, event: EventId) -> Answer<Written<()>> {
+    async fn leave_waitlist(&self, _: WriteContext, event: EventId) -> Answer<Written<()>> {
         self.enter("leave_waitlist")?;
         self.known(event)?;
         self.written(())

@@ -1,6 +1,6 @@
 //! What exists once per cluster: the first admin and the signing keys. It is stored in the group of slot 0.
 
-use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, NewAccount, Written};
+use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, NewAccount, WriteContext, Written};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, KeyEpoch};
 use boxoffice_ledger::command::{AccountCommand, ClusterCommand, Role};
@@ -32,7 +32,8 @@ impl Service {
     }
 
     /// Ends the first admin's link, because an account becomes admin. `None` if another request has ended it before.
-    pub async fn end_claim(&self, cx: Context, caller: Caller, request: Request) -> Answer<Option<Applied<AccountOutcome>>> {
+    pub async fn end_claim(&self, write: WriteContext) -> Answer<Option<Applied<AccountOutcome>>> {
+        let WriteContext { cx, caller, request } = write;
         let command = AccountCommand::Cluster(ClusterCommand::EndClaim { request });
         let applied = self.write::<AccountLedger>(cx, self.home(), &AccountCommand::Audited(asked(cx, caller, command))).await?;
         match applied.outcome {
@@ -70,7 +71,11 @@ impl Service {
         let caller = Caller { user, role: account.role };
         let end = follows(follows(request));
         if is_over {
-            return self.end_claim(cx, caller, end).await?.map(|applied| applied.written(account)).ok_or(Failure::LinkOver);
+            return self
+                .end_claim(WriteContext { cx, caller, request: end })
+                .await?
+                .map(|applied| applied.written(account))
+                .ok_or(Failure::LinkOver);
         }
         let claim = AccountCommand::Audited(asked(cx, caller, AccountCommand::Cluster(ClusterCommand::Claim { user })));
         let applied = self.write::<AccountLedger>(cx, self.home(), &claim).await?;
@@ -85,7 +90,7 @@ impl Service {
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        self.end_claim(cx, caller, end).await?;
+        self.end_claim(WriteContext { cx, caller, request: end }).await?;
         Ok(applied.written(backend::Account { role: Role::Admin, ..account }))
     }
 
@@ -98,7 +103,8 @@ impl Service {
     }
 
     /// Switches to a new signing key. The old one stays valid for `overlap`.
-    pub(super) async fn rotate_signing_key(&self, cx: Context, caller: Caller, request: Request, overlap: Millis) -> Answer<Written<u32>> {
+    pub(super) async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> Answer<Written<u32>> {
+        let WriteContext { cx, caller, request } = write;
         need(caller, Role::Admin)?;
         let command = AccountCommand::Cluster(ClusterCommand::RotateKey { request, actor: caller.user, overlap });
         let command = AccountCommand::Audited(asked(cx, caller, command));

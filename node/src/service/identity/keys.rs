@@ -1,10 +1,10 @@
 //! API keys.
 
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, KeyView, NewKey, Read, Written};
+use boxoffice_api::backend::{Answer, Caller, Context, Failure, KeyView, NewKey, Read, WriteContext, Written};
 use boxoffice_api::wire::Rfc3339;
 use boxoffice_ledger::accounts::{AccountLedger, Key};
 use boxoffice_ledger::command::{AccountCommand, KeyCommand, Scopes};
-use boxoffice_ledger::ids::{KeyId, Request, UserId};
+use boxoffice_ledger::ids::{KeyId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::credentials::{Kind, Named};
@@ -13,7 +13,8 @@ use crate::service::{Service, asked, refused};
 
 impl Service {
     /// Creates a key. A repeated request gets the same text, which is derived from the request, and the id from the first answer.
-    pub(super) async fn create_key(&self, cx: Context, caller: Caller, request: Request, new: NewKey) -> Answer<Written<KeyView>> {
+    pub(super) async fn create_key(&self, write: WriteContext, new: NewKey) -> Answer<Written<KeyView>> {
+        let WriteContext { cx, caller, request } = write;
         let user = caller.user;
         // The id in the text is only informative. The key is identified by the hash of the whole text.
         let named = Named { user, object: request.id.0 };

@@ -1,6 +1,6 @@
 //! Setting a new password: with the old one, or with a mailed link.
 
-use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, Written};
+use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, WriteContext, Written};
 use boxoffice_ledger::accounts::RESET_LIFE;
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand};
 use boxoffice_ledger::ids::{Request, SessionId};
@@ -15,13 +15,12 @@ impl Service {
     /// Sets a new password, given the old one.
     pub(super) async fn change_password(
         &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
+        write: WriteContext,
         keep: Option<SessionId>,
         old: String,
         new: String,
     ) -> Answer<Written<backend::Account>> {
+        let WriteContext { cx, caller, request } = write;
         let user = caller.user;
         let account = self.account_now(cx, user).await?.ok_or(Failure::BadCredentials)?;
         // A retry may come after the change, when the old password is no longer valid. Only the first request checks it.

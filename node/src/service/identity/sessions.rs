@@ -1,10 +1,12 @@
 //! Sessions: log-in, refresh, log-out, and whether a token is still valid.
 
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, Freshness, Grant, Opened, Read, SessionView, Standing, Visitor, Written};
+use boxoffice_api::backend::{
+    Answer, Caller, Context, Failure, Freshness, Grant, Opened, Read, SessionView, Standing, Visitor, WriteContext, Written,
+};
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_ledger::accounts::{Account, AccountLedger, SESSION_LIFE, Session};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand, SessionCommand};
-use boxoffice_ledger::ids::{Request, SessionId, UserId};
+use boxoffice_ledger::ids::{SessionId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::credentials::{Kind, Named};
@@ -101,13 +103,8 @@ impl Service {
     }
 
     /// Ends all sessions of the caller, and all other access to the account. Returns the new credential of the caller's device.
-    pub(super) async fn end_sessions(
-        &self,
-        cx: Context,
-        caller: Caller,
-        request: Request,
-        device: Option<&str>,
-    ) -> Answer<Written<Option<String>>> {
+    pub(super) async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>> {
+        let WriteContext { cx, caller, request } = write;
         let command = AccountCommand::Session { user: caller.user, command: SessionCommand::EndAll { request } };
         let applied = self.write_account(cx, caller.user, &command).await?;
         let version = self.after_access_ended(cx, caller, &applied).await?;

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use super::super::{QueueDraw, QueueDrawResult};
 use super::*;
 use crate::backend::DrawView;
-use crate::json::QueueDrawOut;
+use crate::route::queue_draw::QueueDrawOut;
 
 const CLOSED: Timestamp = Timestamp(1_800_000_000_000_000);
 const SECRET: Hash = Hash([7; 32]);

@@ -1,0 +1,84 @@
+//! Serves pages from the cache.
+//!
+//! ```text
+//! request -> which index has this node applied? -> is the cached page of the event's version? -- yes -> its bytes, with that index
+//!                                                                                            -- no --> render once for all waiters
+//! ```
+//! Apply raises an event's version before the node reports the entry as applied. So a page whose version is current after the applied
+//! index was read shows everything up to that index, however long ago it was rendered. The same bytes serve local reads, reads with a
+//! minimum revision and linearizable reads.
+//!
+//! A page can also show a later state, if an entry was applied while it was rendered. The page records the state that it shows, and the
+//! response names the later of the two. A client that sends this revision to another node does not get an older state there.
+
+use std::sync::Arc;
+
+use axum::http::header;
+use axum::response::Response;
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::time::Timestamp;
+
+use crate::backend::{Context, Freshness, Reach};
+use crate::compression::Coding;
+use crate::headers;
+use crate::page_cache::{CachedPage, PageKind, Rendered};
+use crate::response::HttpResult;
+use crate::state::AppState;
+
+/// Responds with the cached page, or with one that `render` creates.
+pub async fn cached(
+    app: &AppState,
+    cx: Context,
+    coding: Coding,
+    event: EventId,
+    kind: PageKind,
+    render: impl AsyncFnOnce() -> HttpResult<Rendered>,
+) -> HttpResult {
+    // This index must be read before the cache: see the module documentation.
+    let reach = match cx.freshness {
+        Freshness::Local => app.backend.reach(event),
+        _ => app.backend.reached(cx, event).await?,
+    };
+    let versions = app.hub.versions();
+    let is_over = |until: Timestamp| until.0 <= app.config.now_us();
+    let is_current = |page: &Arc<CachedPage>| versions.current(&page.event) == page.rendered_at && !page.until.is_some_and(is_over);
+    if let Some(page) = app.pages.get(event, kind).filter(is_current) {
+        return Ok(response(coding, kind, &page, reach));
+    }
+    let tracked = versions.track(event);
+    let _turn = tracked.rendering.lock().await;
+    if let Some(page) = app.pages.get(event, kind).filter(is_current) {
+        return Ok(response(coding, kind, &page, reach));
+    }
+    let version = versions.current(&tracked);
+    let page = Arc::new(CachedPage::new(Arc::clone(&tracked), version, render().await?));
+    if page.public {
+        app.pages.put(event, kind, &page);
+    }
+    Ok(response(coding, kind, &page, reach))
+}
+
+fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: Reach) -> Response {
+    let [catalog, sale] = page.shows;
+    reach.catalog.index = reach.catalog.index.max(catalog);
+    reach.sale.index = reach.sale.index.max(sale);
+    let variant = page.body.get(coding);
+    let mut response = Response::new(variant.bytes.clone().into());
+    let headers = response.headers_mut();
+    headers.reserve(headers::HEADERS_USUAL);
+    headers.insert(header::CONTENT_TYPE, kind.media());
+    headers.extend(variant.coding.header().map(|coding| (header::CONTENT_ENCODING, coding)));
+    headers.insert(header::ETAG, variant.tag.clone());
+    headers.insert(header::VARY, kind.vary());
+    if matches!(kind, PageKind::Event(_)) && page.public {
+        page.event.view();
+    }
+    if page.public {
+        headers.insert(header::CACHE_CONTROL, headers::CACHE_BRIEFLY);
+    }
+    match kind {
+        PageKind::Map => headers::set_read(headers, reach.sale, reach.age_ms),
+        _ => headers::set_reach(headers, reach),
+    }
+    response
+}

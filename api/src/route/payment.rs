@@ -1,0 +1,145 @@
+//! Paying a hold, and the payment provider: its name for checkout pages, and the webhook that it calls.
+
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use boxoffice_cluster_config::payment::ProviderKind;
+use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::limits::PAYMENT_METHOD_BYTES_MAX;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::hold::HoldOut;
+use super::order::OrderOut;
+use crate::backend::Failure;
+use crate::backend::{Context, Payment, WriteContext};
+use crate::check::Check;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
+use crate::error::Code::{
+    AmountMismatch, BadSignature, CardLimit, HoldEnded, HoldExpired, PaymentDeclined, PaymentInProgress, PaymentsUnavailable, Restoring,
+    SaleNotOn, WrongState,
+};
+use crate::error::{Code, HttpProblem};
+use crate::extract::{Json, Path, RawBody};
+use crate::json::Named;
+use crate::layout::Offer;
+use crate::refusal::from_failure;
+use crate::response::{HttpResult, JsonResponse, NoContent, OneOf};
+use crate::state::App;
+
+/// The header with the provider's signature over the raw body.
+const SIGNATURE: &str = "stripe-signature";
+
+pub fn routes(routes: &mut Routes) {
+    let message: SchemaOf = |_| json!({"type": "object", "description": "An event object of the provider's API."});
+    routes
+        .post("/event/{id}/hold/{hold}/pay", GUEST, BOOK, pay)
+        .summary("payHold", "Pay a hold")
+        .description(
+            "If the total is zero, no payment method is needed. If the buyer must confirm the payment, `next_action.url` is the page for \
+             that. Until then, another payment replaces it.",
+        )
+        .request(json!({"payment_method": "pm_test_ok"}))
+        .response(200, "The order, with its tickets.")
+        .written()
+        .response(202, "The payment is pending. Poll the hold.")
+        .written()
+        .location()
+        .problems(&[
+            PaymentDeclined,
+            CardLimit,
+            HoldExpired,
+            HoldEnded,
+            PaymentInProgress,
+            AmountMismatch,
+            PaymentsUnavailable,
+            Restoring,
+            SaleNotOn,
+            WrongState,
+        ]);
+    routes
+        .get("/payment/provider", PUBLIC, NO_SCOPE, provider)
+        .summary("getPaymentProvider", "Retrieve the payment provider")
+        .description("For checkout pages, which get a buyer's payment method from the provider.")
+        .local()
+        .response(200, "The provider.");
+    routes
+        .post("/payment/webhook", PUBLIC, NO_SCOPE, receive_event)
+        .no_idempotency_key()
+        .summary("receivePaymentEvent", "Receive a webhook of the payment provider")
+        .description(
+            "For the payment provider. The cluster does not trust the content of a message. It asks the provider for the state of the \
+             payment instead.",
+        )
+        .request_header("Stripe-Signature", true, "The provider's signature over the raw body.")
+        .request_schema(message)
+        .request(json!({"id": "evt_1", "type": "payment_intent.succeeded", "data": {"object": {"id": "pi_1"}}}))
+        .response(204, "The message is received.")
+        .problems(&[BadSignature, PaymentsUnavailable]);
+}
+
+async fn pay(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+    Json(body): Json<PayBody>,
+) -> HttpResult<OneOf<OrderOut, HoldOut<'static>>> {
+    let method = body.payment_method.unwrap_or_default();
+    let mut check = Check::default();
+    check.optional_line("/payment_method", &method, PAYMENT_METHOD_BYTES_MAX);
+    check.done()?;
+    let offer = app.offers.known(event);
+    let done = app.backend.pay(write, event, hold, method).await.map_err(|failure| not_paid(failure, offer.as_deref()))?;
+    match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
+        (_, Some(order)) => Ok(OneOf::First(JsonResponse::written(&done, order))),
+        (Payment::Pending(view), None) => {
+            let out = HoldOut::new(&view.hold, offer.as_deref(), Some(event)).paying(view.payment.as_ref()).at(done.revision);
+            let response = JsonResponse::written(&done, out).status(StatusCode::ACCEPTED);
+            Ok(OneOf::Second(response.location(format!("/event/{event}/hold/{}", view.hold.hold))))
+        }
+        (Payment::Confirmed(_), None) => Err(HttpProblem::new(Code::Internal, "A confirmed payment has no order.")),
+    }
+}
+
+/// The problem for a failed payment. A declined one shows the hold, which can be paid in another way.
+fn not_paid(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
+    let problem = from_failure(failure.clone(), offer);
+    let Failure::Declined { hold, .. } = failure.first() else { return problem };
+    problem.with("hold", json!(HoldOut::new(&hold, offer, None)))
+}
+
+async fn provider(State(app): State<App>) -> JsonResponse<ProviderOut> {
+    JsonResponse::new(ProviderOut::new(app.config.provider))
+}
+
+async fn receive_event(State(app): State<App>, cx: Context, headers: HeaderMap, RawBody(body): RawBody) -> HttpResult<NoContent> {
+    let signature = headers.get(SIGNATURE).and_then(|value| value.to_str().ok());
+    let signature = signature.ok_or_else(|| HttpProblem::new(Code::MalformedRequest, "The Stripe-Signature header is missing."))?;
+    app.backend.payment_event(cx, &body, signature).await?;
+    Ok(NoContent::default())
+}
+
+/// The payment provider.
+#[derive(Serialize, JsonSchema)]
+struct ProviderOut {
+    #[schemars(extend("const" = "payment_provider"))]
+    object: &'static str,
+    /// `sandbox` moves no money, and accepts test methods such as `pm_test_ok`. With `none`, only free orders can be paid.
+    name: Named<ProviderKind>,
+}
+
+impl ProviderOut {
+    fn new(provider: ProviderKind) -> Self {
+        Self { object: "payment_provider", name: Named(provider) }
+    }
+}
+
+/// Body of `POST /event/{id}/hold/{hold}/pay`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PayBody {
+    /// The payment provider's token for the buyer's payment method. Not needed if the total is zero.
+    #[schemars(length(max = PAYMENT_METHOD_BYTES_MAX))]
+    pub payment_method: Option<String>,
+}

@@ -1,0 +1,315 @@
+//! Price policies, for coordinators: change one, or preview its effect.
+
+use axum::extract::State;
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::limits::{PRICE_MAX, REASON_BYTES_MAX};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::plan::LevelIndex;
+use boxoffice_ledger::pricing::{
+    BPS, CURVE_POINTS_MAX, CurvePoint, Demand, GAIN_MAX, Policy, SalePoint, Simulation, TIERS_MAX, Tier, simulate,
+};
+use boxoffice_ledger::time::Millis;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::price::PricesOut;
+use crate::backend::{Context, PolicyChange, PricesView, WriteContext};
+use crate::check::Check;
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::error::Code::{FieldFrozen, SaleMoveRefused};
+use crate::error::HttpProblem;
+use crate::extract::{Json, Path};
+use crate::json::{AreaRef, MoneyOut, PricePolicyOut, Rfc3339, Text, money};
+use crate::response::{HttpResult, JsonResponse, JsonResult};
+use crate::state::App;
+use crate::wire::CurrencyCode;
+use crate::wire::decimals;
+
+/// Most steps of a preview.
+const PREVIEW_STEPS_MAX: usize = 10_000;
+/// Default for how strongly a price follows demand, in basis points.
+const GAIN: u32 = 5_000;
+/// Default for the largest deviation that counts, in basis points.
+const BAND: u32 = 2_000;
+/// Default time between two price steps, in seconds.
+const INTERVAL_S: u64 = 300;
+/// Most points in a course of sales.
+const COURSE_MAX: usize = 1_000;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .patch("/event/{id}/price", COORDINATOR, EVENTS, change)
+        .summary("changePricePolicy", "Change the price policy of a level")
+        .description(
+            "Before the sale opens, every policy is allowed. After that, prices must stay within the bounds that were public at that \
+             time. The reason is public and recorded in the audit trail.",
+        )
+        .request(json!({"level": 0, "policy": {"type": "fixed"}, "reason": "The last 100 seats keep this price."}))
+        .response(200, "The prices.")
+        .written()
+        .problems(&[FieldFrozen, SaleMoveRefused]);
+    routes
+        .post("/event/{id}/price/preview", COORDINATOR, EVENTS, preview)
+        .no_idempotency_key()
+        .summary("previewPrices", "Simulate a price policy")
+        .description("Calculates prices for a given course of sales, with linear interpolation between its points. Changes nothing.")
+        .request(json!({"level": 0, "course": [{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 50}]}))
+        .response(200, "The simulated prices and revenue.")
+        .read();
+}
+
+async fn change(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<PricePatchBody>,
+) -> JsonResult<PricesOut<'static>> {
+    let mut check = Check::default();
+    let policy = body.policy.policy(&mut check, "/policy", None);
+    let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
+    check.done()?;
+    let level = level(&body.level, &app.backend.prices(write.cx, event).await?.value)?;
+    let done = app.backend.set_price_policy(write, event, PolicyChange { level, policy, reason }).await?;
+    Ok(JsonResponse::written(&done, PricesOut::new(&done.value).at(done.revision)))
+}
+
+async fn preview(
+    State(app): State<App>,
+    cx: Context,
+    Path(event): Path<EventId>,
+    Json(body): Json<PricePreviewBody>,
+) -> JsonResult<PricePreviewOut> {
+    let mut check = Check::default();
+    let policy = body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", None));
+    let course = course(&mut check, &body);
+    check.done()?;
+    let found = app.backend.prices(cx, event).await?;
+    let level = level(&body.level, &found.value)?;
+    let (_, view) = found.value.levels.get(usize::from(level.0)).ok_or_else(|| HttpProblem::not_found("price level"))?;
+    let policy = policy.unwrap_or_else(|| view.policy.clone());
+    let capacity = view.free.saturating_add(view.taken);
+    let simulation = simulate(&policy, view.price, capacity, &course, PREVIEW_STEPS_MAX);
+    Ok(JsonResponse::read(&found, PricePreviewOut::new(level, &policy, &simulation, found.value.currency)))
+}
+
+fn course(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
+    if body.course.is_empty() || body.course.len() > COURSE_MAX {
+        check.wrong("/course", "wrong_length", format!("must contain 1 to {COURSE_MAX} points"));
+    }
+    let mut course: Vec<SalePoint> = Vec::new();
+    for (place, point) in body.course.iter().take(COURSE_MAX).enumerate() {
+        let at = check.moment(&format!("/course/{place}/at"), &point.at);
+        if course.last().is_some_and(|last| last.at >= at) {
+            check.wrong(format!("/course/{place}/at"), "invalid", "must be later than the previous point");
+        }
+        course.push(SalePoint { at, sold: point.sold, held: point.held.unwrap_or(0) });
+    }
+    course
+}
+
+/// Resolves a price level that is given by index or name.
+fn level(asked: &AreaRef, prices: &PricesView) -> HttpResult<LevelIndex> {
+    let found = match asked {
+        AreaRef::Index(index) => prices.levels.get(*index as usize).map(|(_, level)| level.level),
+        AreaRef::Name(name) => prices.levels.iter().find(|(known, _)| known == name).map(|(_, level)| level.level),
+    };
+    found.ok_or_else(|| HttpProblem::field("/level", "no_such_level", "the plan has no such price level"))
+}
+
+/// The policies in a request, one per price level. Levels past the end of the list are fixed. The result is empty if all levels are.
+///
+/// # Errors
+/// 422 with a pointer to each policy that is invalid or does not fit its level's price.
+pub fn policies(bodies: Option<&[PricePolicyBody]>, prices: &[u64]) -> HttpResult<Vec<Policy>> {
+    let bodies = bodies.unwrap_or_default();
+    let mut check = Check::default();
+    if bodies.len() > prices.len() {
+        check.wrong("/pricing", "wrong_length", format!("must contain at most one policy for each of the plan's {} levels", prices.len()));
+    }
+    let listed = bodies.iter().zip(prices).enumerate();
+    let mut policies: Vec<Policy> =
+        listed.map(|(level, (body, &price))| body.policy(&mut check, &format!("/pricing/{level}"), Some(price))).collect();
+    check.done()?;
+    if policies.iter().all(|policy| *policy == Policy::Fixed) {
+        return Ok(Vec::new());
+    }
+    policies.resize(prices.len(), Policy::Fixed);
+    Ok(policies)
+}
+
+/// The price policy of a level. `tiers` has its own field, and `demand` uses all others.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PricePolicyBody {
+    #[serde(rename = "type")]
+    #[schemars(extend("enum" = ["fixed", "tiers", "demand"]))]
+    pub kind: String,
+    #[schemars(length(min = 1, max = TIERS_MAX))]
+    tiers: Option<Vec<TierBody>>,
+    #[schemars(length(min = 1, max = CURVE_POINTS_MAX))]
+    curve: Option<Vec<CurvePointBody>>,
+    #[schemars(range(min = 1, max = PRICE_MAX))]
+    pub floor: Option<u64>,
+    #[schemars(range(min = 1, max = PRICE_MAX))]
+    pub ceiling: Option<u64>,
+    /// Largest price change in one step, in minor units; by default, a twentieth of the ceiling.
+    #[schemars(range(min = 1, max = PRICE_MAX))]
+    pub step_max: Option<u64>,
+    /// Shortest time between two steps, in seconds; by default, five minutes.
+    #[schemars(range(min = 1, max = 604_800))]
+    pub interval_s: Option<u64>,
+    /// How strongly the price follows a deviation from the curve, in basis points; by default, a half.
+    #[schemars(range(min = 1, max = GAIN_MAX))]
+    pub gain_bps: Option<u32>,
+    /// Largest deviation that counts, in basis points; by default, a fifth.
+    #[schemars(range(min = 1, max = BPS))]
+    pub band_bps: Option<u32>,
+}
+
+/// A number of places at one price; without `places`, all that are left.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct TierBody {
+    #[schemars(range(min = 1))]
+    places: Option<u32>,
+    #[schemars(range(max = PRICE_MAX))]
+    price: u64,
+}
+
+/// The share of places that should be sold by a certain time.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CurvePointBody {
+    #[schemars(with = "Rfc3339")]
+    at: String,
+    #[schemars(range(max = BPS))]
+    sold_bps: u32,
+}
+
+/// Body of `PATCH /event/{id}/price`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PricePatchBody {
+    level: AreaRef,
+    policy: PricePolicyBody,
+    #[schemars(length(min = 1, max = REASON_BYTES_MAX))]
+    reason: String,
+}
+
+/// Body of `POST /event/{id}/price/preview`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PricePreviewBody {
+    level: AreaRef,
+    /// By default, the current policy of the level.
+    policy: Option<PricePolicyBody>,
+    #[schemars(length(min = 1, max = COURSE_MAX))]
+    course: Vec<CourseBody>,
+}
+
+/// Number of sold and of held places at a certain time.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CourseBody {
+    #[schemars(with = "Rfc3339")]
+    at: String,
+    sold: u32,
+    held: Option<u32>,
+}
+
+impl PricePolicyBody {
+    /// Converts the policy and checks it. `pointer` is its position in the body. If `price` is given, the policy must also be able to start
+    /// at that price.
+    pub fn policy(&self, check: &mut Check, pointer: &str, price: Option<u64>) -> Policy {
+        let policy = match self.kind.as_str() {
+            "fixed" => Policy::Fixed,
+            "tiers" => Policy::Tiers(self.tiers.iter().flatten().map(|tier| self.tier(tier)).collect()),
+            "demand" => Policy::Demand(self.demand(check, pointer)),
+            _ => {
+                check.wrong(format!("{pointer}/type"), "invalid", "must be fixed, tiers or demand");
+                return Policy::Fixed;
+            }
+        };
+        let (tiers, demand) = (self.tiers.is_some(), self.has_demand());
+        if tiers && policy.into_str() != "tiers" {
+            check.wrong(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
+        } else if demand && policy.into_str() != "demand" {
+            check.wrong(pointer, "conflict", "curve, bounds and steps are allowed only for the type demand");
+        } else if let Some((below, detail)) = policy.fault(price) {
+            check.wrong(format!("{pointer}{below}"), "invalid", detail);
+        }
+        policy
+    }
+
+    fn tier(&self, tier: &TierBody) -> Tier {
+        Tier { places: tier.places.unwrap_or(0), price: tier.price }
+    }
+
+    fn has_demand(&self) -> bool {
+        let amounts = self.floor.or(self.ceiling).or(self.step_max).or(self.interval_s);
+        self.curve.is_some() || amounts.is_some() || self.gain_bps.is_some() || self.band_bps.is_some()
+    }
+
+    fn demand(&self, check: &mut Check, pointer: &str) -> Demand {
+        let ceiling = self.ceiling.unwrap_or(0);
+        let points = self.curve.iter().flatten().take(CURVE_POINTS_MAX + 1).enumerate();
+        let curve = points.map(|(place, point)| CurvePoint {
+            at: check.moment(&format!("{pointer}/curve/{place}/at"), &point.at),
+            sold_bps: point.sold_bps,
+        });
+        Demand {
+            curve: curve.collect(),
+            floor: self.floor.unwrap_or(0),
+            ceiling,
+            step_max: self.step_max.unwrap_or((ceiling / 20).max(1)),
+            interval: Millis::from_secs(self.interval_s.unwrap_or(INTERVAL_S)),
+            gain_bps: self.gain_bps.unwrap_or(GAIN),
+            band_bps: self.band_bps.unwrap_or(BAND),
+        }
+    }
+}
+
+/// The simulated effect of a policy.
+#[derive(Serialize, JsonSchema)]
+struct PricePreviewOut {
+    #[schemars(extend("const" = "price_preview"))]
+    object: &'static str,
+    level: u16,
+    /// Currency of all amounts, including those in the policy.
+    currency: Text<CurrencyCode>,
+    /// Decimal places of the currency.
+    decimals: u32,
+    policy: PricePolicyOut,
+    /// The price at the start, and each change.
+    prices: Vec<SimulatedOut>,
+    /// Revenue from all sold places, each at the price when it was sold.
+    revenue: MoneyOut,
+    sold: u64,
+    /// Whether the course has more steps than were simulated.
+    cut: bool,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct SimulatedOut {
+    at: Rfc3339,
+    sold: u32,
+    price: u64,
+}
+
+impl PricePreviewOut {
+    fn new(level: LevelIndex, policy: &Policy, simulation: &Simulation, currency: Currency) -> Self {
+        let prices = simulation.prices.iter().map(|one| SimulatedOut { at: Rfc3339(one.at), sold: one.sold, price: one.price });
+        Self {
+            object: "price_preview",
+            level: level.0,
+            currency: Text(CurrencyCode(currency)),
+            decimals: decimals(currency),
+            policy: PricePolicyOut::new(policy),
+            prices: prices.collect(),
+            revenue: money(simulation.revenue, currency),
+            sold: simulation.sold,
+            cut: simulation.cut,
+        }
+    }
+}

@@ -1,0 +1,115 @@
+//! The state that all routes share.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use axum::http::{HeaderMap, HeaderName, HeaderValue};
+use boxoffice_ledger::time::Timestamp;
+
+use crate::audit_denials::Denials;
+use crate::auth::Tokens;
+use crate::backend::{Backend, Grant};
+use crate::compression::Packed;
+use crate::config::ApiConfig;
+use crate::cursor::Cursors;
+use crate::headers::short_value;
+use crate::idempotency::Requests;
+use crate::layout::Offers;
+use crate::limits::Limits;
+use crate::live::Hub;
+use crate::metrics::Metrics;
+use crate::page_cache::PageCache;
+use crate::pass::Passes;
+use crate::queue_page::QueuePages;
+use crate::request_log::RequestLog;
+
+/// Header with the id of a request.
+pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
+
+/// Longest request id that is accepted from a client, in bytes.
+const REQUEST_ID_BYTES_MAX: usize = 64;
+
+/// The state of the router, which handlers extract as `State<App>`.
+pub type App = Arc<AppState>;
+
+pub struct AppState {
+    pub backend: Arc<dyn Backend>,
+    pub config: ApiConfig,
+    pub tokens: Tokens,
+    /// The content security policy of the page.
+    pub policy: HeaderValue,
+    /// Derives the ids of writes.
+    pub requests: Requests,
+    pub limits: Limits,
+    pub denials: Denials,
+    /// Layouts and prices by event.
+    pub offers: Offers,
+    pub cursors: Cursors,
+    /// Large answers in compressed form.
+    pub packed: Packed,
+    /// Rendered pages of events.
+    pub pages: PageCache,
+    /// Rendered states of queues.
+    pub queues: QueuePages,
+    /// Passes of queues.
+    pub passes: Passes,
+    pub request_log: RequestLog,
+    /// The OpenAPI document.
+    pub openapi: fn() -> &'static str,
+    /// Live seat maps.
+    pub hub: Arc<Hub>,
+    pub ids: RequestIds,
+    pub metrics: Metrics,
+}
+
+impl AppState {
+    /// The grant of an access token. `None` if the token is not valid. If the check fails, the signing keys are read again from the
+    /// backend, and the check is repeated if they have changed.
+    pub fn grant_of(&self, token: &str) -> Option<Grant> {
+        let now = self.config.now_us();
+        self.tokens.check(token, now).or_else(|| {
+            let changed = self.follow_keys();
+            if changed { self.tokens.check(token, now) } else { None }
+        })
+    }
+
+    /// The current time, by the cluster's clock.
+    pub fn now(&self) -> Timestamp {
+        Timestamp(self.config.now_us())
+    }
+
+    /// Updates the signing keys to those that this node knows. Returns whether they changed.
+    pub fn follow_keys(&self) -> bool {
+        self.tokens.follow(&self.backend.signing_epochs()).unwrap_or_else(|error| {
+            tracing::error!(%error, "failed to derive the signing keys");
+            false
+        })
+    }
+}
+
+/// Assigns request ids: the client's own id if it is usable, otherwise a prefix for this process and a counter.
+pub struct RequestIds {
+    prefix: String,
+    next: AtomicU64,
+}
+
+impl RequestIds {
+    /// The ids of a process. The random bytes distinguish it from other processes.
+    pub fn new(process: [u8; 16]) -> Self {
+        let prefix = process[..5].iter().map(|byte| format!("{byte:02x}")).collect();
+        Self { prefix, next: AtomicU64::new(1) }
+    }
+
+    /// The id of a request with these headers.
+    pub fn take(&self, headers: &HeaderMap) -> HeaderValue {
+        let usable = |value: &&HeaderValue| {
+            (1..=REQUEST_ID_BYTES_MAX).contains(&value.len())
+                && value.as_bytes().iter().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(byte))
+        };
+        if let Some(given) = headers.get(REQUEST_ID).filter(usable) {
+            return given.clone();
+        }
+        let number = self.next.fetch_add(1, Ordering::Relaxed);
+        short_value(format_args!("{}-{number:x}", self.prefix)).unwrap_or(HeaderValue::from_static("none"))
+    }
+}
