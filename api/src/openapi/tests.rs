@@ -51,5 +51,5 @@ fn the_copy_in_the_repository_is_current() {
     }
     let copy = std::fs::read_to_string(path).unwrap_or_default();
     let changed = || now.lines().zip(copy.lines()).find(|(now, copy)| now != copy);
-    assert!(now == copy, "run UPDATE_OPENAPI=1 cargo test -p boxoffice-api --lib openapi; first change: {:?}", changed());
+    assert!(now == copy, "run UPDATE_OPENAPI=1 cargo test --workspace --lib openapi; first change: {:?}", changed());
 }

@@ -50,7 +50,7 @@ pub fn routes(routes: &mut Routes) {
 }
 
 /// The id of an event in a path, with the representation that its extension selects.
-struct EventFile(EventId, Option<PageKind>);
+pub struct EventFile(pub EventId, pub Option<PageKind>);
 
 impl PathParam for EventFile {
     const OBJECT: &str = "event";

@@ -18,7 +18,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::event::EventOut;
+use super::event::{EventFile, EventOut};
 use super::price_policy::{PricePolicyBody, policies};
 use crate::backend::{Context, EventPatch, EventView, Failure, Freshness, NewEvent, WriteContext, Written};
 use crate::check::Check;
@@ -144,10 +144,11 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<Ev
 async fn change(
     State(app): State<App>,
     write: WriteContext,
-    Path(event): Path<EventId>,
+    Path(file): Path<EventFile>,
     IfMatch(version): IfMatch,
     Json(body): Json<EventPatchBody>,
 ) -> JsonResult<EventOut<'static>> {
+    let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
     let (mut check, now) = (Check::default(), app.now());
     let mut patch = EventPatch {
         name: body.name.as_deref().map(|text| check.line("/name", text, NAME_BYTES_MAX)),

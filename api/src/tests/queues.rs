@@ -267,7 +267,9 @@ async fn the_fast_path_answers_like_the_routes() {
     let pass = passes.issue(event_id(), Pass::Other(passes.person(event_id(), Subject::Partner("ada"))));
     let headers = [&format!("boxoffice-pass: {pass}"), "x-request-id: same", "origin: https://shop.example"];
     for method in ["GET", "POST"] {
-        let routed = app.send(method, &path("?"), &headers, "").await;
+        let mut routed = app.send(method, &path("?"), &headers, "").await;
+        // The fast path leaves this header to hyper.
+        routed.headers.remove("content-length");
         let fast = app.send(method, &path(""), &headers, "").await;
         assert_eq!((fast.status.as_u16(), &fast.headers, &fast.text), (200, &routed.headers, &routed.text), "{method}");
     }
