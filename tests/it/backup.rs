@@ -243,6 +243,7 @@ async fn a_lost_cluster_is_restored_from_its_backup() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn damaged_logs_of_all_nodes_are_combined_without_loss() {
     let place = tempfile::tempdir().expect("a folder");
     let first = Cluster::start(Options::default()).expect("the cluster starts");

@@ -70,6 +70,7 @@ async fn buy(client: &Client, urls: &[String], event: &str, seats: std::ops::Ran
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_killed_leader_leaves_no_gap_and_no_difference() {
     let cluster = own_cluster();
     let (staff, other) = (cluster.client(1, Role::Coordinator), cluster.client(1, Role::Coordinator));

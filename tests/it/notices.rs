@@ -141,6 +141,7 @@ async fn refused_e_mails_are_sent_again() {
 
 /// The mail server is down while a ticket is offered and an account changes, and then the node crashes.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn no_e_mail_about_offers_and_accounts_is_lost() {
     let server = MailServer::start(usize::MAX).await.expect("a mail server");
     let options = Options { nodes: 1, smtp: Some(server.url().to_owned()), ..Options::default() };

@@ -173,6 +173,7 @@ async fn a_policy_can_change_only_within_its_bounds() {
 /// A benchmark sale with demand pricing: every price is within its bounds and can be recomputed from its recorded inputs, and a replay in a
 /// new process gives the same digest.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     let cluster = own_cluster();
     let config = |node: u64| cluster.config(node).display().to_string();

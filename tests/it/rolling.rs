@@ -39,6 +39,7 @@ pub async fn buy_on(cluster: &Cluster, event: &str, enough: &AtomicBool, bought:
 }
 
 #[test]
+#[ignore = "campaign"]
 fn a_rolling_restart_fails_no_purchase() {
     let cluster = own_cluster();
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");

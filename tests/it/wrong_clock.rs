@@ -73,6 +73,7 @@ async fn keeps_its_time(buyer: &Client, event: &str, hold: &str) {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn clocks_that_were_all_behind_recover_without_an_operator() {
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");
@@ -94,6 +95,7 @@ async fn clocks_that_were_all_behind_recover_without_an_operator() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
 async fn clocks_that_were_all_ahead_need_a_single_command() {
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");

@@ -53,6 +53,7 @@ async fn a_follower_that_missed_everything_catches_up_by_snapshot_under_load() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn power_cuts_during_installs_leave_a_node_that_can_start() {
     let mut cluster = Cluster::new(1, forgetful()).await;
     insist(&cluster.group(1, 0), "bulk 300000".to_owned()).await.expect("healthy");

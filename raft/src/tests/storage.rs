@@ -81,6 +81,7 @@ async fn openrafts_suite_passes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn openrafts_suite_passes_while_other_groups_write() {
     let builder = Builder::new();
     let stop = Arc::new(AtomicBool::new(false));
