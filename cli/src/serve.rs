@@ -40,7 +40,7 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::scheduling::favour_throughput();
     boxoffice_node::files::raise_limit();
     let until_stdin_closes = args.until_stdin_closes;
-    boxoffice_node::scheduling::http_runtime(config.threads.on(boxoffice_node::scheduling::cores()).http)?
+    boxoffice_node::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::scheduling::cores()).http)?
         .block_on(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes))))?;
     Ok(ExitCode::SUCCESS)
 }

@@ -42,7 +42,7 @@ const SHIP_SECONDS_MAX: u32 = 86_400;
 
 impl Backup {
     /// All mistakes in the section.
-    pub(crate) fn mistakes(&self) -> Vec<String> {
+    pub(crate) fn errors(&self) -> Vec<String> {
         let mut found = Vec::new();
         if self.dir.is_some() && self.s3.is_some() {
             found.push("backup: set either dir or s3, not both".into());
@@ -68,11 +68,11 @@ mod tests {
 
     #[test]
     fn the_defaults_are_valid_and_mistakes_are_reported() {
-        assert_eq!(Backup::default().mistakes(), Vec::<String>::new());
+        assert_eq!(Backup::default().errors(), Vec::<String>::new());
         let text = "dir = \"x\"\nkeep = 0\nship_seconds = 100000\n\
                     [s3]\nbucket = \"b\"\nregion = \"r\"\naccess_key_file = \"a\"\nsecret_key_file = \"s\"\n";
         let backup: Backup = toml::from_str(text).unwrap();
-        assert_eq!(backup.mistakes().len(), 3, "{:?}", backup.mistakes());
+        assert_eq!(backup.errors().len(), 3, "{:?}", backup.errors());
         assert_eq!(toml::from_str::<Backup>(&toml::to_string(&backup).unwrap()).unwrap(), backup);
     }
 }

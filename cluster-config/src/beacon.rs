@@ -21,7 +21,7 @@ impl Default for Beacon {
 
 impl Beacon {
     /// All mistakes in the section.
-    pub(crate) fn mistakes(&self) -> Vec<String> {
+    pub(crate) fn errors(&self) -> Vec<String> {
         let bad = self.endpoints.iter().filter(|url| !is_safe(url));
         bad.map(|url| format!("beacon.endpoints: {url:?}: write https://host; http:// is allowed only for private and loopback addresses"))
             .collect()
@@ -34,10 +34,10 @@ mod tests {
 
     #[test]
     fn the_servers_can_be_replaced_or_disabled() {
-        assert_eq!(Beacon::default().mistakes(), Vec::<String>::new());
+        assert_eq!(Beacon::default().errors(), Vec::<String>::new());
         let read = |text| toml::from_str::<Beacon>(text).unwrap();
         assert_eq!(read(""), Beacon::default());
         assert_eq!(read("endpoints = []").endpoints, Vec::<String>::new());
-        assert_eq!(read("endpoints = [\"http://10.0.0.7:8080\", \"http://drand.example\", \"drand\"]").mistakes().len(), 2);
+        assert_eq!(read("endpoints = [\"http://10.0.0.7:8080\", \"http://drand.example\", \"drand\"]").errors().len(), 2);
     }
 }

@@ -21,7 +21,7 @@ impl Default for Changes {
 
 impl Changes {
     /// The mistake in the section, if any.
-    pub(crate) fn mistake(self) -> Option<String> {
+    pub(crate) fn error(self) -> Option<String> {
         (self.keep_bytes < KEEP_BYTES_MIN).then(|| format!("changes.keep_bytes = {}: use at least {KEEP_BYTES_MIN}", self.keep_bytes))
     }
 }

@@ -29,7 +29,7 @@ pub struct Config {
     pub http: String,
     /// Address to listen on for other nodes, `host:port`.
     pub peer: String,
-    /// Separate address for probes (`/healthz`, `/readyz`, `/metrics`), `host:port`. It answers even when `http` is overloaded.
+    /// Separate address for probes (`/healthz`, `/readyz`, `/metrics`), `host:port`. It responds even when `http` is overloaded.
     #[serde(default)]
     pub probes: Option<String>,
     /// A file with the cluster's secret: 64 hexadecimal digits, the same on every node. Tokens are signed with it.
@@ -240,7 +240,7 @@ pub struct Threads {
 
 impl Threads {
     /// The numbers for a machine with `cores` cores.
-    pub fn on(self, cores: usize) -> Self {
+    pub fn for_cores(self, cores: usize) -> Self {
         let or = |set: usize, default: usize| if set == 0 { default } else { set };
         Self { http: or(self.http, cores.max(1)), consensus: or(self.consensus, (cores / 2).clamp(1, 4)) }
     }
@@ -279,7 +279,7 @@ impl Config {
     }
 
     /// The public address of the page, without a trailing slash.
-    pub fn links(&self) -> String {
+    pub fn public_url_base(&self) -> String {
         // A node that joined later uses the address of a founder, because every node serves the page.
         let own = || self.members.iter().find(|member| member.node == self.node).or(self.members.first());
         let links = self.mail.links.clone().or_else(|| own().map(|member| member.http.clone())).unwrap_or_default();
@@ -293,7 +293,7 @@ impl Config {
                 found.push(mistake);
             }
         };
-        check(self.cluster.is_legal(), format!("cluster = {:?}: use 1 to 64 of a-z, 0-9 and -", self.cluster.0));
+        check(self.cluster.is_valid(), format!("cluster = {:?}: use 1 to 64 of a-z, 0-9 and -", self.cluster.0));
         check(self.node.0 > 0, "node = 0: node numbers start at 1".into());
         let mut seen = BTreeMap::new();
         for member in &self.members {
@@ -343,12 +343,12 @@ impl Config {
             check(count <= 256, format!("threads.{name} = {count}: use at most 256, or 0 to derive it from the number of cores"));
         }
         check(raft.snapshot_entries >= 10, format!("raft.snapshot_entries = {}: use at least 10", raft.snapshot_entries));
-        found.extend(self.changes.mistake());
-        found.extend(self.payment.mistakes());
-        found.extend(self.media.mistakes());
-        found.extend(self.backup.mistakes());
-        found.extend(self.beacon.mistakes());
-        found.extend(self.tls_mistakes());
+        found.extend(self.changes.error());
+        found.extend(self.payment.errors());
+        found.extend(self.media.errors());
+        found.extend(self.backup.errors());
+        found.extend(self.beacon.errors());
+        found.extend(self.tls_errors());
         found
     }
 }
@@ -388,13 +388,13 @@ mod tests {
         let text = EXAMPLES[1].replacen("node = 1\n", "node = 9\n", 1).replace("links = ", "# links = ");
         let config = Config::parse(&text).unwrap();
         assert!(!config.is_founder());
-        assert_eq!(config.links(), "http://box1.example.net:7480");
+        assert_eq!(config.public_url_base(), "http://box1.example.net:7480");
         assert!(Config::parse(EXAMPLES[1]).unwrap().is_founder());
     }
 
     #[test]
     fn threads_default_to_the_number_of_cores() {
-        let said = |threads: Threads, cores| (threads.on(cores).http, threads.on(cores).consensus);
+        let said = |threads: Threads, cores| (threads.for_cores(cores).http, threads.for_cores(cores).consensus);
         assert_eq!([1, 2, 8, 64].map(|cores| said(Threads::default(), cores)), [(1, 1), (2, 1), (8, 4), (64, 4)]);
         assert_eq!(said(Threads { http: 3, consensus: 5 }, 2), (3, 5));
     }
@@ -413,7 +413,7 @@ mod tests {
             format!("allowed_origins = [\"https://a.example/x\"]\n{}\n[mail]\nfrom = \"nobody\"\nlinks = \"ftp://x\"\n", EXAMPLES[0]);
         assert_eq!(Config::parse(&text).unwrap_err().0.len(), 3);
         let text = format!("allowed_origins = [\"https://a.example\"]\n{}\n[mail]\nlinks = \"https://b.example/\"\n", EXAMPLES[0]);
-        assert_eq!(Config::parse(&text).unwrap().links(), "https://b.example");
+        assert_eq!(Config::parse(&text).unwrap().public_url_base(), "https://b.example");
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub struct ClusterId(pub String);
 
 impl ClusterId {
     /// Whether the text is a valid cluster id.
-    pub fn is_legal(&self) -> bool {
+    pub fn is_valid(&self) -> bool {
         (1..=64).contains(&self.0.len()) && self.0.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
     }
 }

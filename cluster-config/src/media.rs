@@ -35,7 +35,7 @@ pub struct Bucket {
 
 impl Media {
     /// All mistakes in the section.
-    pub(crate) fn mistakes(&self) -> Vec<String> {
+    pub(crate) fn errors(&self) -> Vec<String> {
         let mut found = Vec::new();
         if let Some(url) = self.base_url.as_deref().filter(|url| !is_plain_site(url)) {
             found.push(format!("media.base_url = {url:?}: write https://host, optionally with a path of plain letters"));
@@ -70,11 +70,11 @@ mod tests {
     fn the_address_of_images_is_plain() {
         let with = |url: &str| Media { base_url: Some(url.into()), ..Media::default() };
         for good in ["https://cdn.example.net", "http://127.0.0.1:8080/pictures/", "https://[::1]:443"] {
-            assert_eq!(with(good).mistakes(), Vec::<String>::new(), "{good}");
+            assert_eq!(with(good).errors(), Vec::<String>::new(), "{good}");
             assert!(!with(good).base().ends_with('/'));
         }
         for bad in ["", "cdn.example.net", "ftp://x", "https://", "https:///x", "https://x; script-src *", "https://x/?y", "https://me@x"] {
-            assert_eq!(with(bad).mistakes().len(), 1, "{bad}");
+            assert_eq!(with(bad).errors().len(), 1, "{bad}");
         }
         assert_eq!(Media::default().base(), "");
     }
@@ -84,7 +84,7 @@ mod tests {
         let text =
             "dir = \"x\"\n[s3]\nbucket = \"b\"\nregion = \"r\"\nendpoint = \"x\"\naccess_key_file = \"a\"\nsecret_key_file = \"s\"\n";
         let media: Media = toml::from_str(text).unwrap();
-        assert_eq!(media.mistakes().len(), 2);
+        assert_eq!(media.errors().len(), 2);
         assert!(toml::from_str::<Media>("[s3]\nsecret = \"s\"\n").is_err(), "secrets do not stand here");
     }
 }

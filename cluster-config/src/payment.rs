@@ -49,7 +49,7 @@ const BANK_TIME_S_MAX: u64 = 600;
 
 impl Payment {
     /// All mistakes in the section.
-    pub(crate) fn mistakes(&self) -> Vec<String> {
+    pub(crate) fn errors(&self) -> Vec<String> {
         if self.provider == ProviderKind::None {
             return Vec::new();
         }
@@ -130,21 +130,21 @@ mod tests {
     #[test]
     fn keys_are_not_sent_without_tls() {
         for good in ["https://api.stripe.com", "http://127.0.0.1:1234", "http://localhost:1", "http://[::1]:80/", "http://10.1.2.3:80"] {
-            assert!(stripe(good).mistakes().is_empty(), "{good}");
+            assert!(stripe(good).errors().is_empty(), "{good}");
         }
         for bad in ["http://api.stripe.com", "http://8.8.8.8:80", "ftp://127.0.0.1", "127.0.0.1:80", "https://", "https://me@host", ""] {
-            assert_eq!(stripe(bad).mistakes().len(), 1, "{bad}");
+            assert_eq!(stripe(bad).errors().len(), 1, "{bad}");
         }
     }
 
     #[test]
     fn missing_fields_are_reported_only_with_a_provider() {
-        assert_eq!(Payment { provider: ProviderKind::Stripe, ..Payment::default() }.mistakes().len(), 4);
-        assert!(Payment::default().mistakes().is_empty());
+        assert_eq!(Payment { provider: ProviderKind::Stripe, ..Payment::default() }.errors().len(), 4);
+        assert!(Payment::default().errors().is_empty());
         let slow = |bank_time_s| Payment { bank_time_s, ..stripe("https://api.stripe.com") };
-        assert_eq!((slow(Some(0)).mistakes().len(), slow(Some(601)).mistakes().len()), (1, 1));
+        assert_eq!((slow(Some(0)).errors().len(), slow(Some(601)).errors().len()), (1, 1));
         assert_eq!((slow(None).bank_time_ms(), slow(Some(7)).bank_time_ms()), (600_000, 7_000));
         let limited = |requests_per_second| Payment { requests_per_second, ..stripe("https://api.stripe.com") };
-        assert_eq!((limited(Some(0)).mistakes().len(), limited(Some(1)).mistakes().len()), (1, 0));
+        assert_eq!((limited(Some(0)).errors().len(), limited(Some(1)).errors().len()), (1, 0));
     }
 }

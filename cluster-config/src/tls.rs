@@ -64,7 +64,7 @@ pub fn peer_name(cluster: &ClusterId, node: NodeId) -> String {
 
 impl Config {
     /// All mistakes in the section.
-    pub(crate) fn tls_mistakes(&self) -> Vec<String> {
+    pub(crate) fn tls_errors(&self) -> Vec<String> {
         let mut found = Vec::new();
         let own = ("peer", &self.peer);
         let others = self.members.iter().map(|member| ("members: peer", &member.peer));

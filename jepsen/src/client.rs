@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::history::Position;
 
 /// The default timeout. A later response counts as lost.
-const ANSWER_MAX: Duration = Duration::from_secs(10);
+const RESPONSE_MAX: Duration = Duration::from_secs(10);
 
 /// A client of all nodes.
 #[derive(Clone, Debug)]
@@ -17,7 +17,7 @@ pub struct Http(reqwest::Client);
 
 /// The result of a request.
 #[derive(Clone, Debug)]
-pub enum Answer {
+pub enum CallResult {
     /// A definite response.
     Definite(Reply),
     /// Nothing happened. The request can be repeated, on this node or another.
@@ -77,11 +77,11 @@ impl Http {
     /// # Errors
     /// When the HTTP library cannot start.
     pub fn new() -> anyhow::Result<Self> {
-        Ok(Self(builder().timeout(ANSWER_MAX).connect_timeout(Duration::from_secs(2)).build()?))
+        Ok(Self(builder().timeout(RESPONSE_MAX).connect_timeout(Duration::from_secs(2)).build()?))
     }
 
     /// Sends a request once.
-    pub async fn send(&self, request: &Request<'_>) -> Answer {
+    pub async fn send(&self, request: &Request<'_>) -> CallResult {
         let is_read = request.method == Method::GET;
         let mut sent = self.0.request(request.method.clone(), format!("{}{}", request.base, request.path));
         if let Some(token) = request.token {
@@ -104,22 +104,22 @@ impl Http {
         }
         let lost = |error: reqwest::Error| {
             let why = format!("{error}");
-            if is_read || error.is_connect() { Answer::Again(why) } else { Answer::Unknown(why) }
+            if is_read || error.is_connect() { CallResult::Again(why) } else { CallResult::Unknown(why) }
         };
         match sent.send().await {
-            Ok(answer) => read(answer).await.unwrap_or_else(lost),
+            Ok(response) => read(response).await.unwrap_or_else(lost),
             Err(error) => lost(error),
         }
     }
 }
 
-async fn read(answer: reqwest::Response) -> reqwest::Result<Answer> {
-    let status = answer.status().as_u16();
-    let header = |name: &str| answer.headers().get(name).and_then(|value| value.to_str().ok()).map(str::to_owned);
+async fn read(response: reqwest::Response) -> reqwest::Result<CallResult> {
+    let status = response.status().as_u16();
+    let header = |name: &str| response.headers().get(name).and_then(|value| value.to_str().ok()).map(str::to_owned);
     let position = header("boxoffice-revision").as_deref().and_then(Position::parse);
     let replayed = header("idempotent-replayed").as_deref() == Some("true");
     let is_json = header("content-type").as_deref() != Some("application/octet-stream");
-    let bytes = answer.bytes().await?;
+    let bytes = response.bytes().await?;
     let body = match is_json {
         true => serde_json::from_slice(&bytes).unwrap_or(Value::Null),
         false => base64::engine::general_purpose::STANDARD.encode(&bytes).into(),
@@ -127,8 +127,8 @@ async fn read(answer: reqwest::Response) -> reqwest::Result<Answer> {
     let reply = Reply { status, body, position, replayed };
     let why = format!("{status} {}", reply.code());
     Ok(match (status, reply.code()) {
-        (504, _) | (409, "idempotency_in_flight") => Answer::Unknown(why),
-        (429 | 503, _) => Answer::Again(why),
-        _ => Answer::Definite(reply),
+        (504, _) | (409, "idempotency_in_flight") => CallResult::Unknown(why),
+        (429 | 503, _) => CallResult::Again(why),
+        _ => CallResult::Definite(reply),
     })
 }

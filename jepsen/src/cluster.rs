@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
-use crate::client::{Answer, Http, Request};
+use crate::client::{CallResult, Http, Request};
 use crate::links::Links;
 use crate::namespaces::{self, Namespaces};
 use crate::net::{Net, Network};
@@ -92,7 +92,7 @@ impl Cluster {
     /// When a command fails or a node does not get ready. The error contains the end of its log.
     pub async fn start(options: Options) -> anyhow::Result<Self> {
         let slots = options.nodes + options.spares;
-        let (addresses, provider_at, namespaces) = places(&options, slots)?;
+        let (addresses, provider_at, namespaces) = allocate_addresses(&options, slots)?;
         let peers: BTreeMap<u64, SocketAddr> = (1..=options.nodes).zip(addresses.iter().map(|[_, peer]| *peer)).collect();
         let network = match namespaces {
             Some(namespaces) => Network::Namespaces(namespaces),
@@ -219,7 +219,7 @@ impl Cluster {
     }
 
     /// Whether the nodes run with libfaketime.
-    pub fn clocks_can_lie(&self) -> bool {
+    pub fn can_skew_clocks(&self) -> bool {
         self.options.faketime.is_some()
     }
 
@@ -326,17 +326,17 @@ impl Cluster {
 
     async fn is_ready(&self, node: u64) -> bool {
         let base = self.url(node);
-        matches!(self.ask(&base, "/readyz", None).await, Answer::Definite(reply) if reply.status == 200)
+        matches!(self.ask(&base, "/readyz", None).await, CallResult::Definite(reply) if reply.status == 200)
     }
 
-    async fn ask(&self, base: &str, path: &str, token: Option<&str>) -> Answer {
+    async fn ask(&self, base: &str, path: &str, token: Option<&str>) -> CallResult {
         self.http.send(&Request { base, path, token, ..Request::default() }).await
     }
 
     /// The response of a node to an operator's GET request, if its status is 200.
-    pub async fn operators_view(&self, node: u64, path: &str) -> Option<Value> {
+    pub async fn get_as_operator(&self, node: u64, path: &str) -> Option<Value> {
         match self.ask(&self.url(node), path, Some(&self.operator)).await {
-            Answer::Definite(reply) if reply.status == 200 => Some(reply.body),
+            CallResult::Definite(reply) if reply.status == 200 => Some(reply.body),
             _ => None,
         }
     }
@@ -346,7 +346,7 @@ impl Cluster {
         // A partitioned node may still consider itself the leader. The newest term is right.
         let mut newest = None;
         for node in self.nodes() {
-            let Some(status) = self.operators_view(node, "/status").await else { continue };
+            let Some(status) = self.get_as_operator(node, "/status").await else { continue };
             let leads = |line: &&Value| line["group"].as_u64() == Some(group) && line["role"] == "leader";
             let term = status["groups"].as_array().into_iter().flatten().find(leads).map(|line| line["term"].as_u64().unwrap_or(0));
             newest = newest.max(term.map(|term| (term, node)));
@@ -420,9 +420,9 @@ pub fn tail(log: &str) -> String {
 }
 
 /// The addresses of each node, for clients and for other nodes; the address of the payment provider; and the namespaces, if they are used.
-fn places(options: &Options, slots: u64) -> anyhow::Result<(Vec<[SocketAddr; 2]>, SocketAddr, Option<Namespaces>)> {
+fn allocate_addresses(options: &Options, slots: u64) -> anyhow::Result<(Vec<[SocketAddr; 2]>, SocketAddr, Option<Namespaces>)> {
     if options.net == Net::Namespaces {
-        if let Some(why) = namespaces::unavailable() {
+        if let Some(why) = namespaces::why_unavailable() {
             bail!(why);
         }
         let namespaces = Namespaces::create(slots)?;

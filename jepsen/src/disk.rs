@@ -25,7 +25,7 @@ pub struct Disk {
 
 impl Disk {
     /// Why disks cannot be created here; `None` when they can.
-    pub fn unavailable() -> Option<&'static str> {
+    pub fn why_unavailable() -> Option<&'static str> {
         // SAFETY: geteuid touches no memory and cannot fail.
         let is_root = unsafe { libc::geteuid() } == 0;
         let has_tools = ["/usr/sbin/mkfs.ext4", "/sbin/mkfs.ext4"].iter().any(|path| Path::new(path).exists());
@@ -61,7 +61,7 @@ impl Disk {
     ///
     /// # Errors
     /// When the kernel refuses.
-    pub fn cut(&self) -> anyhow::Result<()> {
+    pub fn cut_power(&self) -> anyhow::Result<()> {
         let root = File::open(&self.mount).context("cannot open the mount point")?;
         // SAFETY: the descriptor is open, and the call reads one u32 from the pointer, which outlives it.
         let result = unsafe { libc::ioctl(root.as_raw_fd(), EXT4_IOC_SHUTDOWN, &raw const NO_LOG_FLUSH) };

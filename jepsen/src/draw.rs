@@ -35,12 +35,12 @@ impl Draw {
     }
 
     /// True with this probability in percent.
-    pub fn percent(&mut self, of_hundred: u64) -> bool {
+    pub fn chance(&mut self, of_hundred: u64) -> bool {
         self.below(100) < of_hundred
     }
 
     /// A random element. The slice must not be empty.
-    pub fn one<'a, T>(&mut self, of: &'a [T]) -> &'a T {
+    pub fn pick<'a, T>(&mut self, of: &'a [T]) -> &'a T {
         &of[self.below(of.len() as u64) as usize]
     }
 

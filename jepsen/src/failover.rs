@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, Options};
 use crate::links::Link;
-use crate::load::{Doing, Load, Times, back, gap};
+use crate::load::{Activity, Load, Times, longest_gap, recovery_time};
 use crate::net::Net;
 
 /// The timeout of the first booking after a fault.
@@ -25,7 +25,7 @@ const LOOK: Duration = Duration::from_secs(5);
 
 /// How the leader is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum By {
+pub enum LeaderLoss {
     /// Kill the process (kill -9).
     Kill,
     /// Cut all its links, and heal them later.
@@ -78,7 +78,7 @@ impl Setting {
     ///
     /// # Errors
     /// When the cluster does not recover, which counts as its failure.
-    pub async fn failover(&self, rounds: usize, by: By, pause: Duration) -> anyhow::Result<String> {
+    pub async fn failover(&self, rounds: usize, by: LeaderLoss, pause: Duration) -> anyhow::Result<String> {
         std::fs::create_dir_all(&self.folder)?;
         let path = self.folder.join(format!("{by:?}.jsonl").to_lowercase());
         let text = std::fs::read_to_string(&path).unwrap_or_default();
@@ -88,7 +88,7 @@ impl Setting {
         let cluster = self.start().await?;
         let mut load = Load::begin(&cluster, self.clients, self.seed).await?;
         let mut watches = Vec::new();
-        for doing in [Doing::Book, Doing::Event, Doing::Search, Doing::Map] {
+        for doing in [Activity::Book, Activity::Event, Activity::Search, Activity::Map] {
             watches.push(load.watch(doing).await?);
         }
         while lines.len() < rounds {
@@ -107,7 +107,7 @@ impl Setting {
     ///
     /// # Errors
     /// When the nodes do not respond.
-    pub async fn quiet(&self, time: Duration) -> anyhow::Result<u64> {
+    pub async fn run_without_faults(&self, time: Duration) -> anyhow::Result<u64> {
         std::fs::create_dir_all(&self.folder)?;
         let cluster = self.start().await?;
         let load = Load::begin(&cluster, self.clients, self.seed).await?;
@@ -138,28 +138,28 @@ impl Setting {
     }
 }
 
-async fn round(cluster: &Cluster, group: u64, watches: &[Times], by: By) -> anyhow::Result<Value> {
+async fn round(cluster: &Cluster, group: u64, watches: &[Times], by: LeaderLoss) -> anyhow::Result<Value> {
     let leader = leader(cluster, group).await?;
     watches.iter().for_each(|times| times.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clear());
     // Waits until bookings succeed again.
-    until_back(&watches[0], Instant::now()).await?;
+    wait_until_back(&watches[0], Instant::now()).await?;
     let from = Instant::now();
     match by {
-        By::Kill => cluster.kill(leader),
-        By::Partition => cut(cluster, leader, true),
+        LeaderLoss::Kill => cluster.kill(leader),
+        LeaderLoss::Partition => cut(cluster, leader, true),
     }
-    let took = until_back(&watches[0], from).await?;
+    let took = wait_until_back(&watches[0], from).await?;
     tokio::time::sleep(AFTER).await;
     let to = Instant::now();
-    let gaps: Vec<f64> = watches.iter().map(|times| gap(times, from, to).as_secs_f64()).collect();
+    let gaps: Vec<f64> = watches.iter().map(|times| longest_gap(times, from, to).as_secs_f64()).collect();
     let healed = Instant::now();
     match by {
-        By::Kill => cluster.spawn(leader)?,
-        By::Partition => cut(cluster, leader, false),
+        LeaderLoss::Kill => cluster.spawn(leader)?,
+        LeaderLoss::Partition => cut(cluster, leader, false),
     }
     cluster.wait_ready(&cluster.nodes()).await?;
     tokio::time::sleep(AFTER).await;
-    let after = gap(&watches[0], healed, Instant::now()).as_secs_f64();
+    let after = longest_gap(&watches[0], healed, Instant::now()).as_secs_f64();
     Ok(json!({
         "leader": leader, "again_s": took.as_secs_f64(), "booking_gap_s": gaps[0], "event_gap_s": gaps[1], "search_gap_s": gaps[2],
         "map_gap_s": gaps[3], "gap_after_return_s": after,
@@ -177,9 +177,9 @@ async fn leader(cluster: &Cluster, group: u64) -> anyhow::Result<u64> {
     }
 }
 
-async fn until_back(times: &Times, from: Instant) -> anyhow::Result<Duration> {
+async fn wait_until_back(times: &Times, from: Instant) -> anyhow::Result<Duration> {
     loop {
-        if let Some(took) = back(times, from) {
+        if let Some(took) = recovery_time(times, from) {
             return Ok(took);
         }
         ensure!(from.elapsed() < TIMEOUT, "no booking succeeded for {TIMEOUT:?}");

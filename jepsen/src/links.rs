@@ -78,7 +78,7 @@ impl Links {
     }
 
     /// The number of chunks that faults have affected so far.
-    pub fn touched(&self) -> u64 {
+    pub fn affected_count(&self) -> u64 {
         self.touched.load(Relaxed)
     }
 }
@@ -96,7 +96,7 @@ impl Way {
     }
 
     /// Waits while the link is cut.
-    async fn pass(&self) {
+    async fn wait_while_cut(&self) {
         let mut state = self.state.subscribe();
         if state.borrow().is_cut {
             self.touched.fetch_add(1, Relaxed);
@@ -110,7 +110,7 @@ async fn serve(listener: TcpListener, target: SocketAddr, way: Way) {
     while let Ok((near, _)) = listener.accept().await {
         let way = way.clone();
         tokio::spawn(async move {
-            way.pass().await;
+            way.wait_while_cut().await;
             let Ok(far) = TcpStream::connect(target).await else { return };
             let _ = (near.set_nodelay(true), far.set_nodelay(true));
             let ((near_read, near_write), (far_read, far_write)) = (near.into_split(), far.into_split());
@@ -127,7 +127,7 @@ async fn pump(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, way: &Way) {
         let mut buffer = vec![0; 64 * 1024];
         let mut not_before = Instant::now();
         while let Ok(count @ 1..) = from.read(&mut buffer).await {
-            way.pass().await;
+            way.wait_while_cut().await;
             let link = *way.state.borrow();
             if link.delay_ms + link.jitter_ms + link.reset_permille > 0 {
                 way.touched.fetch_add(1, Relaxed);
@@ -148,7 +148,7 @@ async fn pump(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, way: &Way) {
             if at > Instant::now() {
                 sleep_until(at).await;
             }
-            way.pass().await;
+            way.wait_while_cut().await;
             if to.write_all(&piece).await.is_err() {
                 break;
             }
@@ -188,7 +188,7 @@ mod tests {
         stream.read_exact(&mut byte).await.unwrap();
         links.set(1, 2, Link { is_cut: true, ..Link::default() });
         stream.write_all(b"b").await.unwrap();
-        while links.touched() == 0 {
+        while links.affected_count() == 0 {
             tokio::task::yield_now().await;
         }
         assert!(tokio::time::timeout(Duration::from_millis(50), stream.read_exact(&mut byte)).await.is_err());

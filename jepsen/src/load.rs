@@ -10,7 +10,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use crate::client::{Answer, Http, Reply, Request};
+use crate::client::{CallResult, Http, Reply, Request};
 use crate::cluster::Cluster;
 use crate::draw::Draw;
 use crate::workload::setup::{self, Person};
@@ -24,7 +24,7 @@ const PAUSE: Duration = Duration::from_millis(10);
 
 /// The operation that a client repeats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Doing {
+pub enum Activity {
     /// Holds a seat and releases it.
     Book,
     /// Reads the event.
@@ -57,7 +57,7 @@ impl Load {
         let (stop, done) = (Arc::default(), Arc::default());
         let mut load = Self { cluster: cluster.clone(), event, group: position.group.into(), stop, done, tasks: Vec::new() };
         for number in 0..clients {
-            let _ = load.client(Doing::Book, &format!("load-{number}"), seed, Duration::ZERO).await?;
+            let _ = load.client(Activity::Book, &format!("load-{number}"), seed, Duration::ZERO).await?;
         }
         Ok(load)
     }
@@ -76,7 +76,7 @@ impl Load {
     ///
     /// # Errors
     /// When its account cannot be created.
-    pub async fn client(&mut self, doing: Doing, name: &str, seed: u64, pause: Duration) -> anyhow::Result<Times> {
+    pub async fn client(&mut self, doing: Activity, name: &str, seed: u64, pause: Duration) -> anyhow::Result<Times> {
         let times = Times::default();
         let http = Http::new()?;
         let client = Client {
@@ -97,7 +97,7 @@ impl Load {
     ///
     /// # Errors
     /// See [`client`](Self::client).
-    pub async fn watch(&mut self, doing: Doing) -> anyhow::Result<Times> {
+    pub async fn watch(&mut self, doing: Activity) -> anyhow::Result<Times> {
         self.client(doing, &format!("watch-{doing:?}").to_lowercase(), 0, PAUSE).await
     }
 
@@ -122,27 +122,27 @@ struct Client {
 }
 
 impl Client {
-    async fn run(mut self, doing: Doing, pause: Duration, stop: Arc<AtomicBool>, done: Arc<AtomicU64>) {
+    async fn run(mut self, doing: Activity, pause: Duration, stop: Arc<AtomicBool>, done: Arc<AtomicU64>) {
         let mut turn = 0_u64;
         while !stop.load(Relaxed) {
             turn += 1;
             let worked = match doing {
-                Doing::Book => self.book(turn, &stop).await,
-                Doing::Event => self.look(&format!("/event/{}", self.event)).await,
-                Doing::Search => self.look("/event/search/full%20house").await,
-                Doing::Map => self.look(&format!("/event/{}/seat", self.event)).await,
+                Activity::Book => self.book(turn, &stop).await,
+                Activity::Event => self.look(&format!("/event/{}", self.event)).await,
+                Activity::Search => self.look("/event/search/full%20house").await,
+                Activity::Map => self.look(&format!("/event/{}/seat", self.event)).await,
             };
             if let Some(times) = worked.filter(|_| self.keeps) {
                 self.times.lock().unwrap_or_else(PoisonError::into_inner).push(times);
             }
-            done.fetch_add(u64::from(worked.is_some() && doing == Doing::Book), Relaxed);
+            done.fetch_add(u64::from(worked.is_some() && doing == Activity::Book), Relaxed);
             tokio::time::sleep(if worked.is_some() { pause } else { PAUSE }).await;
         }
     }
 
     /// Sends a request to a random node.
-    async fn ask(&mut self, method: Method, path: &str, key: &str, body: Option<&Value>) -> Answer {
-        let base = self.cluster.url(*self.draw.one(&self.cluster.nodes()));
+    async fn send_to_any(&mut self, method: Method, path: &str, key: &str, body: Option<&Value>) -> CallResult {
+        let base = self.cluster.url(*self.draw.pick(&self.cluster.nodes()));
         let (token, key) = (Some(self.person.token.as_str()), (method != Method::GET).then_some(key));
         self.http.send(&Request { method, base: &base, path, token, key, body, within: Some(TIMEOUT), ..Request::default() }).await
     }
@@ -150,29 +150,36 @@ impl Client {
     /// Books a seat. The booking succeeds when the hold is acknowledged. The seat is released afterwards.
     async fn book(&mut self, turn: u64, stop: &AtomicBool) -> Option<(Instant, Instant)> {
         let (path, body) = (format!("/event/{}/hold", self.event), json!({"best": {"quantity": 1, "split": true}}));
-        let (held, sent) = self.insist(Method::POST, &path, &format!("hold-{turn}"), Some(&body), stop).await?;
+        let (held, sent) = self.retry_until_definite(Method::POST, &path, &format!("hold-{turn}"), Some(&body), stop).await?;
         let times = (held.status == 201).then(|| (sent, Instant::now()));
         let path = format!("{path}/{}", held.body["id"].as_str()?);
         if self.keeps {
             // Releases the seat in the background, because that is not measured.
             let (http, base, token) =
-                (self.http.clone(), self.cluster.url(*self.draw.one(&self.cluster.nodes())), self.person.token.clone());
+                (self.http.clone(), self.cluster.url(*self.draw.pick(&self.cluster.nodes())), self.person.token.clone());
             tokio::spawn(async move {
                 let (method, token, key) = (Method::DELETE, Some(token.as_str()), Some(path.as_str()));
                 http.send(&Request { method, base: &base, path: &path, token, key, ..Request::default() }).await
             });
         } else {
-            let _ = self.insist(Method::DELETE, &path, &format!("release-{turn}"), None, stop).await;
+            let _ = self.retry_until_definite(Method::DELETE, &path, &format!("release-{turn}"), None, stop).await;
         }
         times
     }
 
     /// Repeats a request with the same key, on random nodes, until a response is definite. Returns it with the time of the successful
     /// request.
-    async fn insist(&mut self, method: Method, path: &str, key: &str, body: Option<&Value>, stop: &AtomicBool) -> Option<(Reply, Instant)> {
+    async fn retry_until_definite(
+        &mut self,
+        method: Method,
+        path: &str,
+        key: &str,
+        body: Option<&Value>,
+        stop: &AtomicBool,
+    ) -> Option<(Reply, Instant)> {
         while !stop.load(Relaxed) {
             let sent = Instant::now();
-            if let Answer::Definite(reply) = self.ask(method.clone(), path, key, body).await {
+            if let CallResult::Definite(reply) = self.send_to_any(method.clone(), path, key, body).await {
                 return Some((reply, sent));
             }
             tokio::time::sleep(PAUSE).await;
@@ -182,21 +189,21 @@ impl Client {
 
     async fn look(&mut self, path: &str) -> Option<(Instant, Instant)> {
         let sent = Instant::now();
-        match self.ask(Method::GET, path, "", None).await {
-            Answer::Definite(reply) if reply.status == 200 => Some((sent, Instant::now())),
+        match self.send_to_any(Method::GET, path, "", None).await {
+            CallResult::Definite(reply) if reply.status == 200 => Some((sent, Instant::now())),
             _ => None,
         }
     }
 }
 
 /// The time from `from` until the response to the first successful request that was sent after it.
-pub fn back(times: &Times, from: Instant) -> Option<Duration> {
+pub fn recovery_time(times: &Times, from: Instant) -> Option<Duration> {
     let times = times.lock().unwrap_or_else(PoisonError::into_inner);
     times.iter().find(|(begun, _)| *begun >= from).map(|(_, ended)| *ended - from)
 }
 
 /// The longest time without a successful response between `from` and `to`.
-pub fn gap(times: &Times, from: Instant, to: Instant) -> Duration {
+pub fn longest_gap(times: &Times, from: Instant, to: Instant) -> Duration {
     let times = times.lock().unwrap_or_else(PoisonError::into_inner);
     let within = times.iter().map(|(_, ended)| *ended).filter(|ended| (from..=to).contains(ended));
     let mut last = from;
@@ -219,9 +226,9 @@ mod tests {
         // The second request was sent before the leader was killed.
         let times = Times::new(Mutex::new(vec![at(0, 5), at(6, 18), at(400, 900), at(910, 915)]));
         let killed = begun + ms(10);
-        assert_eq!(back(&times, killed), Some(ms(890)));
-        assert_eq!(back(&times, begun + ms(911)), None);
-        assert_eq!(gap(&times, killed, begun + ms(1000)), ms(882));
-        assert_eq!(gap(&times, begun + ms(916), begun + ms(1000)), ms(84));
+        assert_eq!(recovery_time(&times, killed), Some(ms(890)));
+        assert_eq!(recovery_time(&times, begun + ms(911)), None);
+        assert_eq!(longest_gap(&times, killed, begun + ms(1000)), ms(882));
+        assert_eq!(longest_gap(&times, begun + ms(916), begun + ms(1000)), ms(84));
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use clap::{Args, Parser, Subcommand};
-use jepsen::failover::{By, Setting};
+use jepsen::failover::{LeaderLoss, Setting};
 use jepsen::namespaces;
 use jepsen::nemesis::Fault;
 use jepsen::net::Net;
@@ -136,7 +136,7 @@ struct FailoverArgs {
     kills: usize,
     /// How it is lost.
     #[arg(long, value_enum, default_value = "kill")]
-    by: By,
+    by: LeaderLoss,
     /// Pause between two rounds, in seconds.
     #[arg(long, default_value_t = 3.0)]
     pause: f64,
@@ -214,11 +214,11 @@ fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
         environment: args.environment.clone(),
         net: args.net,
     };
-    if let Some(why) = namespaces::unavailable().filter(|_| args.net == Net::Namespaces) {
+    if let Some(why) = namespaces::why_unavailable().filter(|_| args.net == Net::Namespaces) {
         println!("SKIPPED  {why}");
         return Ok(ExitCode::from(EXIT_UNKNOWN));
     }
-    eprintln!("{} ({} s), results in {}", store::again(&plan), args.time, plan.store.display());
+    eprintln!("{} ({} s), results in {}", store::repeat_command(&plan), args.time, plan.store.display());
     let outcome = runtime()?.block_on(jepsen::run::run(&plan))?;
     print(&outcome, &plan);
     Ok(exit_code(&outcome.valid))
@@ -257,7 +257,7 @@ fn failover(args: FailoverArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn quiet(args: QuietArgs) -> anyhow::Result<ExitCode> {
-    let changes = runtime()?.block_on(setting(args.load)?.quiet(Duration::from_secs(args.time)))?;
+    let changes = runtime()?.block_on(setting(args.load)?.run_without_faults(Duration::from_secs(args.time)))?;
     println!("{changes} leader changes");
     Ok(if changes == 0 { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) })
 }
@@ -299,7 +299,7 @@ fn print(outcome: &Outcome, plan: &Plan) {
 }
 
 fn judge(folder: &std::path::Path) -> anyhow::Result<ExitCode> {
-    let (verdict, text) = store::judge(folder)?;
+    let (verdict, text) = store::recheck(folder)?;
     print!("{text}");
     Ok(exit_code(verdict.word()))
 }

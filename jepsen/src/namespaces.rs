@@ -37,7 +37,7 @@ struct State {
 }
 
 /// Why namespaces are not available here; `None` when they are.
-pub fn unavailable() -> Option<String> {
+pub fn why_unavailable() -> Option<String> {
     let is_root = std::fs::metadata("/proc/self").is_ok_and(|of| std::os::unix::fs::MetadataExt::uid(&of) == 0);
     let folders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin"].map(Path::new);
     let missing = ["ip", "nft", "nsenter"].into_iter().find(|tool| !folders.iter().any(|folder| folder.join(tool).exists()));
@@ -123,7 +123,7 @@ impl Namespaces {
     }
 
     /// The number of packets that faults have dropped so far.
-    pub fn touched(&self) -> u64 {
+    pub fn affected_count(&self) -> u64 {
         self.state().dropped + (1..=self.nodes).map(|node| self.dropped_at(node)).sum::<u64>()
     }
 

@@ -41,10 +41,10 @@ impl Network {
     }
 
     /// The number of chunks or packets that faults have affected. It proves that faults took effect.
-    pub fn touched(&self) -> u64 {
+    pub fn affected_count(&self) -> u64 {
         match self {
-            Self::Links(links) => links.touched(),
-            Self::Namespaces(namespaces) => namespaces.touched(),
+            Self::Links(links) => links.affected_count(),
+            Self::Namespaces(namespaces) => namespaces.affected_count(),
         }
     }
 

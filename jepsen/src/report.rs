@@ -130,7 +130,7 @@ pub fn page(plan: &Plan, records: &[Record], outcome: &Outcome) -> String {
          <h1>{name}: {valid}</h1><p>{} operations, {} successful. Repeat with: <code>{}</code></p>\n",
         outcome.operations,
         outcome.ok,
-        crate::store::again(plan),
+        crate::store::repeat_command(plan),
         name = plan.workload.name(),
         valid = outcome.valid,
     );

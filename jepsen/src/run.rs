@@ -16,11 +16,11 @@ use crate::cluster::{Cluster, Options, is_test_build};
 use crate::disk::Disk;
 use crate::draw::Draw;
 use crate::history::{Kind, NEMESIS, Record};
-use crate::nemesis::{Fault, Nemesis, Struck};
+use crate::nemesis::{Fault, InjectedFault, Nemesis};
 use crate::net::Net;
 use crate::recorder::Recorder;
 use crate::workload::buyer::Shared;
-use crate::workload::seat::Habits;
+use crate::workload::seat::Behaviour;
 use crate::workload::setup::position_of;
 use crate::workload::{Work, Workload};
 
@@ -98,7 +98,7 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
         processes: AtomicU64::new(0),
     });
     let work = plan.workload.open(plan, &shared).await.context("cannot prepare the workload")?;
-    let missing = |fault: &Fault| fault.unavailable(&cluster, disks.len());
+    let missing = |fault: &Fault| fault.why_unavailable(&cluster, disks.len());
     let skipped = plan.faults.iter().filter_map(|fault| Some(format!("{}: {}", fault.name(), missing(fault)?))).collect();
     let faults: Vec<Fault> = plan.faults.iter().copied().filter(|fault| missing(fault).is_none()).collect();
     let nemesis = Nemesis {
@@ -113,14 +113,14 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     let stop = Arc::new(AtomicBool::new(false));
     let begun = recorder.now();
     let clients = clients(plan, &work, &shared, &stop);
-    let (struck, lost, disks) = strike_on(plan, nemesis, &faults).await?;
+    let (struck, lost, disks) = inject_faults(plan, nemesis, &faults).await?;
     stop.store(true, Relaxed);
     for client in clients {
         client.await.context("a client panicked")?;
     }
-    let mut verdict = settle(&shared, work.as_ref(), &lost).await?;
+    let mut verdict = recover_and_read(&shared, work.as_ref(), &lost).await?;
     let records = recorder.records();
-    verdict.add(plan.workload.judge(&records));
+    verdict.add(plan.workload.check_history(&records));
     let members: Vec<u64> = cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
     verdict.add(check::replicas::check(&cluster, &members).await);
     verdict.add(check::ledger::check(&cluster, &members).await);
@@ -134,7 +134,7 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
 /// Creates a disk for each node, if a fault needs them and they are available.
 fn disks(plan: &Plan) -> anyhow::Result<Vec<Disk>> {
     let needs = |fault: &Fault| matches!(fault, Fault::DiskFull | Fault::DiskHang | Fault::PowerCut | Fault::PowerCutAll);
-    if !plan.faults.iter().any(needs) || Disk::unavailable().is_some() {
+    if !plan.faults.iter().any(needs) || Disk::why_unavailable().is_some() {
         return Ok(Vec::new());
     }
     (1..=plan.nodes).map(|node| Disk::create(&plan.store, &format!("d{node}"), DISK_MIB)).collect()
@@ -171,14 +171,14 @@ fn options(plan: &Plan, disks: &[Disk]) -> Options {
 fn clients(plan: &Plan, work: &Arc<dyn Work>, shared: &Arc<Shared>, stop: &Arc<AtomicBool>) -> Vec<JoinHandle<()>> {
     let pause = Duration::from_secs_f64(plan.clients as f64 / plan.rate.max(0.1) * 1.5);
     let client = |number| {
-        let habits = Habits { seed: plan.seed, copies: plan.workload.copies(), pause, stop: stop.clone() };
+        let habits = Behaviour { seed: plan.seed, copies: plan.workload.copies(), pause, stop: stop.clone() };
         tokio::spawn(work.clone().client(shared.clone(), number, habits))
     };
     (0..plan.clients).map(client).collect()
 }
 
 /// Removes all faults, resolves unknown outcomes, and reads the final state.
-async fn settle(shared: &Arc<Shared>, work: &dyn Work, lost: &[u64]) -> anyhow::Result<Verdict> {
+async fn recover_and_read(shared: &Arc<Shared>, work: &dyn Work, lost: &[u64]) -> anyhow::Result<Verdict> {
     let cluster = &shared.cluster;
     cluster.network.heal();
     let members: Vec<u64> = cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
@@ -195,25 +195,29 @@ async fn settle(shared: &Arc<Shared>, work: &dyn Work, lost: &[u64]) -> anyhow::
 }
 
 /// Injects faults until the time is over. Returns them with the lost nodes and the disks.
-async fn strike_on(plan: &Plan, mut nemesis: Nemesis<'_>, faults: &[Fault]) -> anyhow::Result<(Vec<Struck>, Vec<u64>, Vec<Disk>)> {
+async fn inject_faults(
+    plan: &Plan,
+    mut nemesis: Nemesis<'_>,
+    faults: &[Fault],
+) -> anyhow::Result<(Vec<InjectedFault>, Vec<u64>, Vec<Disk>)> {
     let end = tokio::time::Instant::now() + plan.time;
     let mut struck = Vec::new();
     tokio::time::sleep(CALM.min(plan.time)).await;
     let mut turn: Vec<Fault> = Vec::new();
-    while faults.iter().any(|fault| nemesis.can(*fault)) && tokio::time::Instant::now() + plan.fault_lasts < end {
+    while faults.iter().any(|fault| nemesis.can_inject(*fault)) && tokio::time::Instant::now() + plan.fault_lasts < end {
         if turn.is_empty() {
             turn = faults.to_vec();
             nemesis.draw.shuffle(&mut turn);
         }
-        let Some(fault) = turn.pop().filter(|fault| nemesis.can(*fault)) else { continue };
-        struck.push(nemesis.strike(fault).await.with_context(|| format!("cannot inject the fault {}", fault.name()))?);
+        let Some(fault) = turn.pop().filter(|fault| nemesis.can_inject(*fault)) else { continue };
+        struck.push(nemesis.inject(fault).await.with_context(|| format!("cannot inject the fault {}", fault.name()))?);
         tokio::time::sleep(plan.fault_pause).await;
     }
     tokio::time::sleep_until(end).await;
     Ok((struck, nemesis.lost, nemesis.disks))
 }
 
-fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, struck: &[Struck], skipped: Vec<String>) -> Outcome {
+fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, struck: &[InjectedFault], skipped: Vec<String>) -> Outcome {
     let ended = || records.iter().filter(|record| record.process != NEMESIS && record.kind != Kind::Invoke);
     let (operations, ok) = (ended().count() as u64, ended().filter(|record| record.kind == Kind::Ok).count() as u64);
     // Operations of the setup do not count.
@@ -235,7 +239,7 @@ fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, st
     }
     let valid = if verdict.anomalies.is_empty() && !void.is_empty() { "void" } else { verdict.word() };
     let faults = struck.iter().map(|struck| {
-        let back = crate::store::back_after(records, struck);
+        let back = crate::store::recovery_seconds(records, struck);
         json!({"fault": struck.fault.name(), "from_s": struck.from as f64 / 1e9, "to_s": struck.to as f64 / 1e9, "note": struck.note,
                "without_service_s": back, "looks": check::read_availability::within(records, struck.from, struck.to).json()})
     });

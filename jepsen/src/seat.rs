@@ -17,7 +17,7 @@ pub enum Seat {
 /// The state of a seat on a seat map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Shown {
+pub enum MapState {
     /// 0 on the map.
     Free,
     /// 1 on the map.
@@ -46,7 +46,7 @@ pub enum Act {
     /// The order of the hold was cancelled.
     Void(u32),
     /// The seat map showed this state.
-    Read(Shown),
+    Read(MapState),
 }
 
 /// The rules of a seat.
@@ -70,18 +70,18 @@ impl Model for SeatModel {
             Act::ConfirmRefused(hold) | Act::ReleaseRefused(hold) => (seat != Seat::Held(hold)).then_some(seat),
             Act::Release(hold) | Act::Expire(hold) => (seat == Seat::Held(hold)).then_some(Seat::Free),
             Act::Void(hold) => (seat == Seat::Sold(hold)).then_some(Seat::Free),
-            Act::Read(shown) => (seat.shown() == shown).then_some(seat),
+            Act::Read(shown) => (seat.map_state() == shown).then_some(seat),
         }
     }
 }
 
 impl Seat {
     /// The state on a seat map.
-    pub fn shown(self) -> Shown {
+    pub fn map_state(self) -> MapState {
         match self {
-            Self::Free => Shown::Free,
-            Self::Held(_) => Shown::Held,
-            Self::Sold(_) => Shown::Sold,
+            Self::Free => MapState::Free,
+            Self::Held(_) => MapState::Held,
+            Self::Sold(_) => MapState::Sold,
         }
     }
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::check::{self, Verdict};
 use crate::history::{self, Kind, Record};
-use crate::nemesis::Struck;
+use crate::nemesis::InjectedFault;
 use crate::net::Net;
 use crate::run::{Outcome, Plan};
 use crate::workload::Workload;
@@ -21,7 +21,7 @@ pub fn write(plan: &Plan, records: &[Record], outcome: &Outcome) -> anyhow::Resu
     std::fs::write(file("history.edn"), lines)?;
     std::fs::write(file("test.json"), serde_json::to_string_pretty(&test(plan))?)?;
     std::fs::write(file("results.json"), serde_json::to_string_pretty(outcome)?)?;
-    std::fs::write(file("results.txt"), explained(records, &outcome.verdict))?;
+    std::fs::write(file("results.txt"), explanations(records, &outcome.verdict))?;
     std::fs::write(file("latency.svg"), crate::report::latency(records))?;
     std::fs::write(file("rate.svg"), crate::report::rate(records))?;
     std::fs::write(file("index.html"), crate::report::page(plan, records, outcome))?;
@@ -33,12 +33,12 @@ fn test(plan: &Plan) -> Value {
     let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
     json!({
         "workload": plan.workload.name(), "faults": faults, "time_s": plan.time.as_secs(), "seed": plan.seed, "nodes": plan.nodes,
-        "clients": plan.clients, "rate": plan.rate, "environment": plan.environment, "again": again(plan),
+        "clients": plan.clients, "rate": plan.rate, "environment": plan.environment, "again": repeat_command(plan),
     })
 }
 
 /// The command that repeats the run.
-pub fn again(plan: &Plan) -> String {
+pub fn repeat_command(plan: &Plan) -> String {
     let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
     let net = if plan.net == Net::Namespaces { " --net namespaces" } else { "" };
     let faults = if faults.is_empty() { String::new() } else { format!(" --faults {}", faults.join(",")) };
@@ -51,7 +51,7 @@ pub fn again(plan: &Plan) -> String {
     )
 }
 
-fn explained(records: &[Record], verdict: &Verdict) -> String {
+fn explanations(records: &[Record], verdict: &Verdict) -> String {
     let ops = history::operations(records);
     let mut text = format!("valid: {}\n", verdict.word());
     verdict.counts.iter().for_each(|(name, count)| text.push_str(&format!("{count} {name}\n")));
@@ -61,13 +61,13 @@ fn explained(records: &[Record], verdict: &Verdict) -> String {
 }
 
 /// Checks the history of a stored run again.
-pub fn judge(store: &Path) -> anyhow::Result<(Verdict, String)> {
+pub fn recheck(store: &Path) -> anyhow::Result<(Verdict, String)> {
     let records = history::read(&store.join("history.jsonl"))?;
     let text = std::fs::read_to_string(store.join("test.json")).context("cannot read test.json")?;
     let test: Value = serde_json::from_str(&text).context("cannot read test.json")?;
     let named = Workload::value_variants().iter().find(|workload| test["workload"] == workload.name());
-    let verdict = named.context("test.json has an unknown workload")?.judge(&records);
-    let text = explained(&records, &verdict);
+    let verdict = named.context("test.json has an unknown workload")?.check_history(&records);
+    let text = explanations(&records, &verdict);
     Ok((verdict, text))
 }
 
@@ -90,7 +90,7 @@ pub fn folder(root: &Path, name: &str) -> anyhow::Result<PathBuf> {
 }
 
 /// The longest time without a successful write, in seconds, from the start of a fault to the first success after its end.
-pub fn back_after(records: &[Record], struck: &Struck) -> Option<f64> {
+pub fn recovery_seconds(records: &[Record], struck: &InjectedFault) -> Option<f64> {
     let is_write = |record: &&Record| record.kind == Kind::Ok && record.is_of_a_write();
     let end = records.iter().filter(is_write).map(|record| record.time).find(|time| *time > struck.to)?;
     let mut last = struck.from;

@@ -70,7 +70,7 @@ impl Suite {
         let faults = all().filter(|fault| fault.changes_members() || moving.contains(fault)).collect();
         let (workload, time) = (Workload::Membership, self.cell * 3);
         cells.push(Cell { name: "membership-mixed".into(), workload, faults, time, net });
-        if namespaces::unavailable().is_none() {
+        if namespaces::why_unavailable().is_none() {
             cells.push(Cell { net: Net::Namespaces, ..mixed("seat-namespaces", Workload::Seat, self.cell * 2) });
         }
         cells.push(mixed("seat-everything", Workload::Seat, self.long));
@@ -150,7 +150,7 @@ impl Suite {
             environment: Vec::new(),
             net: cell.net,
         };
-        run(&plan).await.with_context(|| format!("repeat with: {}", crate::store::again(&plan)))
+        run(&plan).await.with_context(|| format!("repeat with: {}", crate::store::repeat_command(&plan)))
     }
 }
 

@@ -16,7 +16,7 @@ pub struct Ticket {
 
 /// Why an operation is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Why {
+pub enum Refusal {
     /// The ticket does not belong to the person, or is not offered to them.
     NotTheirs,
     /// The state of the ticket does not allow it.
@@ -25,7 +25,7 @@ pub enum Why {
 
 /// Why a gate refuses a code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum No {
+pub enum GateRefusal {
     /// The ticket was transferred after the code was issued.
     Transferred,
     /// The ticket was used before.
@@ -38,11 +38,11 @@ pub enum Act {
     /// `.0` offered it to `.1`.
     Offer(u64, u64),
     /// The offer of `.0` was refused.
-    OfferRefused(u64, Why),
+    OfferRefused(u64, Refusal),
     /// The owner withdrew the offer.
     Withdraw(u64),
     /// The withdrawal was refused.
-    WithdrawRefused(u64, Why),
+    WithdrawRefused(u64, Refusal),
     /// The person accepted the offer.
     Accept(u64),
     /// The acceptance was refused: the ticket is not offered to the person.
@@ -50,7 +50,7 @@ pub enum Act {
     /// A gate admitted the code of this epoch.
     Admitted(u64),
     /// A gate refused the code of this epoch.
-    NotAdmitted(u64, No),
+    NotAdmitted(u64, GateRefusal),
     /// The owner saw this epoch, whether the ticket is offered, and whether it was used.
     Seen(u64, u64, bool, bool),
     /// The person saw that the ticket is not theirs.
@@ -79,15 +79,15 @@ impl Model for TicketModel {
         let same = || ticket.clone();
         match *act {
             Act::Offer(by, to) => (ticket.owner == by && ticket.offered.is_none() && !ticket.used).then(|| moved(by, Some(to))),
-            Act::OfferRefused(by, Why::NotTheirs) | Act::WithdrawRefused(by, Why::NotTheirs) => (ticket.owner != by).then(same),
-            Act::OfferRefused(by, Why::State) => (ticket.owner == by && (ticket.used || ticket.offered.is_some())).then(same),
+            Act::OfferRefused(by, Refusal::NotTheirs) | Act::WithdrawRefused(by, Refusal::NotTheirs) => (ticket.owner != by).then(same),
+            Act::OfferRefused(by, Refusal::State) => (ticket.owner == by && (ticket.used || ticket.offered.is_some())).then(same),
             Act::Withdraw(by) => (ticket.owner == by && ticket.offered.is_some()).then(|| moved(by, None)),
-            Act::WithdrawRefused(by, Why::State) => (ticket.owner == by && ticket.offered.is_none()).then(same),
+            Act::WithdrawRefused(by, Refusal::State) => (ticket.owner == by && ticket.offered.is_none()).then(same),
             Act::Accept(by) => (ticket.offered == Some(by)).then(|| moved(by, None)),
             Act::AcceptRefused(by) => (ticket.offered != Some(by)).then(same),
             Act::Admitted(epoch) => (is_good(epoch) && !ticket.used).then(|| Ticket { used: true, ..same() }),
-            Act::NotAdmitted(epoch, No::Transferred) => (!is_good(epoch) && epoch <= ticket.epoch).then(same),
-            Act::NotAdmitted(epoch, No::Used) => (is_good(epoch) && ticket.used).then(same),
+            Act::NotAdmitted(epoch, GateRefusal::Transferred) => (!is_good(epoch) && epoch <= ticket.epoch).then(same),
+            Act::NotAdmitted(epoch, GateRefusal::Used) => (is_good(epoch) && ticket.used).then(same),
             Act::Seen(by, epoch, offered, used) => {
                 let is_so = (ticket.owner, ticket.epoch, ticket.offered.is_some(), ticket.used) == (by, epoch, offered, used);
                 is_so.then(same)

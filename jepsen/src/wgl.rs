@@ -180,7 +180,7 @@ impl Bits {
 mod tests {
     use super::*;
     use crate::draw::Draw;
-    use crate::seat::{Act, SeatModel, Shown};
+    use crate::seat::{Act, MapState, SeatModel};
 
     /// Tries all orders, with and without the calls that may not have happened.
     fn brute_force(calls: &[Call<Act>]) -> bool {
@@ -219,10 +219,10 @@ mod tests {
                     5 => Act::Release(hold),
                     6 => Act::Void(hold),
                     7 => Act::ConfirmRefused(hold),
-                    _ => Act::Read([Shown::Free, Shown::Held, Shown::Sold][draw.below(3) as usize]),
+                    _ => Act::Read([MapState::Free, MapState::Held, MapState::Sold][draw.below(3) as usize]),
                 };
                 let from = number * 3 + draw.below(8);
-                Call { act, from, to: (!draw.percent(20)).then(|| from + 1 + draw.below(12)) }
+                Call { act, from, to: (!draw.chance(20)).then(|| from + 1 + draw.below(12)) }
             })
             .collect()
     }

@@ -26,7 +26,7 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> a
     api.allowed_origins.clone_from(&config.allowed_origins);
     api.provider = config.payment.provider;
     api.media_base = config.media.base().into();
-    api.secure_cookies = config.links().starts_with("https://");
+    api.secure_cookies = config.public_url_base().starts_with("https://");
     // The burst is a fifteenth of the requests per minute, but never less than a page load needs.
     let rate = |per_minute: u32| Rate { per_minute: per_minute.max(1), burst: (per_minute / 15).max(20) };
     api.limits.address = rate(config.limits.address_per_minute);

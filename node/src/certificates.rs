@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::tls::peer_name;
-use boxoffice_tls::certificate::{Certificate, span};
+use boxoffice_tls::certificate::{Certificate, format_duration};
 use boxoffice_tls::clients::Clients;
 use boxoffice_tls::files::{KeyFiles, PeerFiles};
 use boxoffice_tls::now_s;
@@ -70,7 +70,7 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
     let lapsed: Vec<String> = certificates
         .shown()
         .iter()
-        .filter_map(|(of, one)| one.lapse(now).map(|lapse| format!("the certificate of tls ({of}): {lapse}")))
+        .filter_map(|(of, one)| one.why_invalid(now).map(|lapse| format!("the certificate of tls ({of}): {lapse}")))
         .collect();
     if !lapsed.is_empty() {
         bail!("{}", lapsed.join("; "));
@@ -104,11 +104,14 @@ pub async fn watch(certificates: Arc<Certificates>) {
 /// The warning for a certificate that has expired or is about to.
 fn ending(of: &str, certificate: &Certificate, now_s: u64) -> Option<String> {
     let left = certificate.seconds_left(now_s);
-    if let Some(lapse) = certificate.lapse(now_s) {
+    if let Some(lapse) = certificate.why_invalid(now_s) {
         return Some(format!("the certificate of tls ({of}) is not valid: {lapse}"));
     }
     let left = u64::try_from(left).ok().filter(|_| left < TELL_BEFORE_S)?;
-    Some(format!("the certificate of tls ({of}) expires in {}: renew it, for example with `boxoffice cluster cert renew`", span(left)))
+    Some(format!(
+        "the certificate of tls ({of}) expires in {}: renew it, for example with `boxoffice cluster cert renew`",
+        format_duration(left)
+    ))
 }
 
 /// The host of an `http(s)://host:port` address.

@@ -21,7 +21,7 @@ use boxoffice_api::backend::{Answer, Failure, MediaFile, Problem, StoredMedia};
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_ledger::ids::MediaHash;
-use boxoffice_raft::blobs::{BlobHash, BlobPeers, Blobs, Piece, Unanswered};
+use boxoffice_raft::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, Piece};
 use bytes::Bytes;
 use futures::future::join_all;
 use tokio::sync::{Mutex, Semaphore};
@@ -209,7 +209,7 @@ impl Library {
             match self.fetch(peers, *peer, hash).await {
                 Ok(Some(bytes)) => return Ok(Some(bytes)),
                 Ok(None) => lacking += 1,
-                Err(Unanswered) => {}
+                Err(NoResponse) => {}
             }
         }
         let too_many = others.len() + 1 - peers.quorum();
@@ -217,7 +217,7 @@ impl Library {
     }
 
     /// Fetches a file from a node in parts, checks it and stores it.
-    async fn fetch(&self, peers: &BlobPeers, peer: NodeId, hash: MediaHash) -> Result<Option<Bytes>, Unanswered> {
+    async fn fetch(&self, peers: &BlobPeers, peer: NodeId, hash: MediaHash) -> Result<Option<Bytes>, NoResponse> {
         let mut whole = Vec::new();
         loop {
             let Some(piece) = peers.read(peer, hash.0, whole.len() as u64, PIECE_TIMEOUT).await? else { return Ok(None) };
@@ -226,12 +226,12 @@ impl Library {
                 break;
             }
             if piece.data.is_empty() || whole.len() > KEPT_BYTES_MAX {
-                return Err(Unanswered);
+                return Err(NoResponse);
             }
         }
         if hash_of(&whole) != hash {
             tracing::error!(%peer, %hash, "a node returned the wrong image");
-            return Err(Unanswered);
+            return Err(NoResponse);
         }
         let bytes = Bytes::from(whole);
         // A failed write does not matter for reading. Callers that need the file on disk check for it.

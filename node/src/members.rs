@@ -9,7 +9,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::members::{Member, MemberState, Members};
 use boxoffice_raft::address_book::AddressBook;
-use boxoffice_raft::membership::Shape;
+use boxoffice_raft::membership::TargetMembers;
 
 use crate::service::Service;
 
@@ -20,10 +20,10 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// The members and voters that a group should have. Every present member has a replica. Of the active ones, as many vote as improve fault
 /// tolerance; each group has a different set, so that votes and leaders spread. `None` while no member is active.
-pub fn wanted(members: &Members, group: GroupId) -> Option<Shape> {
+pub fn wanted(members: &Members, group: GroupId) -> Option<TargetMembers> {
     let active: Vec<NodeId> = members.active().map(|member| NodeId(member.node)).collect();
     let members = members.present().map(|member| NodeId(member.node)).collect();
-    (!active.is_empty()).then(|| Shape { voters: voters(&active, group), members })
+    (!active.is_empty()).then(|| TargetMembers { voters: voters(&active, group), members })
 }
 
 /// The voters that a group should have when a node is gone.

@@ -207,7 +207,7 @@ pub(crate) fn assemble(
         emails_per_minute: config.mail.emails_per_minute,
         turns: Turns::default(),
         cards: Cache::new(CARDS_MAX),
-        links: config.links(),
+        links: config.public_url_base(),
         links_asked,
         secrets: Secrets::new(secret),
         webhook_sender: outside.webhook_sender,
@@ -290,7 +290,7 @@ fn raft_options(config: &Config, certificates: &Certificates) -> anyhow::Result<
         snapshot_every_entries: config.raft.snapshot_entries,
         keep_entries: config.raft.keep_entries,
         in_flight_batches: config.raft.batches_in_flight,
-        worker_threads: config.threads.on(crate::scheduling::cores()).consensus,
+        worker_threads: config.threads.for_cores(crate::scheduling::cores()).consensus,
         log_segment_bytes: config.raft.segment_mib * 1024 * 1024,
         is_backed_up: config.backup.enabled,
         ..Tuning::default()

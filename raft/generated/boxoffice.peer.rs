@@ -24,9 +24,9 @@ pub struct Request {
     pub to_start: u64,
     #[prost(uint32, tag = "6")]
     pub group: u32,
-    /// Which life of the cluster the sender's data belongs to, plus one; 0 = it has none.
+    /// Which incarnation of the cluster the sender's data belongs to, plus one; 0 = it has none.
     #[prost(uint64, tag = "7")]
-    pub life: u64,
+    pub incarnation: u64,
     /// What the sender has synced of the group.
     #[prost(message, optional, tag = "8")]
     pub synced: ::core::option::Option<Synced>,
@@ -81,7 +81,7 @@ pub struct Reply {
     #[prost(message, optional, tag = "2")]
     pub synced: ::core::option::Option<Synced>,
     #[prost(uint64, tag = "4")]
-    pub life: u64,
+    pub incarnation: u64,
     /// As of a request.
     #[prost(uint32, tag = "5")]
     pub level: u32,
@@ -108,7 +108,7 @@ pub mod reply {
         #[prost(message, tag = "14")]
         Offer(super::SnapshotOffer),
         #[prost(message, tag = "15")]
-        Transferred(super::TransferAnswer),
+        Transferred(super::TransferResponse),
         #[prost(message, tag = "16")]
         Forwarded(super::Forwarded),
         #[prost(message, tag = "17")]
@@ -255,7 +255,7 @@ pub struct Voted {
     #[prost(message, optional, tag = "3")]
     pub last: ::core::option::Option<LogId>,
 }
-/// The leader offers a snapshot; the follower reads it piece by piece and answers once it is installed.
+/// The leader offers a snapshot; the follower reads it piece by piece and responds once it is installed.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct InstallSnapshot {
     #[prost(message, optional, tag = "1")]
@@ -313,7 +313,7 @@ pub struct TransferLeader {
     pub by_hand: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TransferAnswer {
+pub struct TransferResponse {
     #[prost(bool, tag = "1")]
     pub accepted: bool,
     /// Set when refused because the vote changed.

@@ -1,4 +1,5 @@
-//! openraft's state machine on top of a [`StateMachine`]: applies batches in order, answers their proposers, builds and installs snapshots.
+//! openraft's state machine on top of a [`StateMachine`]: applies batches in order, responds to their proposers, builds and installs
+//! snapshots.
 
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -16,7 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use crate::blocking::blocking;
 use crate::codec::decode_batch;
 use crate::disk::is_full;
-use crate::life::Life;
+use crate::incarnation::Incarnation;
 use crate::log::Log;
 use crate::progress::Progress;
 use crate::proto;
@@ -38,8 +39,8 @@ pub type Raft = openraft::Raft<Config, Adapter>;
 pub struct GroupContext {
     pub cluster: ClusterId,
     pub group: GroupId,
-    /// The life of the cluster that the data belongs to.
-    pub life: Arc<Life>,
+    /// The incarnation of the cluster that the data belongs to.
+    pub incarnation: Arc<Incarnation>,
     pub progress: Arc<Progress>,
     pub time: Arc<ClusterTime>,
     pub snapshots: Arc<Store>,
@@ -53,7 +54,7 @@ pub struct GroupContext {
 
 /// The state machine of one group, as openraft uses it.
 pub struct Adapter {
-    around: GroupContext,
+    context: GroupContext,
     /// `None` only while the machine is being restored on another thread, or after that failed. Never locked: the mutex only makes the type
     /// shareable.
     machine: Mutex<Option<Box<dyn StateMachine>>>,
@@ -65,23 +66,23 @@ pub struct Adapter {
 
 impl Adapter {
     /// Wraps a new machine. openraft restores the newest snapshot into it.
-    pub fn new(machine: Box<dyn StateMachine>, around: GroupContext) -> Self {
-        around.progress.machine_replaced(0, None, None);
-        around.progress.set_pulse(machine.pulse());
-        Self { around, machine: Mutex::new(Some(machine)), last: None, membership: StoredMembership::default(), stamp: Stamp::default() }
+    pub fn new(machine: Box<dyn StateMachine>, context: GroupContext) -> Self {
+        context.progress.machine_replaced(0, None, None);
+        context.progress.set_pulse(machine.pulse());
+        Self { context, machine: Mutex::new(Some(machine)), last: None, membership: StoredMembership::default(), stamp: Stamp::default() }
     }
 
     fn halt(&self, index: u64, reason: &str) -> io::Error {
-        let group = self.around.group;
+        let group = self.context.group;
         tracing::error!(%group, index, reason, "the group has halted on this node");
-        self.around.progress.halt(format!("at index {index}: {reason}"));
+        self.context.progress.halt(format!("at index {index}: {reason}"));
         io::Error::other(format!("group {group} halted at index {index}: {reason}"))
     }
 
     fn apply_batch(&mut self, index: u64, batch: &Batch, awaited: bool) -> io::Result<(Replies, u64)> {
         let (stamp, commands) = decode_batch(batch).map_err(|error| self.halt(index, &error.to_string()))?;
         let stamp = stamp.after(self.stamp);
-        let position = Position { incarnation: self.around.life.incarnation(), group: self.around.group, index };
+        let position = Position { incarnation: self.context.incarnation.number(), group: self.context.group, index };
         let machine = self.machine.get_mut().as_mut().ok_or_else(lost)?;
         // A panic halts the group. Otherwise it would repeat after every reopening.
         let mut replies = Vec::with_capacity(if awaited { commands.len() } else { 0 });
@@ -97,16 +98,16 @@ impl Adapter {
             Err(panic) => return Err(self.halt(index, &format!("the state machine panicked: {}", panic_text(panic.as_ref())))),
         }
         self.stamp = stamp;
-        self.around.progress.applies.count(begun.elapsed());
-        self.around.progress.clock.note(stamp);
-        self.around.time.observe(stamp.at_us);
+        self.context.progress.applies.count(begun.elapsed());
+        self.context.progress.clock.note(stamp);
+        self.context.time.observe(stamp.at_us);
         Ok((Replies { at_us: stamp.at_us, replies }, commands.iter().map(|command| command.len() as u64).sum()))
     }
 
     /// Applies one entry. `awaited`: a caller on this node waits for the replies.
     fn apply_entry(&mut self, entry: RaftEntry, awaited: bool) -> io::Result<Replies> {
-        // The groups of every later life start with a snapshot, which has its number.
-        self.around.life.begin(0);
+        // The groups of every later incarnation start with a snapshot, which has its number.
+        self.context.incarnation.set_once(0);
         let (id, payload) = (entry.log_id, entry.payload);
         let (replies, bytes) = match payload {
             EntryPayload::Blank => (Replies::default(), 0),
@@ -118,42 +119,42 @@ impl Adapter {
         };
         self.last = Some(id);
         let machine = self.machine.get_mut().as_ref().ok_or_else(lost)?;
-        self.around.progress.entry_applied(id.index, bytes, machine.digest(), machine.deadline_us());
+        self.context.progress.entry_applied(id.index, bytes, machine.digest(), machine.deadline_us());
         Ok(replies)
     }
 
     fn head(&mut self) -> Option<proto::SnapshotHead> {
         let digest = self.machine.get_mut().as_ref()?.digest();
         Some(proto::SnapshotHead {
-            cluster: self.around.cluster.0.clone(),
-            group: self.around.group.0,
+            cluster: self.context.cluster.0.clone(),
+            group: self.context.group.0,
             last: self.last.as_ref().map(Into::into),
             membership: Some(self.membership.membership().into()),
             membership_at: self.membership.log_id().as_ref().map(Into::into),
             stamp: Some(self.stamp),
-            incarnation: self.around.life.incarnation(),
+            incarnation: self.context.incarnation.number(),
             digest: Bytes::copy_from_slice(&digest.to_le_bytes()),
         })
     }
 
     fn builder(&mut self, permit: Option<OwnedSemaphorePermit>) -> Option<Builder> {
         let frozen = self.machine.get_mut().as_ref()?.freeze();
-        Some(Builder { around: self.around.clone(), head: self.head()?, frozen: Mutex::new(Some(frozen)), _permit: permit })
+        Some(Builder { context: self.context.clone(), head: self.head()?, frozen: Mutex::new(Some(frozen)), _permit: permit })
     }
 
     /// Ensures that the snapshot is in this group's store, even if it comes from another one.
-    async fn keep(&self, snapshot: Snapshot) -> io::Result<Snapshot> {
-        let store = self.around.snapshots.clone();
-        blocking(self.around.inline, move || {
+    async fn ensure_stored(&self, snapshot: Snapshot) -> io::Result<Snapshot> {
+        let store = self.context.snapshots.clone();
+        blocking(self.context.inline, move || {
             if let Some(kept) = store.find(snapshot.last) {
                 return Ok(kept);
             }
-            let mut arriving = store.arrive(&snapshot.offer())?;
+            let mut arriving = store.begin_receive(&snapshot.offer())?;
             while !arriving.is_complete() {
                 let chunk = snapshot.chunk(arriving.received(), 1 << 20)?;
                 store.add(&mut arriving, &chunk)?;
             }
-            store.take_over(arriving)
+            store.finish_receive(arriving)
         })
         .await
     }
@@ -199,8 +200,8 @@ impl RaftStateMachine<Config> for Adapter {
         if self.last.is_none() && !force {
             return None;
         }
-        match self.around.building.clone().try_acquire_owned() {
-            Ok(permit) if force || (self.around.log.writable() && self.around.snapshots.has_room()) => self.builder(Some(permit)),
+        match self.context.building.clone().try_acquire_owned() {
+            Ok(permit) if force || (self.context.log.writable() && self.context.snapshots.has_room()) => self.builder(Some(permit)),
             _ if force => self.builder(None),
             _ => None,
         }
@@ -211,12 +212,12 @@ impl RaftStateMachine<Config> for Adapter {
     }
 
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: Snapshot) -> Result<(), io::Error> {
-        let snapshot = self.keep(snapshot).await?;
-        // Readers of the restored state need to know the life that it belongs to.
-        self.around.life.begin(snapshot.head.incarnation);
+        let snapshot = self.ensure_stored(snapshot).await?;
+        // Readers of the restored state need to know the incarnation that it belongs to.
+        self.context.incarnation.set_once(snapshot.head.incarnation);
         let mut machine = self.machine.get_mut().take().ok_or_else(lost)?;
         let source = snapshot.clone();
-        let machine = blocking(self.around.inline, move || {
+        let machine = blocking(self.context.inline, move || {
             let mut frames = source.read()?;
             machine.restore(source.last.index, &mut frames)?;
             if frames.next().is_some() {
@@ -235,24 +236,24 @@ impl RaftStateMachine<Config> for Adapter {
             return Err(self.halt(snapshot.last.index, "the digest of the restored state does not match that of the snapshot"));
         }
         self.stamp = snapshot.head.stamp.unwrap_or_default();
-        self.around.progress.clock.note(self.stamp);
-        self.around.time.observe(self.stamp.at_us);
+        self.context.progress.clock.note(self.stamp);
+        self.context.time.observe(self.stamp.at_us);
         self.last = meta.last_log_id;
         self.membership = meta.last_membership.clone();
-        self.around.progress.machine_replaced(snapshot.last.index, Some(digest), machine.deadline_us());
+        self.context.progress.machine_replaced(snapshot.last.index, Some(digest), machine.deadline_us());
         self.machine = Mutex::new(Some(machine));
         Ok(())
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<RaftSnapshot>, io::Error> {
-        let Some(snapshot) = self.around.snapshots.to_send() else { return Ok(None) };
+        let Some(snapshot) = self.context.snapshots.to_send() else { return Ok(None) };
         Ok(Some(RaftSnapshot { meta: snapshot.meta()?, snapshot }))
     }
 }
 
 /// Writes one frozen state as a snapshot file.
 pub struct Builder {
-    around: GroupContext,
+    context: GroupContext,
     head: proto::SnapshotHead,
     frozen: Mutex<Option<Box<dyn Frozen>>>,
     _permit: Option<OwnedSemaphorePermit>,
@@ -264,15 +265,15 @@ impl RaftSnapshotBuilder<Config> for Builder {
     async fn build_snapshot(&mut self) -> Result<RaftSnapshot, io::Error> {
         let head = self.head.clone();
         let mut frozen = self.frozen.get_mut().take().ok_or_else(|| io::Error::other("the snapshot builder was already used"))?;
-        let store = self.around.snapshots.clone();
-        let created = blocking(self.around.inline, move || store.create(head, frozen.as_mut())).await;
-        let snapshot = match (created, self.around.snapshots.newest()) {
+        let store = self.context.snapshots.clone();
+        let created = blocking(self.context.inline, move || store.create(head, frozen.as_mut())).await;
+        let snapshot = match (created, self.context.snapshots.newest()) {
             // An error would stop the group. The log still has everything after the newest snapshot.
             (Err(error), Some(newest)) if is_full(&error) => return Ok(RaftSnapshot { meta: newest.meta()?, snapshot: newest }),
             (created, _) => created?,
         };
-        self.around.progress.snapshot_taken(snapshot.last.index);
-        tracing::info!(group = %self.around.group, index = snapshot.last.index, bytes = snapshot.bytes, "snapshot taken");
+        self.context.progress.snapshot_taken(snapshot.last.index);
+        tracing::info!(group = %self.context.group, index = snapshot.last.index, bytes = snapshot.bytes, "snapshot taken");
         Ok(RaftSnapshot { meta: snapshot.meta()?, snapshot })
     }
 }

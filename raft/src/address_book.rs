@@ -115,7 +115,7 @@ impl StoredAddressBook {
     }
 
     /// The current book.
-    pub fn now(&self) -> Arc<AddressBook> {
+    pub fn current(&self) -> Arc<AddressBook> {
         self.book.read().clone()
     }
 
@@ -160,11 +160,11 @@ mod tests {
         let given = book(0, &[(1, "one:1"), (2, "two:1")], &[]).members;
         let open = || StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &cluster, &given).unwrap();
         let first = open();
-        assert_eq!(*first.now(), book(0, &[(1, "one:1"), (2, "two:1")], &[]));
+        assert_eq!(*first.current(), book(0, &[(1, "one:1"), (2, "two:1")], &[]));
         assert!(first.replace(book(2, &[(1, "old:1"), (4, "four:1")], &[2])));
         assert!(!first.replace(book(2, &[(1, "older:1"), (4, "four:1")], &[2])));
         assert!(!first.replace(book(1, &[(1, "one:1")], &[])), "an old one");
-        assert_eq!(*open().now(), book(2, &[(1, "one:1"), (4, "four:1")], &[2]));
+        assert_eq!(*open().current(), book(2, &[(1, "one:1"), (4, "four:1")], &[2]));
         let foreign = StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &ClusterId("b".to_owned()), &given);
         assert!(foreign.is_err(), "the book of another cluster");
     }

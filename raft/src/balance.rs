@@ -21,7 +21,8 @@ pub async fn run(groups: Vec<Arc<GroupCore>>, peers: Arc<PeerClient>, log: Log, 
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         ticks.tick().await;
-        let hand_over = if log.writable() { misplaced(&groups, &peers, spread_after) } else { burdened(&groups, &peers) };
+        let hand_over =
+            if log.writable() { first_misplaced_group(&groups, &peers, spread_after) } else { group_to_hand_over(&groups, &peers) };
         let Some((core, to)) = hand_over else { continue };
         let group = Group { core: core.clone() };
         match group.transfer_leader(NodeId(to)).await {
@@ -33,21 +34,25 @@ pub async fn run(groups: Vec<Arc<GroupCore>>, peers: Arc<PeerClient>, log: Log, 
 
 /// The first group of the cluster that is not led by its preferred leader, and that leader. `None` if another node has to act: all nodes
 /// see the same first group, and only its current leader acts.
-fn misplaced<'a>(groups: &'a [Arc<GroupCore>], peers: &PeerClient, spread_after: Duration) -> Option<(&'a Arc<GroupCore>, u64)> {
+fn first_misplaced_group<'a>(
+    groups: &'a [Arc<GroupCore>],
+    peers: &PeerClient,
+    spread_after: Duration,
+) -> Option<(&'a Arc<GroupCore>, u64)> {
     if spread_after.is_zero() || peers.others().any(|peer| peers.health(peer, ALIVE).is_none_or(|health| !health.writable)) {
         return None;
     }
-    if groups.iter().any(|core| core.leadership().leader.is_none() || core.calm_for() < spread_after) {
+    if groups.iter().any(|core| core.leadership().leader.is_none() || core.leadership_age() < spread_after) {
         return None;
     }
     let misled = |core: &Arc<GroupCore>| core.preferred_leader().filter(|wanted| core.leadership().leader != Some(NodeId(*wanted)));
     let (first, wanted) = groups.iter().find_map(|core| Some((core, misled(core)?)))?;
-    (first.leadership().is_leader && !first.stays_put()).then_some((first, wanted))
+    (first.leadership().is_leader && !first.is_balancing_paused()).then_some((first, wanted))
 }
 
 /// A group that this node leads, and a voter with room on its disk that can take it over. For a node whose own disk is full. Nodes with a
 /// full disk do not vote. So if too many of them have one, the group stays here, or it would have no leader at all.
-pub fn burdened<'a>(groups: &'a [Arc<GroupCore>], peers: &PeerClient) -> Option<(&'a Arc<GroupCore>, u64)> {
+pub fn group_to_hand_over<'a>(groups: &'a [Arc<GroupCore>], peers: &PeerClient) -> Option<(&'a Arc<GroupCore>, u64)> {
     let takes = |peer: &u64| peers.health(*peer, ALIVE).is_some_and(|health| health.writable);
     let led = groups.iter().filter(|core| core.leadership().is_leader && core.has_room());
     led.filter_map(|core| Some((core, core.voters().into_iter().find(takes)?))).next()

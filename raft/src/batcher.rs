@@ -40,9 +40,9 @@ pub async fn run(core: Arc<GroupCore>) {
     let max = BatchMax { commands: core.tuning.batch_commands_max, bytes: core.tuning.batch_bytes_max };
     loop {
         match step(&core, max).await {
-            Step::Again => {}
-            Step::Wait => core.queue.wake.notified().await,
-            Step::WaitUntil(until) => {
+            Action::Again => {}
+            Action::Wait => core.queue.wake.notified().await,
+            Action::WaitUntil(until) => {
                 tokio::select! {
                     biased;
                     () = core.queue.wake.notified() => {}
@@ -53,31 +53,31 @@ pub async fn run(core: Arc<GroupCore>) {
     }
 }
 
-enum Step {
+enum Action {
     Again,
     Wait,
     WaitUntil(Instant),
 }
 
-async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Step {
+async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Action {
     let route = route(core);
     if !matches!(route, Route::Here(_)) {
         core.queue.refuse_forwarded(ProposeError::NoLeader);
     }
     if matches!(route, Route::Nowhere) || !core.queue.has_free_slot() {
-        return Step::Wait;
+        return Action::Wait;
     }
     if matches!(route, Route::Here(_)) && !core.time.is_agreed() {
         // A node that has just started knows only its own clock. If that is wrong, its stamps would let holds expire too early.
-        return Step::WaitUntil(Instant::now() + RETRY);
+        return Action::WaitUntil(Instant::now() + RETRY);
     }
     if matches!(route, Route::Here(_)) && !(core.log.writable() && core.has_room()) {
         core.queue.refuse_all(ProposeError::DiskFull, false);
-        return Step::Wait;
+        return Action::Wait;
     }
     let commands = match core.queue.drain(max, Instant::now()) {
-        Drained::Nothing => return Step::Wait,
-        Drained::Held(until) => return Step::WaitUntil(until),
+        Drained::Nothing => return Action::Wait,
+        Drained::Held(until) => return Action::WaitUntil(until),
         Drained::Commands(commands) => commands,
     };
     let slot = core.queue.take_slot();
@@ -86,7 +86,7 @@ async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Step {
         Route::To(leader) => forward(core, leader, commands, slot),
         Route::Nowhere => core.queue.put_back(commands, Instant::now() + RETRY),
     }
-    Step::Again
+    Action::Again
 }
 
 fn route(core: &GroupCore) -> Route {
@@ -98,7 +98,7 @@ fn route(core: &GroupCore) -> Route {
     }
 }
 
-/// A batch in flight. If it is dropped without an answer, the outcome of its commands is `Unknown`.
+/// A batch in flight. If it is dropped without a response, the outcome of its commands is `Unknown`.
 struct InFlight {
     core: Arc<GroupCore>,
     begun: Instant,
@@ -109,7 +109,7 @@ struct InFlight {
 impl Drop for InFlight {
     fn drop(&mut self) {
         for pending in self.commands.drain(..) {
-            pending.answer(Err(ProposeError::Unknown));
+            pending.complete(Err(ProposeError::Unknown));
         }
     }
 }
@@ -126,14 +126,14 @@ impl InFlight {
                 for (ordinal, (pending, reply)) in (0u32..).zip(self.commands.drain(..).zip(replies)) {
                     let (group, index, request_id) = (self.core.id, position.index, pending.request);
                     tracing::debug!(target: LOG_TARGET, %group, index, ordinal, %request_id, "committed");
-                    pending.answer(Ok(Committed { position, ordinal, at_us, reply }));
+                    pending.complete(Ok(Committed { position, ordinal, at_us, reply }));
                 }
             }
             Err(ClientWriteError::ForwardToLeader(_)) => {
                 let commands = std::mem::take(&mut self.commands);
                 put_back(&self.core, commands);
             }
-            // A new leader has removed the entry from this log, but other nodes may have it: `drop` answers `Unknown`.
+            // A new leader has removed the entry from this log, but other nodes may have it: `drop` returns `Unknown`.
             Err(_) => {}
         }
     }
@@ -142,7 +142,7 @@ impl InFlight {
 /// Returns commands that were certainly not executed: own ones to the queue for a retry, forwarded ones to the node that sent them.
 fn put_back(core: &GroupCore, commands: Vec<Pending>) {
     let (forwarded, own): (Vec<_>, Vec<_>) = commands.into_iter().partition(Pending::is_forwarded);
-    forwarded.into_iter().for_each(|pending| pending.answer(Err(ProposeError::NoLeader)));
+    forwarded.into_iter().for_each(|pending| pending.complete(Err(ProposeError::NoLeader)));
     if !own.is_empty() {
         core.queue.put_back(own, Instant::now() + RETRY);
     }
@@ -158,7 +158,7 @@ async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, slo
     let batch = encode_batch(stamp, commands.iter().map(|pending| pending.command.clone()).collect());
     let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, _slot: slot };
     let callback = Callback::new(move |result| flight.complete(result));
-    // If the core has stopped, the responder is dropped with the call and has answered `Unknown`.
+    // If the core has stopped, the responder is dropped with the call and has reported `Unknown`.
     if let Err(fatal) = raft.client_write_ff(batch, Some(callback)).await {
         tracing::debug!(group = %core.id, %fatal, "failed to propose a batch, the group's core has stopped");
     }
@@ -187,26 +187,26 @@ fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, slot: Bat
     core.runtime.spawn(async move {
         let core = flight.core.clone();
         let body = request::Body::Forward(proto::Forward { commands: forwarded, after_us: core.time.observed_us() });
-        let answer = core.peers.call(leader, core.id.0, Lane::Data, body, timeout).await;
-        complete_forward(flight, answer);
+        let response = core.peers.call(leader, core.id.0, Lane::Data, body, timeout).await;
+        complete_forward(flight, response);
     });
 }
 
-fn complete_forward(mut flight: InFlight, answer: Result<reply::Body, CallError>) {
+fn complete_forward(mut flight: InFlight, response: Result<reply::Body, CallError>) {
     let core = flight.core.clone();
-    match answer {
-        Ok(reply::Body::Forwarded(answer)) => {
+    match response {
+        Ok(reply::Body::Forwarded(response)) => {
             let mut again = Vec::new();
-            for (pending, outcome) in flight.commands.drain(..).zip(answer.outcomes) {
+            for (pending, outcome) in flight.commands.drain(..).zip(response.outcomes) {
                 match outcome_of(&core, outcome) {
                     Err(ProposeError::NoLeader) => again.push(pending),
-                    outcome => pending.answer(outcome),
+                    outcome => pending.complete(outcome),
                 }
             }
             put_back(&core, again);
         }
         Err(CallError::Refused(Reason::DiskFull, _)) => {
-            flight.commands.drain(..).for_each(|pending| pending.answer(Err(ProposeError::DiskFull)));
+            flight.commands.drain(..).for_each(|pending| pending.complete(Err(ProposeError::DiskFull)));
         }
         Err(CallError::NotSent(_) | CallError::Refused(..)) => {
             let commands = std::mem::take(&mut flight.commands);

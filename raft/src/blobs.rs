@@ -28,7 +28,7 @@ pub struct Piece {
 
 /// The peer did not report whether it has the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Unanswered;
+pub struct NoResponse;
 
 /// The files of this node, as its peers request them.
 #[async_trait]
@@ -60,13 +60,13 @@ impl BlobPeers {
     /// Reads a piece of at most [`PIECE_BYTES_MAX`] bytes from a peer. `None` if the peer does not have the file.
     ///
     /// # Errors
-    /// If the peer does not answer within `timeout`, or refuses.
-    pub async fn read(&self, peer: NodeId, hash: BlobHash, offset: u64, timeout: Duration) -> Result<Option<Piece>, Unanswered> {
+    /// If the peer does not respond within `timeout`, or refuses.
+    pub async fn read(&self, peer: NodeId, hash: BlobHash, offset: u64, timeout: Duration) -> Result<Option<Piece>, NoResponse> {
         let ask = proto::ReadBlob { hash: Bytes::copy_from_slice(&hash), offset, bytes_max: PIECE_BYTES_MAX };
         match self.call(peer, request::Body::ReadBlob(ask), timeout).await {
             Ok(reply::Body::BlobPiece(piece)) => Ok(Some(Piece { total: piece.total, data: piece.data })),
             Err(CallError::Refused(Reason::NotFound, _)) => Ok(None),
-            _ => Err(Unanswered),
+            _ => Err(NoResponse),
         }
     }
 
@@ -77,15 +77,15 @@ impl BlobPeers {
     }
 
     async fn call(&self, peer: NodeId, body: request::Body, timeout: Duration) -> Result<reply::Body, CallError> {
-        let answer = self.peers.call(peer.0, 0, Lane::Snapshot, body, timeout).await;
-        if let Err(error) = &answer {
+        let response = self.peers.call(peer.0, 0, Lane::Snapshot, body, timeout).await;
+        if let Err(error) = &response {
             tracing::debug!(%peer, %error, "file request to a peer failed");
         }
-        answer
+        response
     }
 }
 
-/// Answers the file requests of peers, once an implementation of [`Blobs`] is registered.
+/// Responds to the file requests of peers, once an implementation of [`Blobs`] is registered.
 #[derive(Default)]
 pub struct BlobServer {
     blobs: OnceLock<Weak<dyn Blobs>>,
@@ -97,8 +97,8 @@ impl BlobServer {
         let _ = self.blobs.set(blobs);
     }
 
-    /// Answers a peer. `None` if the call does not concern files.
-    pub async fn answer(&self, from: u64, body: &request::Body) -> Option<Result<reply::Body, proto::Refused>> {
+    /// Responds to a peer. `None` if the call does not concern files.
+    pub async fn handle(&self, from: u64, body: &request::Body) -> Option<Result<reply::Body, proto::Refused>> {
         match body {
             request::Body::ReadBlob(ask) => Some(self.read(ask).await),
             request::Body::KeepBlob(ask) => Some(self.keep(from, ask).await),
@@ -107,7 +107,7 @@ impl BlobServer {
     }
 
     async fn read(&self, ask: &proto::ReadBlob) -> Result<reply::Body, proto::Refused> {
-        let (blobs, hash) = self.asked(&ask.hash)?;
+        let (blobs, hash) = self.parse_request(&ask.hash)?;
         match blobs.read(hash, ask.offset, ask.bytes_max.min(PIECE_BYTES_MAX)).await {
             Some(piece) => Ok(reply::Body::BlobPiece(proto::BlobPiece { total: piece.total, data: piece.data })),
             None => Err(refusal(Reason::NotFound, "the file does not exist on this node")),
@@ -115,14 +115,14 @@ impl BlobServer {
     }
 
     async fn keep(&self, from: u64, ask: &proto::KeepBlob) -> Result<reply::Body, proto::Refused> {
-        let (blobs, hash) = self.asked(&ask.hash)?;
+        let (blobs, hash) = self.parse_request(&ask.hash)?;
         match blobs.keep(NodeId(from), hash).await {
             true => Ok(reply::Body::BlobKept(proto::BlobKept {})),
             false => Err(refusal(Reason::NotReady, "the file could not be stored")),
         }
     }
 
-    fn asked(&self, hash: &Bytes) -> Result<(Arc<dyn Blobs>, BlobHash), proto::Refused> {
+    fn parse_request(&self, hash: &Bytes) -> Result<(Arc<dyn Blobs>, BlobHash), proto::Refused> {
         let blobs =
             self.blobs.get().and_then(Weak::upgrade).ok_or_else(|| refusal(Reason::NotReady, "this node does not serve files yet"))?;
         let hash = hash.as_ref().try_into().map_err(|_| refusal(Reason::Other, "invalid hash"))?;

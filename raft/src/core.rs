@@ -25,7 +25,7 @@ use crate::proto;
 use crate::proto::refused::Reason;
 use crate::queue::Queue;
 use crate::readers::ReadRounds;
-use crate::snapshot::store::{Arriving, Store};
+use crate::snapshot::store::{IncomingSnapshot, Store};
 use crate::synced::SyncedGroup;
 use crate::time::ClusterTime;
 use crate::types::{entry_id, vote};
@@ -69,7 +69,7 @@ pub struct GroupCore {
     /// The runtime for the tasks of this group.
     pub runtime: Handle,
     /// The snapshot that is being received. It is kept between attempts, so that a retry resumes it.
-    pub arriving: tokio::sync::Mutex<Option<Arriving>>,
+    pub arriving: tokio::sync::Mutex<Option<IncomingSnapshot>>,
     raft: RwLock<Option<Raft>>,
     leadership: watch::Sender<Leadership>,
     led_since: Mutex<Instant>,
@@ -146,9 +146,9 @@ impl GroupCore {
         }
     }
 
-    /// The life of the cluster that the data belongs to.
+    /// The incarnation of the cluster that the data belongs to.
     pub fn incarnation(&self) -> u64 {
-        self.context.life.incarnation()
+        self.context.incarnation.number()
     }
 
     /// Keeps the entries after this one for the backup. `u64::MAX`: the backup needs none.
@@ -227,7 +227,7 @@ impl GroupCore {
     }
 
     /// Time since the last change of leadership.
-    pub fn calm_for(&self) -> Duration {
+    pub fn leadership_age(&self) -> Duration {
         self.led_since.lock().elapsed()
     }
 
@@ -244,7 +244,7 @@ impl GroupCore {
 
     /// Records a report of the leader.
     pub fn note_report(&self, report: Report) {
-        self.freshness.note(report, self.progress.applied());
+        self.freshness.record_report(report, self.progress.applied());
     }
 
     /// Records this node's own report, if it leads.
@@ -318,12 +318,12 @@ impl GroupCore {
     }
 
     /// Pauses replication to a follower until then, so that the log can be purged and the follower gets a snapshot instead.
-    pub fn cut_off(&self, follower: u64, until: Instant) {
+    pub fn pause_replication(&self, follower: u64, until: Instant) {
         self.cut_off.lock().insert(follower, until);
     }
 
     /// Whether replication to a follower is paused.
-    pub fn is_cut_off(&self, follower: u64) -> bool {
+    pub fn is_replication_paused(&self, follower: u64) -> bool {
         let mut cut_off = self.cut_off.lock();
         if cut_off.is_empty() {
             return false;
@@ -339,22 +339,22 @@ impl GroupCore {
     }
 
     /// Sets whether the leadership transfer in progress was requested by an operator.
-    pub fn by_hand(&self, asked: bool) {
+    pub fn set_manual_transfer(&self, asked: bool) {
         self.by_hand.store(asked, Relaxed);
     }
 
-    /// See [`Self::by_hand`].
-    pub fn is_by_hand(&self) -> bool {
+    /// See [`Self::set_manual_transfer`].
+    pub fn is_manual_transfer(&self) -> bool {
         self.by_hand.load(Relaxed)
     }
 
     /// Exempts this group from balancing for a while, because an operator chose this node as its leader.
-    pub fn stay_put(&self) {
+    pub fn pause_balancing(&self) {
         *self.stays_until.lock() = Some(Instant::now() + STAY);
     }
 
     /// Whether this group is exempt from balancing.
-    pub fn stays_put(&self) -> bool {
+    pub fn is_balancing_paused(&self) -> bool {
         self.stays_until.lock().is_some_and(|until| until > Instant::now())
     }
 
@@ -375,7 +375,7 @@ impl GroupCore {
     }
 }
 
-/// The report of a leader's core. `None` until a quorum has answered it.
+/// The report of a leader's core. `None` until a quorum has responded to it.
 fn own_report(raft: &Raft) -> Option<Report> {
     let receiver = raft.metrics();
     let metrics = receiver.borrow_watched();

@@ -118,7 +118,7 @@ impl DataDir {
     pub fn replay(&self, group: GroupId, until: Until) -> Result<Replay<'_>, DataDirError> {
         let (first, committed) = self.range(group);
         let snapshots = self.dir.join("snapshots");
-        let found = store::look(&self.disk, &snapshots, &self.cluster, group).map_err(io_error("read the snapshots"))?;
+        let found = store::list_read_only(&self.disk, &snapshots, &self.cluster, group).map_err(io_error("read the snapshots"))?;
         let end = match until {
             Until::Committed => committed,
             Until::Index(index) => committed.min(index),
@@ -168,7 +168,7 @@ pub struct Replay<'a> {
 
 /// One entry of a replay.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
+pub struct ReplayedEntry {
     pub index: u64,
     /// The time at which the commands are applied.
     pub stamp: Stamp,
@@ -192,7 +192,7 @@ impl Replay<'_> {
     }
 
     /// The next entry; `None` at the end.
-    pub fn step(&mut self) -> Result<Option<Step>, DataDirError> {
+    pub fn step(&mut self) -> Result<Option<ReplayedEntry>, DataDirError> {
         let entry = match self.read.next() {
             Some(entry) => entry,
             None => {
@@ -204,10 +204,10 @@ impl Replay<'_> {
         };
         self.next = entry.index + 1;
         let Content::Batch { stamp, commands } = entry.content else {
-            return Ok(Some(Step { index: entry.index, stamp: self.stamp, commands: Vec::new() }));
+            return Ok(Some(ReplayedEntry { index: entry.index, stamp: self.stamp, commands: Vec::new() }));
         };
         self.stamp = stamp.after(self.stamp);
-        Ok(Some(Step { index: entry.index, stamp: self.stamp, commands }))
+        Ok(Some(ReplayedEntry { index: entry.index, stamp: self.stamp, commands }))
     }
 }
 

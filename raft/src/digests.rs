@@ -23,7 +23,7 @@ pub struct Comparison {
 }
 
 /// A peer and its digests.
-pub type Answered = (u64, Vec<GroupDigest>);
+pub type PeerDigests = (u64, Vec<GroupDigest>);
 
 impl Comparison {
     pub fn new(groups: Vec<Arc<GroupCore>>) -> Self {
@@ -41,10 +41,10 @@ impl Comparison {
     }
 
     /// Completes a round: compares this node's digests with those of its peers. Each group has `replicas` replicas, this node's included.
-    pub fn end(&mut self, round: &[GroupDigest], answers: &[Answered], replicas: usize) {
+    pub fn end(&mut self, round: &[GroupDigest], responses: &[PeerDigests], replicas: usize) {
         for own in round {
             let same_entry = |other: &&GroupDigest| (other.group, other.index) == (own.group, own.index);
-            let of_peers = answers.iter().filter_map(|(peer, digests)| Some((*peer, digests.iter().find(same_entry)?)));
+            let of_peers = responses.iter().filter_map(|(peer, digests)| Some((*peer, digests.iter().find(same_entry)?)));
             let others: Vec<(u64, &Bytes)> =
                 of_peers.filter(|(_, other)| other.digest != own.digest).map(|(peer, other)| (peer, &other.digest)).collect();
             if let Some(core) = self.groups.iter().find(|core| core.id.0 == own.group).filter(|_| !others.is_empty()) {
@@ -66,7 +66,7 @@ fn is_outvoted(others: &[(u64, &Bytes)], replicas: usize) -> bool {
 }
 
 /// This node's digests at the entries that a peer requests, as far as it still has them.
-pub fn answer(groups: &BTreeMap<GroupId, Arc<GroupCore>>, asked: &[GroupDigest]) -> Vec<GroupDigest> {
+pub fn requested_digests(groups: &BTreeMap<GroupId, Arc<GroupCore>>, asked: &[GroupDigest]) -> Vec<GroupDigest> {
     asked.iter().filter_map(|one| digest_of(groups.get(&GroupId(one.group))?, one.index)).collect()
 }
 

@@ -91,7 +91,7 @@ pub enum Lane {
 #[derive(Clone, Debug)]
 pub struct PeerRequest(pub(crate) proto::Request);
 
-/// A peer's answer. Opaque to transports.
+/// A peer's response. Opaque to transports.
 #[derive(Clone, Debug)]
 pub struct PeerReply(pub(crate) proto::Reply);
 
@@ -112,7 +112,7 @@ impl PeerRequest {
     }
 }
 
-/// Why a call has no answer.
+/// Why a call has no response.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PeerError {
     /// The peer did not receive the call.
@@ -126,15 +126,15 @@ pub enum PeerError {
 /// A transport to the peers. It may lose, delay, reorder or repeat calls, but must not alter them.
 #[async_trait]
 pub trait Peers: Send + Sync + 'static {
-    /// Sends the request to its target and waits for the answer. Timeouts are up to the caller.
+    /// Sends the request to its target and waits for the response. Timeouts are up to the caller.
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError>;
 
     /// Updates the addresses of the nodes. A transport without addresses ignores it.
-    fn meet(&self, _book: &AddressBook) {}
+    fn update_members(&self, _book: &AddressBook) {}
 }
 
 /// Handles the calls that a transport receives.
 #[async_trait]
 pub trait PeerService: Send + Sync + 'static {
-    async fn answer(&self, request: PeerRequest) -> PeerReply;
+    async fn handle(&self, request: PeerRequest) -> PeerReply;
 }

@@ -57,7 +57,7 @@ pub enum TransferError {
     /// Only the leader can transfer leadership.
     #[error("this node does not lead the group")]
     NotLeader,
-    /// The target lacks entries or does not answer, so it could not take over at once.
+    /// The target lacks entries or does not respond, so it could not take over at once.
     #[error("the target has not caught up")]
     TargetBehind,
     /// The target was asked but did not become leader in time. An election follows.

@@ -26,7 +26,7 @@ struct State {
 
 impl Freshness {
     /// Records a leader's report. `applied` is the last entry that this node has applied.
-    pub fn note(&self, report: Report, applied: u64) {
+    pub fn record_report(&self, report: Report, applied: u64) {
         let mut state = self.0.lock();
         state.confirmed = state.confirmed.max(Some(report.confirmed));
         state.reach(applied);
@@ -71,16 +71,16 @@ mod tests {
         let at = |second| start + Duration::from_secs(second);
         let report = |second, committed| Report { confirmed: at(second), committed };
         let freshness = Freshness::default();
-        freshness.note(report(1, None), 5);
+        freshness.record_report(report(1, None), 5);
         assert_eq!((freshness.confirmed(), freshness.current_at(5)), (Some(at(1)), None), "a new leader does not know what is committed");
-        freshness.note(report(2, Some(5)), 5);
+        freshness.record_report(report(2, Some(5)), 5);
         assert_eq!(freshness.current_at(5), Some(at(2)));
         for second in 3..9 {
-            freshness.note(report(second, Some(second * 10)), 5);
+            freshness.record_report(report(second, Some(second * 10)), 5);
         }
         assert_eq!((freshness.confirmed(), freshness.current_at(5)), (Some(at(8)), Some(at(2))), "contact alone makes nothing fresh");
         assert_eq!(freshness.current_at(30), Some(at(3)), "the entry of second 3 was applied");
-        freshness.note(report(9, Some(90)), 90);
+        freshness.record_report(report(9, Some(90)), 90);
         assert_eq!(freshness.current_at(90), Some(at(9)));
     }
 }

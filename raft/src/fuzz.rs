@@ -79,8 +79,8 @@ pub fn peer_frame(bytes: &[u8]) -> bool {
     let again = proto::Frame::decode(Bytes::from(frame.encode_to_vec())).expect("what is written can be read");
     assert_eq!(again, frame);
     let asked = frame.request.is_none_or(|request| request.body.is_none_or(taken));
-    let answered = frame.reply.is_none_or(|reply| reply.body.is_none_or(understood));
-    asked && answered
+    let responded = frame.reply.is_none_or(|reply| reply.body.is_none_or(understood));
+    asked && responded
 }
 
 fn taken(body: request::Body) -> bool {
@@ -145,9 +145,9 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
     };
     let book = proto::PeerBook { members: vec![proto::PeerAddress { node: 1, address: "10.0.0.1:7400".into() }], ..Default::default() };
     let pong = reply::Body::Pong(proto::Pong { wall_us: 1, writable: true, book: Some(book), ..Default::default() });
-    let answer =
+    let response =
         |body| proto::Frame { call: 5, request: None, reply: Some(proto::Reply { from: 2, body: Some(body), ..Default::default() }) };
-    let frames = calls.map(call).into_iter().chain([pong, reply::Body::Offer(offer)].map(answer));
+    let frames = calls.map(call).into_iter().chain([pong, reply::Body::Offer(offer)].map(response));
     let mut all: Vec<(&'static str, Vec<u8>)> = frames.map(|frame| ("peer_frame", frame.encode_to_vec())).collect();
     all.extend([("log_entry", batch.0.to_vec()), ("log_entry", changed), ("log_entry", vec![1])]);
     let (whole, body) = frame_seed();
@@ -157,7 +157,7 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
 }
 
 fn asked() -> proto::Request {
-    proto::Request { cluster: Bytes::from_static(b"arena"), from_start: 99, to_start: 98, life: 1, ..Default::default() }
+    proto::Request { cluster: Bytes::from_static(b"arena"), from_start: 99, to_start: 98, incarnation: 1, ..Default::default() }
 }
 
 fn snapshot_seed(membership: proto::Membership, last: proto::LogId) -> Vec<u8> {

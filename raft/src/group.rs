@@ -17,7 +17,7 @@ use crate::error::{ProposeError, ReadError, SnapshotError, TransferError};
 use crate::history::History;
 pub use crate::queue::Committed;
 use crate::queue::Proposal;
-use crate::read::{reach, read_point};
+use crate::read::{read_point, wait_until_applied};
 use crate::status::{GroupStatus, of_group};
 
 /// Pause before a read that found no leader is retried.
@@ -59,7 +59,7 @@ impl Group {
         self.core.id
     }
 
-    /// The life of the cluster that the data belongs to; part of every position.
+    /// The incarnation of the cluster that the data belongs to; part of every position.
     pub fn incarnation(&self) -> u64 {
         self.core.incarnation()
     }
@@ -172,7 +172,7 @@ impl Group {
     /// # Errors
     /// `Deadline` if the entry is not applied in time, `Halted` if it never will be.
     pub async fn wait_applied(&self, index: u64, deadline: Instant) -> Result<(), ReadError> {
-        reach(&self.core, index, deadline).await
+        wait_until_applied(&self.core, index, deadline).await
     }
 
     /// Index of the last entry that this node has applied; 0 before the first.

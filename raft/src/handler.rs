@@ -1,4 +1,4 @@
-//! Answers the calls of peers.
+//! Responds to the calls of peers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use crate::freshness::Report;
 use crate::install;
 use crate::log::Log;
 use crate::membership;
-use crate::peer_records::Known;
+use crate::peer_records::Admission;
 use crate::peers::{PeerClient, refusal};
 use crate::proto::{self, appended, refused::Reason, reply, request};
 use crate::queue::{Collector, Proposal};
@@ -39,26 +39,26 @@ pub struct Handler {
     pub blobs: BlobServer,
 }
 
-type Answer = Result<reply::Body, proto::Refused>;
+type HandlerResult = Result<reply::Body, proto::Refused>;
 
 #[async_trait]
 impl PeerService for Handler {
-    async fn answer(&self, request: PeerRequest) -> PeerReply {
+    async fn handle(&self, request: PeerRequest) -> PeerReply {
         let group = request.0.group;
-        let answer = match self.peers.admit(&request.0) {
+        let response = match self.peers.admit(&request.0) {
             Ok(()) => self.dispatch(request.0).await,
             Err(refused) => Err(refused),
         };
-        self.peers.reply(group, answer.unwrap_or_else(reply::Body::Refused))
+        self.peers.reply(group, response.unwrap_or_else(reply::Body::Refused))
     }
 }
 
 impl Handler {
-    async fn dispatch(&self, request: proto::Request) -> Answer {
+    async fn dispatch(&self, request: proto::Request) -> HandlerResult {
         let Some(body) = request.body else { return Err(refusal(Reason::Other, "unknown kind of request")) };
         if let request::Body::Ping(ping) = &body {
             // A node that was away for long may not know the address of the current leader.
-            let book = self.peers.book().now();
+            let book = self.peers.book().current();
             let book = (book.revision > ping.revision).then(|| (&*book).into());
             return Ok(reply::Body::Pong(proto::Pong {
                 wall_us: self.time.wall_us(),
@@ -67,12 +67,12 @@ impl Handler {
                 book,
                 introduction: Some(self.peers.introduction()),
                 settings: self.peers.settings().announced(),
-                digests: digests::answer(&self.groups, &ping.compare),
-                knows_caller: self.peers.records().knows(request.from, request.from_start) == Known::Yes,
+                digests: digests::requested_digests(&self.groups, &ping.compare),
+                knows_caller: self.peers.records().admission(request.from, request.from_start) == Admission::Yes,
             }));
         }
-        if let Some(answer) = self.blobs.answer(request.from, &body).await {
-            return answer;
+        if let Some(response) = self.blobs.handle(request.from, &body).await {
+            return response;
         }
         let Some(core) = self.groups.get(&GroupId(request.group)) else {
             return Err(refusal(Reason::UnknownGroup, &format!("group {} does not exist on this node", request.group)));
@@ -83,19 +83,19 @@ impl Handler {
             request::Body::PreVote(ask) => self.vote(core, ask, true).await,
             request::Body::Install(offered) => install::receive(core, request.from, offered).await,
             request::Body::ReadSnapshot(read) => install::read_chunk(core, read).await,
-            request::Body::LatestSnapshot(latest) => install::latest(core, &latest).await,
+            request::Body::LatestSnapshot(latest) => install::offer_newest(core, &latest).await,
             request::Body::Transfer(transfer) => transfer_leader(core, transfer).await,
-            request::Body::Forward(forward) => forwarded(core, request.from, forward).await,
+            request::Body::Forward(forward) => handle_forwarded(core, request.from, forward).await,
             request::Body::ReadIndex(read) => read_index(core, request.from, &read).await,
-            request::Body::ChangeMembers(asked) => membership::answer(core, asked).await,
-            request::Body::HandOver(asked) => membership::answer_hand_over(core, asked).await,
+            request::Body::ChangeMembers(asked) => membership::handle_change(core, asked).await,
+            request::Body::HandOver(asked) => membership::handle_hand_over(core, asked).await,
             request::Body::Ping(_) | request::Body::ReadBlob(_) | request::Body::KeepBlob(_) => {
                 Err(refusal(Reason::Other, "the request concerns no group"))
             }
         }
     }
 
-    async fn append(&self, core: &GroupCore, append: proto::Append) -> Answer {
+    async fn append(&self, core: &GroupCore, append: proto::Append) -> HandlerResult {
         if !append.entries.is_empty() && !self.log.writable() {
             return Err(refusal(Reason::DiskFull, "the disk is full"));
         }
@@ -108,11 +108,11 @@ impl Handler {
             entries: entries.map_err(|error| refusal(Reason::Other, &error.to_string()))?,
             leader_commit: append.committed.map(Into::into),
         };
-        let answer = raft.append_entries(request).await.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
-        if matches!(answer, AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_)) {
+        let response = raft.append_entries(request).await.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
+        if matches!(response, AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_)) {
             report.into_iter().for_each(|report| core.note_report(report));
         }
-        let (result, matched, higher) = match answer {
+        let (result, matched, higher) = match response {
             AppendEntriesResponse::Success => (appended::Result::Success, None, None),
             AppendEntriesResponse::PartialSuccess(matched) => (appended::Result::Partial, matched, None),
             AppendEntriesResponse::Conflict => (appended::Result::Conflict, None, None),
@@ -122,19 +122,19 @@ impl Handler {
         Ok(reply::Body::Appended(proto::Appended { result: result.into(), matched, higher: higher.as_ref().map(Into::into) }))
     }
 
-    async fn vote(&self, core: &GroupCore, ask: proto::AskVote, before: bool) -> Answer {
+    async fn vote(&self, core: &GroupCore, ask: proto::AskVote, before: bool) -> HandlerResult {
         if !self.log.writable() {
             return Err(refusal(Reason::DiskFull, "the disk is full"));
         }
         let raft = core.running()?;
         let mut request = VoteRequest::<Config>::new(ask.vote.unwrap_or_default().into(), ask.last.map(Into::into));
         request.leadership_transfer = ask.leadership_transfer;
-        let answer = if before { raft.pre_vote(request).await } else { raft.vote(request).await };
-        let answer = answer.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
+        let response = if before { raft.pre_vote(request).await } else { raft.vote(request).await };
+        let response = response.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
         Ok(reply::Body::Voted(proto::Voted {
-            vote: Some((&answer.vote).into()),
-            granted: answer.vote_granted,
-            last: answer.last_log_id.as_ref().map(Into::into),
+            vote: Some((&response.vote).into()),
+            granted: response.vote_granted,
+            last: response.last_log_id.as_ref().map(Into::into),
         }))
     }
 }
@@ -147,20 +147,20 @@ fn report_of(append: &proto::Append) -> Option<Report> {
     Some(Report { confirmed, committed: committed.map(|committed| committed.index) })
 }
 
-async fn transfer_leader(core: &GroupCore, transfer: proto::TransferLeader) -> Answer {
+async fn transfer_leader(core: &GroupCore, transfer: proto::TransferLeader) -> HandlerResult {
     let raft = core.running()?;
     let from = transfer.from.unwrap_or_default().into();
     let request = TransferLeaderRequest::<Config>::new(from, transfer.to, transfer.last.map(Into::into));
-    let answer = raft.handle_transfer_leader(request).await.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
-    if answer.is_ok() && transfer.by_hand && transfer.to == core.node.0 {
-        core.stay_put();
+    let response = raft.handle_transfer_leader(request).await.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
+    if response.is_ok() && transfer.by_hand && transfer.to == core.node.0 {
+        core.pause_balancing();
     }
-    Ok(reply::Body::Transferred(match answer {
-        Ok(()) => proto::TransferAnswer { accepted: true, ..Default::default() },
+    Ok(reply::Body::Transferred(match response {
+        Ok(()) => proto::TransferResponse { accepted: true, ..Default::default() },
         Err(TransferLeaderError::VoteChanged { expected, actual }) => {
-            proto::TransferAnswer { vote_expected: Some((&expected).into()), vote_actual: Some((&actual).into()), ..Default::default() }
+            proto::TransferResponse { vote_expected: Some((&expected).into()), vote_actual: Some((&actual).into()), ..Default::default() }
         }
-        Err(TransferLeaderError::LogNotFlushed { expected, actual }) => proto::TransferAnswer {
+        Err(TransferLeaderError::LogNotFlushed { expected, actual }) => proto::TransferResponse {
             log_expected: expected.as_ref().map(Into::into),
             log_actual: actual.as_ref().map(Into::into),
             ..Default::default()
@@ -169,7 +169,7 @@ async fn transfer_leader(core: &GroupCore, transfer: proto::TransferLeader) -> A
 }
 
 /// Executes forwarded commands if this node leads, and refuses them otherwise. Commands are never forwarded twice.
-async fn forwarded(core: &GroupCore, from: u64, forward: proto::Forward) -> Answer {
+async fn handle_forwarded(core: &GroupCore, from: u64, forward: proto::Forward) -> HandlerResult {
     if !core.time.observe(forward.after_us) {
         return Err(refusal(Reason::TimeAhead, "the forwarded commands depend on an entry that is ahead of cluster time"));
     }
@@ -197,7 +197,7 @@ async fn forwarded(core: &GroupCore, from: u64, forward: proto::Forward) -> Answ
     Ok(reply::Body::Forwarded(proto::Forwarded { outcomes: outcomes.into_iter().map(to_wire).collect() }))
 }
 
-async fn read_index(core: &Arc<GroupCore>, from: u64, read: &proto::ReadIndex) -> Answer {
+async fn read_index(core: &Arc<GroupCore>, from: u64, read: &proto::ReadIndex) -> HandlerResult {
     for pair in read.requests.chunks_exact(2).take(READERS_NAMED_MAX) {
         let request = RequestTag::from_halves(pair[0], pair[1]);
         tracing::debug!(target: LOG_TARGET, group = %core.id, from, request_id = %request, "received a read index request");

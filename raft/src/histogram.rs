@@ -61,7 +61,7 @@ impl Durations {
     }
 
     /// The sum of both histograms.
-    pub fn and(&self, other: &Self) -> Self {
+    pub fn merged_with(&self, other: &Self) -> Self {
         let mut steps = std::collections::BTreeMap::new();
         for (upper, count) in self.steps.iter().chain(&other.steps) {
             *steps.entry(*upper).or_insert(0) += count;
@@ -112,7 +112,7 @@ mod tests {
         assert!(read.steps.is_sorted() && read.steps.last().is_some_and(|last| last.0 >= 100), "{read:?}");
         assert!((50..=63).contains(&read.percentile_us(50)) && (99..=127).contains(&read.percentile_us(99)), "{read:?}");
         assert_eq!(Durations::default().percentile_us(99), 0);
-        let both = read.and(&read);
+        let both = read.merged_with(&read);
         assert_eq!((both.count(), both.sum_us, both.steps.len()), (200, 10_100, read.steps.len()));
     }
 }

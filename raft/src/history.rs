@@ -27,11 +27,11 @@ use crate::types::Batch;
 #[derive(Clone)]
 pub struct History {
     group: GroupId,
-    past: Past,
+    past: HistorySource,
 }
 
 #[derive(Clone)]
-enum Past {
+enum HistorySource {
     /// The snapshots and the log of one node.
     Of { snapshots: Arc<Store>, log: GroupLog },
     /// The merged logs of several stopped nodes.
@@ -44,7 +44,7 @@ pub struct Base {
     pub last: EntryId,
     /// The stamp of the last batch included in the state.
     pub stamp: Stamp,
-    /// The life of the cluster that the state belongs to.
+    /// The incarnation of the cluster that the state belongs to.
     pub incarnation: u64,
     pub digest: u128,
     snapshot: Snapshot,
@@ -63,12 +63,12 @@ impl Base {
 impl History {
     /// The history as one node has it.
     pub(crate) fn of(group: GroupId, snapshots: Arc<Store>, log: GroupLog) -> Self {
-        Self { group, past: Past::Of { snapshots, log } }
+        Self { group, past: HistorySource::Of { snapshots, log } }
     }
 
     /// The merged history of several stopped nodes.
     pub(crate) fn merged(group: GroupId, log: MergedLog) -> Self {
-        Self { group, past: Past::Merged(Arc::new(log)) }
+        Self { group, past: HistorySource::Merged(Arc::new(log)) }
     }
 
     pub fn group(&self) -> GroupId {
@@ -78,8 +78,8 @@ impl History {
     /// The newest snapshot. `None`: the history starts with an empty state.
     pub fn base(&self) -> Option<Base> {
         let snapshot = match &self.past {
-            Past::Of { snapshots, .. } => snapshots.newest()?,
-            Past::Merged(log) => log.snapshot()?.clone(),
+            HistorySource::Of { snapshots, .. } => snapshots.newest()?,
+            HistorySource::Merged(log) => log.snapshot()?.clone(),
         };
         let digest = <[u8; 16]>::try_from(snapshot.head.digest.as_ref()).map(u128::from_le_bytes).unwrap_or_default();
         Some(Base {
@@ -94,8 +94,8 @@ impl History {
     /// Index of the last entry in the log, committed or not; 0 before the first.
     pub fn last(&self) -> u64 {
         match &self.past {
-            Past::Of { log, .. } => log.state().last.map_or(0, |last| last.index),
-            Past::Merged(log) => log.last(),
+            HistorySource::Of { log, .. } => log.state().last.map_or(0, |last| last.index),
+            HistorySource::Merged(log) => log.last(),
         }
     }
 
@@ -131,8 +131,8 @@ impl History {
         }
         let start = range.start;
         let entries = match &self.past {
-            Past::Of { log, .. } => log.read(range, bytes_max),
-            Past::Merged(log) => log.entries(range, bytes_max),
+            HistorySource::Of { log, .. } => log.read(range, bytes_max),
+            HistorySource::Merged(log) => log.entries(range, bytes_max),
         };
         let entries = entries.map_err(io::Error::other)?;
         if entries.first().is_none_or(|first| first.id.index != start) {
@@ -182,16 +182,16 @@ impl StoppedNode {
 
 /// The parameters of a restored cluster.
 #[derive(Clone, Debug)]
-pub struct NewLife {
+pub struct NewIncarnation {
     pub cluster: ClusterId,
-    /// The number of the new life. No other restore of the same cluster may use the same number.
+    /// The number of the new incarnation. No other restore of the same cluster may use the same number.
     pub incarnation: u64,
     /// The voters of every group.
     pub members: Vec<NodeId>,
 }
 
-/// Index of the state that a life starts with. The lives of a cluster use separate ranges of indexes: incarnations are Unix times in
-/// seconds, so a life would have to write more than a million entries a second to reach the next range.
+/// Index of the state that an incarnation starts with. The incarnations of a cluster use separate ranges of indexes: incarnations are Unix
+/// times in seconds, so an incarnation would have to write more than a million entries a second to reach the next range.
 pub fn first_index(incarnation: u64) -> u64 {
     incarnation << 20
 }
@@ -206,26 +206,26 @@ pub struct Seed<'a> {
 }
 
 /// Writes the initial state of a group to a data directory that no node has used. It is durable when this returns.
-pub fn seed(data_dir: &Path, life: &NewLife, seed: Seed<'_>) -> io::Result<()> {
-    seed_on(Arc::new(RealDisk), data_dir, life, seed)
+pub fn seed(data_dir: &Path, restored: &NewIncarnation, seed: Seed<'_>) -> io::Result<()> {
+    seed_on(Arc::new(RealDisk), data_dir, restored, seed)
 }
 
 /// Like [`seed`], on another disk.
-pub(crate) fn seed_on(disk: Arc<dyn Disk>, data_dir: &Path, life: &NewLife, seed: Seed<'_>) -> io::Result<()> {
+pub(crate) fn seed_on(disk: Arc<dyn Disk>, data_dir: &Path, restored: &NewIncarnation, seed: Seed<'_>) -> io::Result<()> {
     let dir = snapshot_dir(data_dir);
     disk.create_dir_all(&dir)?;
-    let store = Store::open(disk, &dir, &life.cluster, seed.group)?;
+    let store = Store::open(disk, &dir, &restored.cluster, seed.group)?;
     // The lowest term, so that everything the first leader writes is newer.
-    let last = Some(proto::LogId { term: 0, node: 0, index: first_index(life.incarnation) });
-    let nodes: Vec<u64> = life.members.iter().map(|member| member.0).collect();
+    let last = Some(proto::LogId { term: 0, node: 0, index: first_index(restored.incarnation) });
+    let nodes: Vec<u64> = restored.members.iter().map(|member| member.0).collect();
     let head = proto::SnapshotHead {
-        cluster: life.cluster.0.clone(),
+        cluster: restored.cluster.0.clone(),
         group: seed.group.0,
         last,
         membership: Some(proto::Membership { voters: vec![proto::NodeSet { nodes: nodes.clone() }], nodes }),
         membership_at: last,
         stamp: Some(seed.stamp),
-        incarnation: life.incarnation,
+        incarnation: restored.incarnation,
         digest: Bytes::copy_from_slice(&seed.digest.to_le_bytes()),
     };
     store.create(head, seed.state).map(drop)

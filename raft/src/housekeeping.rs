@@ -14,7 +14,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, tim
 use crate::adapter::Raft;
 use crate::blocking::blocking;
 use crate::core::GroupCore;
-use crate::digests::{Answered, Comparison};
+use crate::digests::{Comparison, PeerDigests};
 use crate::env::Lane;
 use crate::log::Log;
 use crate::peer_log::{Change, PeerLog};
@@ -33,7 +33,7 @@ const ROUND_EVERY: Duration = Duration::from_millis(200);
 const PULSE_EVERY: Duration = Duration::from_millis(50);
 /// How long a proposed pulse may take before another one is tried.
 const PULSE_MAX: Duration = Duration::from_secs(5);
-/// A follower that answered within this time counts as alive.
+/// A follower that responded within this time counts as alive.
 const ALIVE: Duration = Duration::from_secs(3);
 /// How long replication to a lagging follower is paused: long enough for a purge, short enough to resume soon.
 const CUT_OFF: Duration = Duration::from_secs(3);
@@ -58,20 +58,20 @@ pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Ar
             let (peers, time, own) = (&peers, &time, &own);
             async move { (peer, ping_one(peers, time, peer, own).await) }
         });
-        let mut answers: Vec<Answered> = Vec::new();
-        for (peer, answer) in futures::future::join_all(calls).await {
+        let mut responses: Vec<PeerDigests> = Vec::new();
+        for (peer, response) in futures::future::join_all(calls).await {
             let node = NodeId(peer);
-            match (log.note(peer, answer.is_ok()), &answer) {
+            match (log.record_ping(peer, response.is_ok()), &response) {
                 (Some(Change::Gone), Err(error)) => tracing::warn!(%node, %error, "node unreachable"),
                 (Some(Change::Back(after)), _) => tracing::info!(%node, after_s = after.as_secs(), "node reachable again"),
                 _ => {}
             }
-            answers.extend(answer.ok().map(|digests| (peer, digests)));
+            responses.extend(response.ok().map(|digests| (peer, digests)));
         }
-        let members = peers.book().now().members.len();
-        comparison.end(&own, &answers, members);
+        let members = peers.book().current().members.len();
+        comparison.end(&own, &responses, members);
         time.set_members(members);
-        time.settle();
+        time.correct();
     }
 }
 
@@ -83,24 +83,24 @@ async fn ping_one(
     own: &[proto::GroupDigest],
 ) -> Result<Vec<proto::GroupDigest>, CallError> {
     let sent = Instant::now();
-    let revision = peers.book().now().revision;
+    let revision = peers.book().current().revision;
     let ping = proto::Ping { revision, synced: peers.synced().all(), compare: own.to_vec() };
-    let answer = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await?;
-    let reply::Body::Pong(pong) = answer else { return Ok(Vec::new()) };
+    let response = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await?;
+    let reply::Body::Pong(pong) = response else { return Ok(Vec::new()) };
     let is_known = peers.check_start(peer, &pong).await;
     if let Some(book) = pong.book {
-        peers.take_up(book.into());
+        peers.replace_book(book.into());
     }
     if !is_known {
         return Ok(Vec::new());
     }
     time.report(peer, pong.wall_us, pong.cluster_us, sent.elapsed());
     if !time.is_agreed() {
-        // A leader waits until time is agreed. It must not wait for a peer that does not answer as well.
-        time.settle();
+        // A leader waits until time is agreed. It must not wait for a peer that does not respond as well.
+        time.correct();
     }
-    peers.settings().note(peer, pong.settings);
-    peers.heard(peer, pong.writable);
+    peers.settings().record_peer(peer, pong.settings);
+    peers.record_pong(peer, pong.writable);
     Ok(pong.digests)
 }
 
@@ -110,7 +110,7 @@ pub async fn check_starts(peers: Arc<PeerClient>, time: Arc<ClusterTime>) {
     loop {
         let unknown = async {
             sleep_until(next_at).await;
-            peers.records().to_ask().await
+            peers.records().wait_for_ping_requests().await
         };
         tokio::select! {
             nodes = unknown => {
@@ -219,18 +219,18 @@ async fn purge(core: &GroupCore, raft: &Raft, purged: u64, pins: bool) {
             Err(error) => tracing::error!(group = %core.id, %error, "newest snapshot unreadable, keeping the log"),
         }
     }
-    follow_up(core, raft);
+    track_catch_up(core, raft);
     bound = bound.min(core.purge_max()).min(core.needed_after());
     if bound < purged + step && !(pins && bound > purged) {
         return;
     }
     if raft.trigger().purge_log(bound).await.is_ok() {
-        cut_off_laggards(core, raft, bound);
+        pause_lagging_followers(core, raft, bound);
     }
 }
 
 /// A follower that received a snapshot needs the log after it, until it lags by no more than `keep_entries`.
-fn follow_up(core: &GroupCore, raft: &Raft) {
+fn track_catch_up(core: &GroupCore, raft: &Raft) {
     let Some(sent) = core.snapshots.needed_after() else { return };
     let last = core.group_log.state().last.map_or(0, |last| last.index);
     let kept = last.saturating_sub(core.tuning.keep_entries);
@@ -239,15 +239,15 @@ fn follow_up(core: &GroupCore, raft: &Raft) {
     let matched = metrics.replication.iter().flatten().filter(|(follower, _)| **follower != core.node.0);
     let matched: Vec<(u64, u64)> = matched.map(|(follower, id)| (*follower, id.as_ref().map_or(0, |id| id.index))).collect();
     if matched.iter().all(|(_, matched)| *matched >= kept) {
-        core.snapshots.sent();
+        core.snapshots.mark_caught_up();
     } else if matched.iter().any(|(follower, matched)| (sent..kept).contains(matched) && core.peers.is_alive(*follower, ALIVE)) {
-        core.snapshots.followed_up();
+        core.snapshots.mark_installed();
     }
 }
 
 /// Pauses replication to followers that lag too far behind while the disk is full, because they keep this leader from purging. They get a
 /// snapshot afterwards.
-fn cut_off_laggards(core: &GroupCore, raft: &Raft, bound: u64) {
+fn pause_lagging_followers(core: &GroupCore, raft: &Raft, bound: u64) {
     if !core.log.is_full() {
         return;
     }
@@ -257,12 +257,12 @@ fn cut_off_laggards(core: &GroupCore, raft: &Raft, bound: u64) {
     for (follower, matched) in replication {
         let matched = matched.as_ref().map_or(0, |id| id.index);
         let lags = last.saturating_sub(matched) > core.tuning.lag_entries_max;
-        if *follower != core.node.0 && lags && matched < bound && !core.is_cut_off(*follower) {
+        if *follower != core.node.0 && lags && matched < bound && !core.is_replication_paused(*follower) {
             // An unreachable follower always lags. That was already logged when it became unreachable.
             if core.peers.health(*follower, PING_EVERY * 3).is_some() {
                 tracing::warn!(group = %core.id, follower, matched, last, "follower too far behind, replication paused");
             }
-            core.cut_off(*follower, Instant::now() + CUT_OFF);
+            core.pause_replication(*follower, Instant::now() + CUT_OFF);
         }
     }
 }

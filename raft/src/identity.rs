@@ -85,7 +85,7 @@ impl Identity {
     }
 
     /// Why the cluster refuses this directory, if it does.
-    pub fn refused(&self) -> Option<String> {
+    pub fn refusal(&self) -> Option<String> {
         self.refused.lock().clone()
     }
 
@@ -93,7 +93,7 @@ impl Identity {
     ///
     /// # Errors
     /// Any I/O error. The refusal is then lost at the next start.
-    pub fn refuse(&self, reason: &str) -> io::Result<()> {
+    pub fn record_refusal(&self, reason: &str) -> io::Result<()> {
         self.refused.lock().get_or_insert_with(|| reason.to_owned());
         self.write()
     }
@@ -105,7 +105,7 @@ impl Identity {
             boot: self.boot.number,
             nonce: self.boot.nonce,
             directory: self.directory,
-            refused: self.refused().unwrap_or_default(),
+            refused: self.refusal().unwrap_or_default(),
             format: FORMAT,
         };
         write_checked(self.disk.as_ref(), &self.dir, IDENTITY_FILE, &identity.encode_to_vec())
@@ -162,11 +162,11 @@ mod tests {
     fn a_refusal_is_kept() {
         let dir = tempfile::tempdir().unwrap();
         let first = claim(dir.path(), "a", 1).unwrap();
-        assert_eq!(first.refused(), None);
-        first.refuse("an old copy").unwrap();
-        first.refuse("another reason").unwrap();
+        assert_eq!(first.refusal(), None);
+        first.record_refusal("an old copy").unwrap();
+        first.record_refusal("another reason").unwrap();
         for _ in 0..5 {
-            assert_eq!(claim(dir.path(), "a", 1).unwrap().refused().as_deref(), Some("an old copy"));
+            assert_eq!(claim(dir.path(), "a", 1).unwrap().refusal().as_deref(), Some("an old copy"));
         }
     }
 

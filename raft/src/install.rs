@@ -20,10 +20,10 @@ const CHUNK_MAX: Duration = Duration::from_secs(30);
 /// How often the sender is notified that its snapshot is still being installed.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
-type Answer = Result<reply::Body, proto::Refused>;
+type HandlerResult = Result<reply::Body, proto::Refused>;
 
 /// Fetches, stores and installs a snapshot that a leader offers.
-pub async fn receive(core: &Arc<GroupCore>, from: u64, offered: proto::InstallSnapshot) -> Answer {
+pub async fn receive(core: &Arc<GroupCore>, from: u64, offered: proto::InstallSnapshot) -> HandlerResult {
     let raft = core.running()?;
     let offer = offered.offer.unwrap_or_default();
     let vote: RaftVote = offered.vote.unwrap_or_default().into();
@@ -31,15 +31,15 @@ pub async fn receive(core: &Arc<GroupCore>, from: u64, offered: proto::InstallSn
     let meta = snapshot.meta().map_err(|error| refusal(Reason::Other, &error.to_string()))?;
     let last = snapshot.last;
     let install = raft.install_full_snapshot(vote, openraft::alias::SnapshotOf::<crate::types::Config, Snapshot> { meta, snapshot });
-    let installed = keep_telling(core, from, &offer, install).await;
+    let installed = with_keep_alive(core, from, &offer, install).await;
     let installed = installed.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
-    core.synced.note(core.group_log.state().vote, Some(last));
+    core.synced.record(core.group_log.state().vote, Some(last));
     tracing::info!(group = %core.id, from, index = last.index, "installed a snapshot from the leader");
     Ok(reply::Body::Installed(proto::Installed { vote: Some((&installed.vote).into()) }))
 }
 
 /// Reads zero bytes from the offered snapshot periodically while `work` runs, so that the sender keeps the log after it.
-async fn keep_telling<T>(core: &GroupCore, from: u64, offer: &proto::SnapshotOffer, work: impl Future<Output = T>) -> T {
+async fn with_keep_alive<T>(core: &GroupCore, from: u64, offer: &proto::SnapshotOffer, work: impl Future<Output = T>) -> T {
     let mut work = pin!(work);
     loop {
         if let Ok(done) = timeout(TELL_EVERY, &mut work).await {
@@ -67,13 +67,13 @@ async fn fetch(core: &Arc<GroupCore>, from: u64, offer: &proto::SnapshotOffer) -
         Some(arriving) => arriving,
         none => {
             let (store, offer) = (core.snapshots.clone(), offer.clone());
-            none.insert(blocking(core.context.inline, move || store.arrive(&offer)).await?)
+            none.insert(blocking(core.context.inline, move || store.begin_receive(&offer)).await?)
         }
     };
     while !arriving.is_complete() {
         let read = proto::ReadSnapshot { last: offer.last, offset: arriving.received(), bytes_max: core.tuning.chunk_bytes as u32 };
-        let answer = core.peers.call(from, core.id.0, Lane::Snapshot, request::Body::ReadSnapshot(read), CHUNK_MAX).await;
-        let added = match answer {
+        let response = core.peers.call(from, core.id.0, Lane::Snapshot, request::Body::ReadSnapshot(read), CHUNK_MAX).await;
+        let added = match response {
             Ok(reply::Body::Chunk(chunk)) => core.snapshots.add(arriving, &chunk.data),
             Ok(_) => return Err(std::io::Error::other("unexpected kind of response from the peer")),
             Err(error) => return Err(std::io::Error::other(error)),
@@ -85,13 +85,13 @@ async fn fetch(core: &Arc<GroupCore>, from: u64, offer: &proto::SnapshotOffer) -
         }
     }
     let (store, whole) = (core.snapshots.clone(), slot.take());
-    let take_over = blocking(core.context.inline, move || whole.map(|whole| store.take_over(whole)).transpose());
-    let kept = keep_telling(core, from, offer, take_over).await?;
+    let take_over = blocking(core.context.inline, move || whole.map(|whole| store.finish_receive(whole)).transpose());
+    let kept = with_keep_alive(core, from, offer, take_over).await?;
     kept.ok_or_else(|| std::io::Error::other("the received snapshot is missing"))
 }
 
 /// Returns a chunk of a snapshot of this node.
-pub async fn read_chunk(core: &Arc<GroupCore>, read: proto::ReadSnapshot) -> Answer {
+pub async fn read_chunk(core: &Arc<GroupCore>, read: proto::ReadSnapshot) -> HandlerResult {
     let last: EntryId = read.last.unwrap_or_default().into();
     let Some(snapshot) = core.snapshots.read_by_peer(last) else {
         return Err(refusal(Reason::NotFound, "the snapshot was deleted"));
@@ -103,7 +103,7 @@ pub async fn read_chunk(core: &Arc<GroupCore>, read: proto::ReadSnapshot) -> Ans
 }
 
 /// Offers this node's newest snapshot, or triggers a new one if it is too old for the caller.
-pub async fn latest(core: &Arc<GroupCore>, latest: &proto::LatestSnapshot) -> Answer {
+pub async fn offer_newest(core: &Arc<GroupCore>, latest: &proto::LatestSnapshot) -> HandlerResult {
     match core.snapshots.newest() {
         Some(snapshot) if snapshot.last.index >= latest.index_min => Ok(reply::Body::Offer(snapshot.offer())),
         _ => {

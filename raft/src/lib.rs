@@ -6,7 +6,7 @@
 //!  queue -> batcher                read rounds                     Group: the public handle
 //!      |        \ not the leader     |
 //!      | leader  `-- Forward --> peer's queue                      transport: one gRPC stream per peer and lane
-//!      v                                                            handler: answers peers
+//!      v                                                            handler: handles calls
 //!  openraft core <------ Append / Vote / Install ------> peers      network: calls peers
 //!      |         \
 //!  log_store      adapter: apply -> StateMachine -> replies, digests, snapshots
@@ -15,9 +15,9 @@
 //! ```
 //!
 //! Reading order: `state_machine` (what a group replicates), `group` (what its users can do), `batcher` and `queue` (how a command gets
-//! into the log), `adapter` and `log_store` (openraft's storage), `supervise` (the life of a group), `membership` (the members of a group),
-//! `address_book` (the nodes), `housekeeping`, `node`. Only this crate knows openraft, the protobuf of the peer service, and the files of
-//! the log.
+//! into the log), `adapter` and `log_store` (openraft's storage), `supervise` (opens and monitors a group), `membership` (the members of a
+//! group), `address_book` (the nodes), `housekeeping`, `node`. Only this crate knows openraft, the protobuf of the peer service, and the
+//! files of the log.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -51,8 +51,8 @@ mod freshness;
 mod handler;
 mod housekeeping;
 mod identity;
+mod incarnation;
 mod install;
-mod life;
 mod log_store;
 pub mod membership;
 mod merged_log;
@@ -84,7 +84,7 @@ pub mod log;
 
 pub use tokio::time::Instant;
 
-/// Log filter: openraft warns of every call that an unreachable peer does not answer. This crate logs it once.
+/// Log filter: openraft warns of every call that an unreachable peer does not respond to. This crate logs it once.
 pub const LOG_FILTER: &str = "openraft=error";
 
 mod proto {

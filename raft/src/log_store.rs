@@ -121,7 +121,7 @@ impl RaftLogStorage<Config> for LogStore {
             vote,
             Box::new(move |result| {
                 if result.is_ok() {
-                    synced.note(Some(vote), None);
+                    synced.record(Some(vote), None);
                 }
                 // openraft may have stopped waiting.
                 let _ = done.send(result);
@@ -157,7 +157,7 @@ impl RaftLogStorage<Config> for LogStore {
             entries,
             Box::new(move |result| {
                 if result.is_ok() {
-                    synced.note(vote, last);
+                    synced.record(vote, last);
                 }
                 flushed.io_completed(result.map_err(to_io));
             }),

@@ -21,7 +21,7 @@ use crate::peers::{CallError, refusal};
 use crate::proto::{self, refused::Reason, reply, request};
 use crate::types::{Config, LogId};
 
-/// A node that answered within this time is reachable.
+/// A node that responded within this time is reachable.
 const ALIVE: Duration = Duration::from_secs(3);
 /// A follower that lacks at most this many entries has caught up: the rest arrives soon.
 const BEHIND_MAX: u64 = 1_000;
@@ -32,7 +32,7 @@ const STEP_MAX: Duration = Duration::from_secs(8);
 
 /// The target members of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Shape {
+pub struct TargetMembers {
     /// The voters. Must not be empty.
     pub voters: BTreeSet<NodeId>,
     /// All nodes with a replica: the voters and the learners.
@@ -41,10 +41,10 @@ pub struct Shape {
 
 /// The result of one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum MembershipStep {
     /// The group has the target members.
     Done {
-        /// Members that do not answer, or lack entries.
+        /// Members that do not respond, or lack entries.
         behind: BTreeSet<NodeId>,
     },
     /// A change was made, and there may be more to do.
@@ -68,7 +68,7 @@ impl Group {
     ///
     /// # Errors
     /// See [`MembershipError`]. It is always safe to retry.
-    pub async fn change_members(&self, shape: &Shape) -> Result<Step, MembershipError> {
+    pub async fn change_members(&self, shape: &TargetMembers) -> Result<MembershipStep, MembershipError> {
         let core = &self.core;
         let leader = core.leadership();
         if leader.is_leader {
@@ -78,9 +78,11 @@ impl Group {
         let body = request::Body::ChangeMembers(proto::ChangeMembers { voters: ids(&shape.voters), members: ids(&shape.members) });
         match ask(core, leader.leader, body).await? {
             reply::Body::MembersChanged(members_changed) => Ok(match members_changed.result() {
-                proto::members_changed::Result::Done => Step::Done { behind: members_changed.behind.into_iter().map(NodeId).collect() },
-                proto::members_changed::Result::Stepped => Step::Stepped(members_changed.detail),
-                proto::members_changed::Result::Waiting => Step::Waiting(members_changed.detail),
+                proto::members_changed::Result::Done => {
+                    MembershipStep::Done { behind: members_changed.behind.into_iter().map(NodeId).collect() }
+                }
+                proto::members_changed::Result::Stepped => MembershipStep::Stepped(members_changed.detail),
+                proto::members_changed::Result::Waiting => MembershipStep::Waiting(members_changed.detail),
             }),
             _ => Err(MembershipError::NoLeader),
         }
@@ -104,9 +106,9 @@ impl Group {
         if !self.core.voters().contains(&to.0) {
             return Err(format!("{to} is not a voter of {}", self.core.id));
         }
-        self.core.by_hand(stays);
+        self.core.set_manual_transfer(stays);
         let done = self.transfer_leader(to).await;
-        self.core.by_hand(false);
+        self.core.set_manual_transfer(false);
         done.map_err(|error| error.to_string())
     }
 
@@ -126,29 +128,29 @@ async fn ask(core: &Arc<GroupCore>, leader: Option<NodeId>, body: request::Body)
 }
 
 /// Handles a peer's request for a step of a membership change.
-pub async fn answer(core: &Arc<GroupCore>, asked: proto::ChangeMembers) -> Result<reply::Body, proto::Refused> {
-    must_lead(core)?;
+pub async fn handle_change(core: &Arc<GroupCore>, asked: proto::ChangeMembers) -> Result<reply::Body, proto::Refused> {
+    check_leader(core)?;
     let ids = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
-    let shape = Shape { voters: ids(asked.voters), members: ids(asked.members) };
+    let shape = TargetMembers { voters: ids(asked.voters), members: ids(asked.members) };
     let step = step(core, &shape).await.map_err(|error| refusal(Reason::Failed, &error))?;
     let (result, detail, behind) = match step {
-        Step::Done { behind } => (proto::members_changed::Result::Done, String::new(), behind),
-        Step::Stepped(detail) => (proto::members_changed::Result::Stepped, detail, BTreeSet::new()),
-        Step::Waiting(detail) => (proto::members_changed::Result::Waiting, detail, BTreeSet::new()),
+        MembershipStep::Done { behind } => (proto::members_changed::Result::Done, String::new(), behind),
+        MembershipStep::Stepped(detail) => (proto::members_changed::Result::Stepped, detail, BTreeSet::new()),
+        MembershipStep::Waiting(detail) => (proto::members_changed::Result::Waiting, detail, BTreeSet::new()),
     };
     let behind = behind.into_iter().map(|node| node.0).collect();
     Ok(reply::Body::MembersChanged(proto::MembersChanged { result: result.into(), detail, behind }))
 }
 
 /// Handles a peer's request to transfer leadership.
-pub async fn answer_hand_over(core: &Arc<GroupCore>, asked: proto::HandOver) -> Result<reply::Body, proto::Refused> {
-    must_lead(core)?;
+pub async fn handle_hand_over(core: &Arc<GroupCore>, asked: proto::HandOver) -> Result<reply::Body, proto::Refused> {
+    check_leader(core)?;
     let group = Group { core: core.clone() };
     group.hand_over_here(NodeId(asked.to), asked.stays).await.map_err(|error| refusal(Reason::Failed, &error))?;
     Ok(reply::Body::HandedOver(proto::HandedOver {}))
 }
 
-fn must_lead(core: &GroupCore) -> Result<(), proto::Refused> {
+fn check_leader(core: &GroupCore) -> Result<(), proto::Refused> {
     if core.leadership().is_leader { Ok(()) } else { Err(refusal(Reason::NotLeader, "this node does not lead the group")) }
 }
 
@@ -185,23 +187,23 @@ impl View {
     }
 }
 
-async fn step(core: &Arc<GroupCore>, shape: &Shape) -> Result<Step, String> {
+async fn step(core: &Arc<GroupCore>, shape: &TargetMembers) -> Result<MembershipStep, String> {
     if shape.voters.is_empty() || !shape.voters.is_subset(&shape.members) {
         return Err("a group needs at least one voter, and every voter must be a member".to_owned());
     }
     let raft = core.raft().ok_or("the group is not running on this node")?;
     let view = View::of(core, &raft);
     if !view.is_committed {
-        return Ok(Step::Waiting("a membership change is not committed yet".to_owned()));
+        return Ok(MembershipStep::Waiting("a membership change is not committed yet".to_owned()));
     }
     if view.is_joint {
         change(&raft, &view, ChangeMembers::AddVoterIds(BTreeSet::new())).await?;
-        return Ok(Step::Stepped("completed an interrupted membership change".to_owned()));
+        return Ok(MembershipStep::Stepped("completed an interrupted membership change".to_owned()));
     }
     let wanted: BTreeSet<u64> = shape.members.iter().map(|node| node.0).collect();
     if let Some(missing) = wanted.difference(&view.nodes).next().copied() {
         change(&raft, &view, ChangeMembers::AddNodes(BTreeMap::from([(missing, EmptyNode::new())]))).await?;
-        return Ok(Step::Stepped(format!("added a replica on n{missing}")));
+        return Ok(MembershipStep::Stepped(format!("added a replica on n{missing}")));
     }
     let voters: BTreeSet<u64> = shape.voters.iter().map(|node| node.0).collect();
     if voters != view.voters {
@@ -211,40 +213,40 @@ async fn step(core: &Arc<GroupCore>, shape: &Shape) -> Result<Step, String> {
     if !surplus.is_empty() {
         let names = names(&surplus);
         change(&raft, &view, ChangeMembers::RemoveNodes(surplus)).await?;
-        return Ok(Step::Stepped(format!("removed the replica on {names}")));
+        return Ok(MembershipStep::Stepped(format!("removed the replica on {names}")));
     }
-    let behind = view.nodes.iter().filter(|node| why_not(core, &view, **node).is_some());
-    Ok(Step::Done { behind: behind.map(|node| NodeId(*node)).collect() })
+    let behind = view.nodes.iter().filter(|node| why_not_ready(core, &view, **node).is_some());
+    Ok(MembershipStep::Done { behind: behind.map(|node| NodeId(*node)).collect() })
 }
 
-async fn change_voters(core: &Arc<GroupCore>, raft: &Raft, view: &View, wanted: BTreeSet<u64>) -> Result<Step, String> {
-    if let Some(why) = wanted.difference(&view.voters).find_map(|node| why_not(core, view, *node)) {
-        return Ok(Step::Waiting(why));
+async fn change_voters(core: &Arc<GroupCore>, raft: &Raft, view: &View, wanted: BTreeSet<u64>) -> Result<MembershipStep, String> {
+    if let Some(why) = wanted.difference(&view.voters).find_map(|node| why_not_ready(core, view, *node)) {
+        return Ok(MembershipStep::Waiting(why));
     }
-    let absent: Vec<String> = wanted.iter().filter_map(|node| why_not(core, view, *node)).collect();
+    let absent: Vec<String> = wanted.iter().filter_map(|node| why_not_ready(core, view, *node)).collect();
     if absent.len() * 2 >= wanted.len() {
-        return Ok(Step::Waiting(format!("a majority of the new voters is not ready: {}", absent.join(", "))));
+        return Ok(MembershipStep::Waiting(format!("a majority of the new voters is not ready: {}", absent.join(", "))));
     }
     let me = core.node.0;
     let mut voters = wanted.clone();
     if !wanted.contains(&me) {
-        let heir = view.voters.intersection(&wanted).copied().filter(|node| why_not(core, view, *node).is_none());
+        let heir = view.voters.intersection(&wanted).copied().filter(|node| why_not_ready(core, view, *node).is_none());
         let heirs: Vec<u64> = heir.collect();
         if let Some(heir) = heirs.get(core.id.0 as usize % heirs.len().max(1)).copied() {
             let group = Group { core: core.clone() };
             group.transfer_leader(NodeId(heir)).await.map_err(|error| format!("leadership transfer to n{heir} failed: {error}"))?;
-            return Ok(Step::Stepped(format!("transferred leadership from n{me} to n{heir}")));
+            return Ok(MembershipStep::Stepped(format!("transferred leadership from n{me} to n{heir}")));
         }
         // No voter can take over yet. Add the new voters first, and transfer leadership to one of them afterwards.
         voters.insert(me);
     }
     let names = names(&voters);
     change(raft, view, ChangeMembers::ReplaceAllVoters(voters)).await?;
-    Ok(Step::Stepped(format!("changed the voters to {names}")))
+    Ok(MembershipStep::Stepped(format!("changed the voters to {names}")))
 }
 
 /// Why a member is not ready, or `None` if it is.
-fn why_not(core: &GroupCore, view: &View, node: u64) -> Option<String> {
+fn why_not_ready(core: &GroupCore, view: &View, node: u64) -> Option<String> {
     if !core.peers.is_alive(node, ALIVE) {
         return Some(format!("n{node} does not respond"));
     }

@@ -66,7 +66,7 @@ fn unreachable_peer(error: &CallError) -> RpcError {
     RPCError::Unreachable(Unreachable::from_string(error))
 }
 
-fn wrong_answer() -> RpcError {
+fn wrong_response() -> RpcError {
     RPCError::Unreachable(Unreachable::from_string("unexpected kind of response from the peer"))
 }
 
@@ -87,7 +87,7 @@ impl Connection {
                 let vote: RaftVote = voted.vote.unwrap_or_default().into();
                 Ok(VoteResponse::new(vote, voted.last.map(Into::into), voted.granted))
             }
-            _ => Err(wrong_answer()),
+            _ => Err(wrong_response()),
         }
     }
 }
@@ -100,7 +100,7 @@ impl RaftNetworkV2<Config> for Connection {
         append: AppendEntriesRequest<Config>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<Config>, RpcError> {
-        if self.lane == Lane::Data && self.core.is_cut_off(self.target) {
+        if self.lane == Lane::Data && self.core.is_replication_paused(self.target) {
             return Err(RPCError::Unreachable(Unreachable::from_string("replication is paused: the follower is too far behind")));
         }
         let timeout = if self.lane == Lane::Heartbeat { option.hard_ttl() } else { option.hard_ttl().max(APPEND_MAX) };
@@ -112,7 +112,7 @@ impl RaftNetworkV2<Config> for Connection {
             committed: append.leader_commit.as_ref().map(Into::into),
             quorum_age_ms: u32::try_from(quorum_age.as_millis()).unwrap_or(u32::MAX),
         });
-        let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else { return Err(wrong_answer()) };
+        let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else { return Err(wrong_response()) };
         Ok(match appended.result() {
             appended::Result::Success => AppendEntriesResponse::Success,
             appended::Result::Partial => AppendEntriesResponse::PartialSuccess(appended.matched.map(Into::into)),
@@ -138,17 +138,17 @@ impl RaftNetworkV2<Config> for Connection {
     ) -> Result<SnapshotResponse<Config>, StreamingError<Config>> {
         let offer = snapshot.snapshot.offer();
         // After a timeout, openraft offers the same snapshot again, and the follower resumes the transfer.
-        self.core.snapshots.offered(&snapshot.snapshot);
+        self.core.snapshots.mark_offered(&snapshot.snapshot);
         let body = request::Body::Install(proto::InstallSnapshot { vote: Some((&vote).into()), offer: Some(offer) });
         let call = self.call(Lane::Snapshot, body, option.hard_ttl());
-        let answer = tokio::select! {
+        let response = tokio::select! {
             biased;
             closed = cancel => return Err(StreamingError::Closed(closed)),
-            answer = call => answer,
+            response = call => response,
         };
-        match answer {
+        match response {
             Ok(reply::Body::Installed(installed)) => Ok(SnapshotResponse::new(installed.vote.unwrap_or_default().into())),
-            Ok(_) => Err(wrong_answer().into()),
+            Ok(_) => Err(wrong_response().into()),
             Err(error) => Err(error.into()),
         }
     }
@@ -162,19 +162,19 @@ impl RaftNetworkV2<Config> for Connection {
             from: Some(transfer.from_leader().into()),
             to: *transfer.to_node_id(),
             last: transfer.last_log_id().map(Into::into),
-            by_hand: self.core.is_by_hand(),
+            by_hand: self.core.is_manual_transfer(),
         });
-        let reply::Body::Transferred(answer) = self.call(Lane::Heartbeat, body, option.hard_ttl()).await? else {
-            return Err(wrong_answer());
+        let reply::Body::Transferred(response) = self.call(Lane::Heartbeat, body, option.hard_ttl()).await? else {
+            return Err(wrong_response());
         };
-        if answer.accepted {
+        if response.accepted {
             return Ok(Ok(()));
         }
-        Ok(Err(match (answer.vote_expected, answer.vote_actual) {
+        Ok(Err(match (response.vote_expected, response.vote_actual) {
             (Some(expected), Some(actual)) => TransferLeaderError::VoteChanged { expected: expected.into(), actual: actual.into() },
             _ => TransferLeaderError::LogNotFlushed {
-                expected: answer.log_expected.map(Into::into),
-                actual: answer.log_actual.map(Into::into),
+                expected: response.log_expected.map(Into::into),
+                actual: response.log_actual.map(Into::into),
             },
         }))
     }

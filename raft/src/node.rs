@@ -25,7 +25,7 @@ use crate::files::snapshot_dir;
 use crate::group::Group;
 use crate::handler::Handler;
 use crate::identity::Identity;
-use crate::life::Life;
+use crate::incarnation::Incarnation;
 use crate::log::{Log, LogOptions};
 use crate::options::{Listen, RaftOptions};
 use crate::peer_records::PeerRecords;
@@ -43,7 +43,7 @@ use crate::{balance, batcher, builds, housekeeping};
 
 /// How long a stopping node tries to transfer leadership of its groups.
 const HAND_OVER_MAX: Duration = Duration::from_secs(3);
-/// A peer that answered within this time can take over a group.
+/// A peer that responded within this time can take over a group.
 const ALIVE: Duration = Duration::from_secs(3);
 
 /// A running node.
@@ -153,12 +153,12 @@ impl RaftNode {
 
     /// The members of the cluster, as far as this node knows.
     pub fn book(&self) -> Arc<AddressBook> {
-        self.inner.peers.book().now()
+        self.inner.peers.book().current()
     }
 
     /// Replaces the address book, unless this node has a newer one. The book is stored and passed on to other nodes.
     pub fn set_book(&self, book: AddressBook) {
-        self.inner.peers.take_up(book);
+        self.inner.peers.replace_book(book);
     }
 
     /// The status of the node and its groups.
@@ -242,16 +242,16 @@ impl Inner {
         env.disk.create_dir_all(&options.data_dir).map_err(StartError::io("create the data directory"))?;
         let identity = Identity::claim(&env.disk, &options.data_dir, &options.cluster, options.node, env.random.as_ref())?;
         let book = open_book(&options, &env)?;
-        builds::check(options.level, book.now().level).map_err(StartError::OldBuild)?;
+        builds::check(options.level, book.current().level).map_err(StartError::OldBuild)?;
         let log = open_log(&options, &env).await?;
         let snapshots = open_snapshots(&options, &env)?;
-        let life = Arc::new(Life::default());
-        let peers = open_peers(&options, &env, identity, book, transport, &acceptor, found(&log, &snapshots))?;
-        let peers = Arc::new(peers.of_life(life.clone()).of_build(options.level));
+        let incarnation = Arc::new(Incarnation::default());
+        let peers = open_peers(&options, &env, identity, book, transport, &acceptor, synced_at_start(&log, &snapshots))?;
+        let peers = Arc::new(peers.with_incarnation(incarnation.clone()).with_level(options.level));
         let founders = founders(&options);
         let (listener, address) = bind(options.listen).await?;
-        peers.meet();
-        let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.book().now().members.len()));
+        peers.apply_book();
+        let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
         let (building, housekeeping) = (Arc::new(Semaphore::new(1)), Arc::new(Notify::new()));
         let mut groups = BTreeMap::new();
         for (id, snapshots) in snapshots {
@@ -259,7 +259,7 @@ impl Inner {
             let context = GroupContext {
                 cluster: options.cluster.clone(),
                 group: id,
-                life: life.clone(),
+                incarnation: incarnation.clone(),
                 progress: Arc::new(Progress::new(every, options.tuning.digests_kept, housekeeping.clone())),
                 time: time.clone(),
                 snapshots,
@@ -278,7 +278,7 @@ impl Inner {
             };
             groups.insert(id, Arc::new(GroupCore::new(parts)));
         }
-        learn_life(&life, &groups);
+        learn_incarnation(&incarnation, &groups);
         let blobs = BlobServer::default();
         let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time: time.clone(), log: log.clone(), blobs });
         let inner = Arc::new(Self { node: options.node, groups, peers, log, handler, address, running: Running::default() });
@@ -368,16 +368,16 @@ impl Inner {
     }
 }
 
-/// Snapshots contain the life that they belong to. A log without a snapshot belongs to the first one.
-fn learn_life(life: &Life, groups: &BTreeMap<GroupId, Arc<GroupCore>>) {
+/// Snapshots contain the incarnation that they belong to. A log without a snapshot belongs to the first one.
+fn learn_incarnation(incarnation: &Incarnation, groups: &BTreeMap<GroupId, Arc<GroupCore>>) {
     let said = groups.values().filter_map(|core| core.snapshots.newest()).map(|snapshot| snapshot.head.incarnation).max();
     let has_log = groups.values().any(|core| core.group_log.state().last.is_some());
-    said.or(has_log.then_some(0)).into_iter().for_each(|incarnation| life.begin(incarnation));
+    said.or(has_log.then_some(0)).into_iter().for_each(|number| incarnation.set_once(number));
 }
 
 fn check(options: &RaftOptions, env: &Env) -> Result<(), StartError> {
     let bad = |text: &str| Err(StartError::Options(text.to_owned()));
-    if !options.cluster.is_legal() {
+    if !options.cluster.is_valid() {
         return bad("the cluster id must be 1 to 64 characters of a-z, 0-9 and -");
     }
     if !options.members.contains_key(&options.node) && !is_prepared(env.disk.as_ref(), &options.data_dir) {
@@ -432,7 +432,7 @@ fn open_snapshots(options: &RaftOptions, env: &Env) -> Result<BTreeMap<GroupId, 
 }
 
 /// What the disk has of each group.
-fn found(log: &Log, snapshots: &BTreeMap<GroupId, Arc<Store>>) -> SyncedGroups {
+fn synced_at_start(log: &Log, snapshots: &BTreeMap<GroupId, Arc<Store>>) -> SyncedGroups {
     let of_group = |(id, snapshots): (&GroupId, &Arc<Store>)| {
         let snapshot = snapshots.newest().map(|snapshot| snapshot.last);
         (id.0, Arc::new(SyncedGroup::found(&log.group(id.0).state(), snapshot)))

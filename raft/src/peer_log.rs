@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// A peer that has not answered for this long is unreachable.
+/// A peer that has not responded for this long is unreachable.
 const AWAY_AFTER: Duration = Duration::from_secs(3);
 
 pub struct PeerLog {
@@ -14,31 +14,31 @@ pub struct PeerLog {
 }
 
 struct Peer {
-    answered: Instant,
+    responded: Instant,
     is_away: bool,
 }
 
 /// A change that should be logged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// The peer has stopped answering, or has never answered.
+    /// The peer has stopped responding, or has never responded.
     Gone,
-    /// The peer answers again, after this time.
+    /// The peer responds again, after this time.
     Back(Duration),
 }
 
 impl PeerLog {
-    /// Peers have until `AWAY_AFTER` from now to give their first answer.
+    /// Peers have until `AWAY_AFTER` from now to give their first response.
     pub fn new() -> Self {
         Self { begun: Instant::now(), peers: BTreeMap::new() }
     }
 
-    /// Records whether a peer answered a ping, and returns the change, if there is one.
-    pub fn note(&mut self, peer: u64, answered: bool) -> Option<Change> {
-        let peer = self.peers.entry(peer).or_insert(Peer { answered: self.begun, is_away: false });
-        let silence = peer.answered.elapsed();
-        if answered {
-            peer.answered = Instant::now();
+    /// Records whether a peer responded to a ping, and returns the change, if there is one.
+    pub fn record_ping(&mut self, peer: u64, responded: bool) -> Option<Change> {
+        let peer = self.peers.entry(peer).or_insert(Peer { responded: self.begun, is_away: false });
+        let silence = peer.responded.elapsed();
+        if responded {
+            peer.responded = Instant::now();
             return std::mem::take(&mut peer.is_away).then_some(Change::Back(silence));
         }
         let is_new = silence > AWAY_AFTER && !peer.is_away;
@@ -56,8 +56,8 @@ mod tests {
         let mut log = PeerLog::new();
         let mut said = Vec::new();
         for second in 0..120 {
-            said.extend(log.note(2, !(10..100).contains(&second)));
-            assert_eq!(log.note(3, true), None);
+            said.extend(log.record_ping(2, !(10..100).contains(&second)));
+            assert_eq!(log.record_ping(3, true), None);
             tokio::time::advance(Duration::from_secs(1)).await;
         }
         assert_eq!(said, [Change::Gone, Change::Back(Duration::from_secs(91))]);

@@ -8,7 +8,7 @@
 //! last entry under that vote)* that it reported as synced. Nodes report this with every message, before any other node relies on it.
 //!
 //! **When it is checked**: a start of a node takes part only after each peer has checked it. A call names the start of the caller and the
-//! start that it is meant for. If the receiver does not know the first or is not the second, it does nothing and answers `UnknownStart`.
+//! start that it is meant for. If the receiver does not know the first or is not the second, it does nothing and returns `UnknownStart`.
 //! The node that does not know the other one's start then pings it *at its address* and gets its introduction: the id of the directory, the
 //! number of the start, and the vote and last entry of each group as they were on the disk. So of two processes with copies of one
 //! directory, only the one at the node's address takes part.
@@ -55,7 +55,7 @@ struct Record {
 
 /// Whether a start of a peer may take part.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Known {
+pub enum Admission {
     /// It may.
     Yes,
     /// It was not checked yet.
@@ -109,24 +109,24 @@ impl PeerRecords {
     }
 
     /// Whether this start of a node may take part.
-    pub fn knows(&self, node: u64, start: u64) -> Known {
+    pub fn admission(&self, node: u64, start: u64) -> Admission {
         let state = self.state.lock();
         match state.refused.get(&node) {
-            _ if state.admitted.get(&node) == Some(&start) => Known::Yes,
-            Some((refused, reason)) if *refused == start => Known::Refused(reason.clone()),
-            _ => Known::NotYet,
+            _ if state.admitted.get(&node) == Some(&start) => Admission::Yes,
+            Some((refused, reason)) if *refused == start => Admission::Refused(reason.clone()),
+            _ => Admission::NotYet,
         }
     }
 
     /// Requests a ping of a node whose start is not checked yet.
-    pub fn ask_soon(&self, node: u64) {
+    pub fn request_ping(&self, node: u64) {
         if self.state.lock().unknown.insert(node) {
             self.unknown.notify_one();
         }
     }
 
     /// Waits for nodes that need a ping.
-    pub async fn to_ask(&self) -> BTreeSet<u64> {
+    pub async fn wait_for_ping_requests(&self) -> BTreeSet<u64> {
         loop {
             let nodes = std::mem::take(&mut self.state.lock().unknown);
             if !nodes.is_empty() {
@@ -137,7 +137,7 @@ impl PeerRecords {
     }
 
     /// Records what this start of a node reported as synced.
-    pub fn note(&self, node: u64, start: u64, synced: impl Iterator<Item = (u32, Synced)>) {
+    pub fn record_synced(&self, node: u64, start: u64, synced: impl Iterator<Item = (u32, Synced)>) {
         let mut guard = self.state.lock();
         let state = &mut *guard;
         let Some(record) = state.records.get_mut(&node).filter(|record| record.boot.nonce == start) else { return };
@@ -273,11 +273,11 @@ mod tests {
     async fn a_start_must_have_all_that_was_acknowledged() {
         let disk = SimDisk::new();
         let records = open(&disk);
-        assert_eq!(records.knows(2, 50), Known::NotYet);
+        assert_eq!(records.admission(2, 50), Admission::NotYet);
         records.check(2, &start(DIRECTORY, 5, 50, Synced::default())).await.unwrap();
-        records.note(2, 50, [(3, pair((7, true), (7, 100)))].into_iter());
-        records.note(2, 50, [(3, pair((7, true), (7, 90)))].into_iter());
-        records.note(2, 49, [(3, pair((9, true), (9, 900)))].into_iter());
+        records.record_synced(2, 50, [(3, pair((7, true), (7, 100)))].into_iter());
+        records.record_synced(2, 50, [(3, pair((7, true), (7, 90)))].into_iter());
+        records.record_synced(2, 49, [(3, pair((9, true), (9, 900)))].into_iter());
         records.save().await.unwrap();
         let good = start(DIRECTORY, 6, 60, pair((7, true), (7, 100)));
         let later_vote = start(DIRECTORY, 6, 60, pair((8, false), (7, 95)));
@@ -295,14 +295,14 @@ mod tests {
                 let records = open(&disk);
                 let refused = records.check(2, start).await.unwrap_err();
                 assert_eq!(refused.kind(), ErrorKind::PermissionDenied, "{what}, after {restarts} restarts");
-                assert!(matches!(records.knows(2, start.nonce), Known::Refused(_)), "{what}");
-                assert_eq!(records.knows(2, 50), Known::Yes, "the good start goes on");
+                assert!(matches!(records.admission(2, start.nonce), Admission::Refused(_)), "{what}");
+                assert_eq!(records.admission(2, 50), Admission::Yes, "the good start goes on");
             }
         }
         for start in [good, later_vote] {
             let records = open(&disk.fork());
             records.check(2, &start).await.unwrap();
-            assert_eq!((records.knows(2, 50), records.knows(2, 60)), (Known::NotYet, Known::Yes));
+            assert_eq!((records.admission(2, 50), records.admission(2, 60)), (Admission::NotYet, Admission::Yes));
         }
     }
 
@@ -313,9 +313,9 @@ mod tests {
         disk.fail_writes(true);
         let first = start(DIRECTORY, 1, 10, Synced::default());
         records.check(2, &first).await.unwrap_err();
-        assert_eq!(records.knows(2, 10), Known::NotYet);
+        assert_eq!(records.admission(2, 10), Admission::NotYet);
         disk.fail_writes(false);
         records.check(2, &first).await.unwrap();
-        assert_eq!(open(&disk).knows(2, 10), Known::Yes);
+        assert_eq!(open(&disk).admission(2, 10), Admission::Yes);
     }
 }

@@ -1,4 +1,4 @@
-//! Calls to peers: adds the identity of this node to every call, checks which node answers, and classifies failures.
+//! Calls to peers: adds the identity of this node to every call, checks which node responds, and classifies failures.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -13,8 +13,8 @@ use crate::address_book::{AddressBook, StoredAddressBook};
 use crate::builds::{self, Builds};
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
 use crate::identity::{Boot, Identity};
-use crate::life::Life;
-use crate::peer_records::{Known, PeerRecords};
+use crate::incarnation::Incarnation;
+use crate::peer_records::{Admission, PeerRecords};
 use crate::proto::{self, refused::Reason, reply, request};
 use crate::refusals::Refusals;
 use crate::settings::Settings;
@@ -34,10 +34,10 @@ pub enum CallError {
     Lost(String),
 }
 
-/// The health of a peer, from its last answer to a ping.
+/// The health of a peer, from its last response to a ping.
 #[derive(Clone, Copy, Debug)]
 pub struct Health {
-    /// When the peer last answered.
+    /// When the peer last responded.
     pub heard: Instant,
     /// Whether its disk has room.
     pub writable: bool,
@@ -50,7 +50,7 @@ pub struct PeerClient {
     node: u64,
     identity: Identity,
     book: Arc<StoredAddressBook>,
-    life: Arc<Life>,
+    incarnation: Arc<Incarnation>,
     records: Arc<PeerRecords>,
     synced: SyncedGroups,
     health: Mutex<BTreeMap<u64, Health>>,
@@ -71,22 +71,23 @@ impl PeerClient {
     ) -> Self {
         let (cluster, node) = (Bytes::copy_from_slice(identity.cluster.0.as_bytes()), identity.node.0);
         let (health, expelled) = (Mutex::new(BTreeMap::new()), OnceLock::new());
-        let (life, settings) = (Arc::default(), Settings::default());
+        let (incarnation, settings) = (Arc::default(), Settings::default());
         let builds = Builds::default();
-        let peers = Self { transport, cluster, node, identity, book, life, records, synced, health, expelled, refusals, settings, builds };
-        if let Some(reason) = peers.identity.refused() {
+        let peers =
+            Self { transport, cluster, node, identity, book, incarnation, records, synced, health, expelled, refusals, settings, builds };
+        if let Some(reason) = peers.identity.refusal() {
             peers.expel(reason);
         }
         peers
     }
 
-    /// Sets the life of the cluster that this node's data belongs to.
-    pub fn of_life(self, life: Arc<Life>) -> Self {
-        Self { life, ..self }
+    /// Sets the incarnation of the cluster that this node's data belongs to.
+    pub fn with_incarnation(self, incarnation: Arc<Incarnation>) -> Self {
+        Self { incarnation, ..self }
     }
 
     /// Sets the newest feature level that this build supports.
-    pub fn of_build(self, level: u32) -> Self {
+    pub fn with_level(self, level: u32) -> Self {
         Self { builds: Builds::new(level), ..self }
     }
 
@@ -122,13 +123,13 @@ impl PeerClient {
 
     /// The other members.
     pub fn others(&self) -> impl Iterator<Item = u64> + use<> {
-        let others: Vec<u64> = self.book.now().members.keys().map(|member| member.0).filter(|member| *member != self.node).collect();
+        let others: Vec<u64> = self.book.current().members.keys().map(|member| member.0).filter(|member| *member != self.node).collect();
         others.into_iter()
     }
 
     /// Number of members in a majority.
     pub fn quorum(&self) -> usize {
-        self.book.now().members.len() / 2 + 1
+        self.book.current().members.len() / 2 + 1
     }
 
     pub fn book(&self) -> &StoredAddressBook {
@@ -136,16 +137,16 @@ impl PeerClient {
     }
 
     /// Replaces the address book, unless the new one is older.
-    pub fn take_up(&self, book: AddressBook) {
+    pub fn replace_book(&self, book: AddressBook) {
         if self.book.replace(book) {
-            self.meet();
+            self.apply_book();
         }
     }
 
     /// Applies the address book: updates the transport, and expels this node if it was removed or its build is too old.
-    pub fn meet(&self) {
-        let book = self.book.now();
-        self.transport.meet(&book);
+    pub fn apply_book(&self) {
+        let book = self.book.current();
+        self.transport.update_members(&book);
         self.health.lock().retain(|node, _| book.members.contains_key(&NodeId(*node)));
         if book.removed.contains(&NodeId(self.node)) {
             self.expel(format!("n{} was removed from the cluster", self.node));
@@ -163,7 +164,7 @@ impl PeerClient {
         let needs_start = needs_start(&body);
         let to_start = self.records.admitted(to);
         if to_start.is_none() && needs_start {
-            self.records.ask_soon(to);
+            self.records.request_ping(to);
             return Err(CallError::NotSent(format!("n{to} has restarted and is not verified yet")));
         }
         let to_start = to_start.unwrap_or_default();
@@ -174,7 +175,7 @@ impl PeerClient {
             from_start: self.identity.boot.nonce,
             to_start,
             group,
-            life: self.life.wire(),
+            incarnation: self.incarnation.to_wire(),
             synced: self.synced.of(group),
             level: self.builds.own,
             body: Some(body),
@@ -185,24 +186,24 @@ impl PeerClient {
             Ok(Err(PeerError::Lost(detail))) => return Err(CallError::Lost(detail)),
             Err(_) => return Err(CallError::Lost("no response in time".to_owned())),
         };
-        if !self.life.meets(reply.life) {
-            return Err(CallError::Refused(Reason::WrongCluster, format!("n{to} has data of another life of the cluster")));
+        if !self.incarnation.is_compatible(reply.incarnation) {
+            return Err(CallError::Refused(Reason::WrongCluster, format!("n{to} has data of another incarnation of the cluster")));
         }
         if reply.from == to {
-            self.life.adopt(reply.life);
+            self.incarnation.adopt(reply.incarnation);
         }
-        let build = self.builds.admit(NodeId(to), reply.level, self.book.now().level);
+        let build = self.builds.admit(NodeId(to), reply.level, self.book.current().level);
         match reply.body {
-            _ if reply.from != to => Err(CallError::Refused(Reason::WrongNode, format!("n{} answered instead of n{to}", reply.from))),
+            _ if reply.from != to => Err(CallError::Refused(Reason::WrongNode, format!("n{} responded instead of n{to}", reply.from))),
             Some(reply::Body::Refused(refused)) => {
                 self.take_refusal(to, &refused);
                 Err(CallError::Refused(refused.reason(), refused.detail))
             }
             Some(_) if build.is_err() => Err(CallError::Refused(Reason::OldBuild, format!("the build of n{to} is too old"))),
             Some(body) => {
-                // A call that needs no start may have been answered by another one.
+                // A call that needs no start may have been handled by another one.
                 if let Some(synced) = reply.synced.filter(|_| needs_start) {
-                    self.records.note(to, to_start, std::iter::once((group, synced.into())));
+                    self.records.record_synced(to, to_start, std::iter::once((group, synced.into())));
                 }
                 Ok(body)
             }
@@ -212,12 +213,12 @@ impl PeerClient {
 
     fn take_refusal(&self, from: u64, refused: &proto::Refused) {
         match refused.reason() {
-            Reason::UnknownStart => self.records.ask_soon(from),
+            Reason::UnknownStart => self.records.request_ping(from),
             Reason::Removed | Reason::OldBuild => self.expel(format!("n{from} refuses this node: {}", refused.detail)),
             Reason::StaleNode => {
                 let replace = format!("replace it with `boxoffice cluster remove {}` and `boxoffice cluster add`", self.node);
                 let reason = format!("n{from} refuses this node: {}; {replace}", refused.detail);
-                if let Err(error) = self.identity.refuse(&reason) {
+                if let Err(error) = self.identity.record_refusal(&reason) {
                     tracing::warn!(%error, "failed to record the refusal in the data directory");
                 }
                 self.expel(reason);
@@ -226,31 +227,34 @@ impl PeerClient {
         }
     }
 
-    /// Checks whether a call may be answered.
+    /// Checks whether a call may be handled.
     ///
     /// # Errors
-    /// The refusal to answer with.
+    /// The refusal to respond with.
     pub fn admit(&self, request: &proto::Request) -> Result<(), proto::Refused> {
         if request.cluster != self.cluster {
             let cluster = String::from_utf8_lossy(&request.cluster).chars().take(64).collect::<String>();
-            self.refusals.identity(&NodeId(request.from), &format!("it belongs to cluster {cluster:?}"));
+            self.refusals.count_identity(&NodeId(request.from), &format!("it belongs to cluster {cluster:?}"));
             return Err(refusal(Reason::WrongCluster, "this node belongs to another cluster"));
         }
-        if !self.life.meets(request.life) {
-            self.refusals.identity(&NodeId(request.from), &"its data belongs to another life of the cluster: a restore started a new one");
+        if !self.incarnation.is_compatible(request.incarnation) {
+            self.refusals.count_identity(
+                &NodeId(request.from),
+                &"its data belongs to another incarnation of the cluster: a restore started a new one",
+            );
             return Err(refusal(
                 Reason::WrongCluster,
-                "this node's data belongs to another life of the cluster: a restore started a new one",
+                "this node's data belongs to another incarnation of the cluster: a restore started a new one",
             ));
         }
-        let book = self.book.now();
+        let book = self.book.current();
         let from = NodeId(request.from);
         if request.to == self.node && book.removed.contains(&from) {
             return Err(refusal(Reason::Removed, &format!("{from} was removed from the cluster")));
         }
         if request.to != self.node || !book.members.contains_key(&from) {
             let detail = format!("n{} does not accept this call from n{}", self.node, request.from);
-            self.refusals.identity(&NodeId(request.from), &format!("unexpected call to n{}", request.to));
+            self.refusals.count_identity(&NodeId(request.from), &format!("unexpected call to n{}", request.to));
             return Err(refusal(Reason::WrongNode, &detail));
         }
         if let Some(reason) = self.expelled.get() {
@@ -265,24 +269,24 @@ impl PeerClient {
     /// Checks that the caller's start is admitted, and that the call is meant for this start.
     fn admit_start(&self, request: &proto::Request) -> Result<(), proto::Refused> {
         let (from, start) = (request.from, request.from_start);
-        let known = self.records.knows(from, start);
-        if known == Known::NotYet {
-            self.records.ask_soon(from);
+        let known = self.records.admission(from, start);
+        if known == Admission::NotYet {
+            self.records.request_ping(from);
         }
         match (known, &request.body) {
-            (Known::Refused(reason), _) => Err(refusal(Reason::StaleNode, &reason)),
+            (Admission::Refused(reason), _) => Err(refusal(Reason::StaleNode, &reason)),
             (_, Some(request::Body::Ping(ping))) => {
-                self.records.note(from, start, from_wire(&ping.synced));
+                self.records.record_synced(from, start, from_wire(&ping.synced));
                 Ok(())
             }
             (_, Some(body)) if !needs_start(body) => Ok(()),
-            (Known::NotYet, _) => Err(refusal(Reason::UnknownStart, &format!("n{from} has restarted and is not verified yet"))),
-            (Known::Yes, _) if request.to_start != self.identity.boot.nonce => {
+            (Admission::NotYet, _) => Err(refusal(Reason::UnknownStart, &format!("n{from} has restarted and is not verified yet"))),
+            (Admission::Yes, _) if request.to_start != self.identity.boot.nonce => {
                 Err(refusal(Reason::UnknownStart, "this node has restarted since"))
             }
-            (Known::Yes, _) => {
+            (Admission::Yes, _) => {
                 let synced = request.synced.map(|synced| (request.group, synced.into()));
-                self.records.note(from, start, synced.into_iter());
+                self.records.record_synced(from, start, synced.into_iter());
                 Ok(())
             }
         }
@@ -294,30 +298,30 @@ impl PeerClient {
         proto::Introduction { directory: *directory, boot: boot.number, nonce: boot.nonce, groups: self.synced.at_start() }
     }
 
-    /// Checks the start that answered a ping. Returns whether both nodes may call each other from now on.
+    /// Checks the start that responded to a ping. Returns whether both nodes may call each other from now on.
     pub async fn check_start(&self, node: u64, pong: &proto::Pong) -> bool {
         let introduction = pong.introduction.clone().unwrap_or_default();
         match self.records.check(node, &introduction).await {
             Ok(()) => pong.knows_caller,
             Err(error) => {
-                self.refusals.identity(&NodeId(node), &error);
+                self.refusals.count_identity(&NodeId(node), &error);
                 false
             }
         }
     }
 
-    /// Adds the identity of this node to an answer.
+    /// Adds the identity of this node to a response.
     pub fn reply(&self, group: u32, body: reply::Body) -> PeerReply {
-        let (synced, life, level) = (self.synced.of(group), self.life.wire(), self.builds.own);
-        PeerReply(proto::Reply { from: self.node, synced, life, level, body: Some(body) })
+        let (synced, incarnation, level) = (self.synced.of(group), self.incarnation.to_wire(), self.builds.own);
+        PeerReply(proto::Reply { from: self.node, synced, incarnation, level, body: Some(body) })
     }
 
-    /// Records that a peer answered a ping.
-    pub fn heard(&self, node: u64, writable: bool) {
+    /// Records that a peer responded to a ping.
+    pub fn record_pong(&self, node: u64, writable: bool) {
         self.health.lock().insert(node, Health { heard: Instant::now(), writable });
     }
 
-    /// The health of a peer, if it answered within `age_max`.
+    /// The health of a peer, if it responded within `age_max`.
     pub fn health(&self, node: u64, age_max: Duration) -> Option<Health> {
         self.health.lock().get(&node).copied().filter(|health| health.heard.elapsed() <= age_max)
     }
@@ -327,12 +331,12 @@ impl PeerClient {
         self.health.lock().values().any(|health| !health.writable)
     }
 
-    /// Number of members that answered within `age_max`, this node included.
+    /// Number of members that responded within `age_max`, this node included.
     pub fn reachable(&self, age_max: Duration) -> usize {
         1 + self.others().filter(|node| self.health(*node, age_max).is_some()).count()
     }
 
-    /// Whether a node is reachable: it is this one, or answered within `age_max`.
+    /// Whether a node is reachable: it is this one, or responded within `age_max`.
     pub fn is_alive(&self, node: u64, age_max: Duration) -> bool {
         node == self.node || self.health(node, age_max).is_some()
     }

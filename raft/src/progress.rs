@@ -179,7 +179,7 @@ impl Progress {
     }
 
     /// `None` if `index` is already applied, otherwise a receiver that resolves when it is. The receiver fails if the group halts.
-    pub fn reach(&self, index: u64) -> Option<oneshot::Receiver<()>> {
+    pub fn subscribe_applied(&self, index: u64) -> Option<oneshot::Receiver<()>> {
         if self.applied.load(Ordering::SeqCst) >= index {
             return None;
         }
@@ -232,14 +232,14 @@ mod tests {
     #[test]
     fn waiters_wake_in_order_of_index() {
         let progress = progress();
-        let mut late = progress.reach(5).expect("not applied");
-        let mut early = progress.reach(2).expect("not applied");
+        let mut late = progress.subscribe_applied(5).expect("not applied");
+        let mut early = progress.subscribe_applied(2).expect("not applied");
         progress.entry_applied(3, 0, 0, None);
         assert!(early.try_recv().is_ok());
         assert!(late.try_recv().is_err());
         progress.entry_applied(5, 0, 0, None);
         assert!(late.try_recv().is_ok());
-        assert!(progress.reach(5).is_none());
+        assert!(progress.subscribe_applied(5).is_none());
     }
 
     #[test]
@@ -273,7 +273,7 @@ mod tests {
     #[test]
     fn a_halt_fails_the_waiters() {
         let progress = progress();
-        let mut waiter = progress.reach(1).expect("not applied");
+        let mut waiter = progress.subscribe_applied(1).expect("not applied");
         progress.halt("broken".to_owned());
         assert!(waiter.try_recv().is_err());
         assert_eq!(progress.halted(), Some("broken"));

@@ -58,7 +58,7 @@ pub enum ReplyTo {
 }
 
 impl Pending {
-    pub fn answer(self, outcome: Outcome) {
+    pub fn complete(self, outcome: Outcome) {
         match self.reply {
             // The caller may have given up.
             ReplyTo::Caller(caller) => drop(caller.send(outcome)),
@@ -117,7 +117,7 @@ impl Collector {
 
 /// The waiting commands of one group.
 pub struct Queue {
-    inner: Mutex<Waiting>,
+    inner: Mutex<WaitingCommands>,
     waiting_max: usize,
     command_bytes_max: usize,
     /// Notified when the batcher may have something to do.
@@ -127,7 +127,7 @@ pub struct Queue {
     in_flight_max: usize,
 }
 
-struct Waiting {
+struct WaitingCommands {
     commands: VecDeque<Pending>,
     next_sequence: u64,
     /// Set when the queue accepts no more commands.
@@ -157,7 +157,7 @@ pub struct BatchMax {
 
 impl Queue {
     pub fn new(waiting_max: usize, command_bytes_max: usize, in_flight_max: usize) -> Self {
-        let waiting = Waiting { commands: VecDeque::new(), next_sequence: 0, closed: None, hold_until: None, pace: None };
+        let waiting = WaitingCommands { commands: VecDeque::new(), next_sequence: 0, closed: None, hold_until: None, pace: None };
         Self {
             inner: Mutex::new(waiting),
             waiting_max,
@@ -182,7 +182,7 @@ impl Queue {
         Ok((sequence, receiver))
     }
 
-    /// Adds commands that a peer forwarded. Refused ones are answered at once.
+    /// Adds commands that a peer forwarded. Refused ones get their outcome at once.
     pub fn push_forwarded(&self, commands: Vec<Proposal>, collector: &Arc<Collector>) {
         for (place, command) in commands.into_iter().enumerate() {
             if let Err(error) = self.insert(command, ReplyTo::Peer(collector.clone(), place)) {
@@ -232,7 +232,7 @@ impl Queue {
         let mut inner = self.inner.lock();
         if let Some(closed) = inner.closed {
             drop(inner);
-            commands.into_iter().for_each(|pending| pending.answer(Err(closed)));
+            commands.into_iter().for_each(|pending| pending.complete(Err(closed)));
             return;
         }
         for pending in commands.into_iter().rev() {
@@ -260,7 +260,7 @@ impl Queue {
         self.wake.notify_one();
     }
 
-    /// Takes the commands for one batch. Answers commands whose deadline has passed, and drops those whose caller has given up.
+    /// Takes the commands for one batch. Fails commands whose deadline has passed, and drops those whose caller has given up.
     pub fn drain(&self, max: BatchMax, now: Instant) -> Drained {
         let mut expired = Vec::new();
         let mut inner = self.inner.lock();
@@ -295,7 +295,7 @@ impl Queue {
             inner.hold_until = inner.pace.filter(|(_, until)| *until > now).map(|(interval, _)| now + interval);
         }
         drop(inner);
-        expired.into_iter().for_each(|pending| pending.answer(Err(ProposeError::Overloaded)));
+        expired.into_iter().for_each(|pending| pending.complete(Err(ProposeError::Overloaded)));
         if taken.is_empty() { Drained::Nothing } else { Drained::Commands(taken) }
     }
 
@@ -308,7 +308,7 @@ impl Queue {
         let (forwarded, own): (VecDeque<_>, VecDeque<_>) = inner.commands.drain(..).partition(Pending::is_forwarded);
         inner.commands = own;
         drop(inner);
-        forwarded.into_iter().for_each(|pending| pending.answer(Err(error)));
+        forwarded.into_iter().for_each(|pending| pending.complete(Err(error)));
     }
 
     /// Refuses all waiting commands. With `permanently`, also all later ones.
@@ -319,7 +319,7 @@ impl Queue {
         }
         let commands = std::mem::take(&mut inner.commands);
         drop(inner);
-        commands.into_iter().for_each(|pending| pending.answer(Err(error)));
+        commands.into_iter().for_each(|pending| pending.complete(Err(error)));
     }
 
     /// Accepts commands again after `refuse_all`.

@@ -13,7 +13,7 @@ use crate::core::GroupCore;
 use crate::env::Lane;
 use crate::error::ReadError;
 use crate::proto::{self, reply, request};
-use crate::readers::{Point, Reader};
+use crate::readers::{ReadPoint, Reader};
 
 /// Timeout of a round.
 const ROUND_MAX: Duration = Duration::from_millis(1000);
@@ -24,7 +24,7 @@ const LEADER_WAIT: Duration = Duration::from_millis(100);
 pub const READERS_NAMED_MAX: usize = 64;
 
 /// Returns an index. Once it is applied on this node, the state includes everything that was acknowledged before this call.
-pub async fn read_point(core: &Arc<GroupCore>, request: RequestTag) -> Point {
+pub async fn read_point(core: &Arc<GroupCore>, request: RequestTag) -> ReadPoint {
     let (sender, point) = oneshot::channel();
     let start = {
         let mut waiting = core.reads.0.lock();
@@ -55,7 +55,7 @@ async fn rounds(core: Arc<GroupCore>) {
     }
 }
 
-async fn round(core: &Arc<GroupCore>, readers: &[Reader]) -> Point {
+async fn round(core: &Arc<GroupCore>, readers: &[Reader]) -> ReadPoint {
     if core.progress.halted().is_some() {
         return Err(ReadError::Halted);
     }
@@ -73,7 +73,7 @@ async fn round(core: &Arc<GroupCore>, readers: &[Reader]) -> Point {
 }
 
 /// Confirms with a quorum that this node still leads.
-async fn confirm_leadership(core: &Arc<GroupCore>) -> Point {
+async fn confirm_leadership(core: &Arc<GroupCore>) -> ReadPoint {
     let raft = core.raft().ok_or(ReadError::NoLeader)?;
     let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(ROUND_MAX);
     match timeout(ROUND_MAX, raft.get_read_log_id(option)).await {
@@ -82,7 +82,7 @@ async fn confirm_leadership(core: &Arc<GroupCore>) -> Point {
     }
 }
 
-async fn ask_leader(core: &Arc<GroupCore>, leader: u64, readers: &[Reader]) -> Point {
+async fn ask_leader(core: &Arc<GroupCore>, leader: u64, readers: &[Reader]) -> ReadPoint {
     let named = readers.iter().map(|reader| reader.request).filter(|request| !request.is_none());
     let requests = named.take(READERS_NAMED_MAX).flat_map(|request| request.halves()).collect();
     let body = request::Body::ReadIndex(proto::ReadIndex { requests });
@@ -93,8 +93,8 @@ async fn ask_leader(core: &Arc<GroupCore>, leader: u64, readers: &[Reader]) -> P
 }
 
 /// Waits until this node has applied `index`.
-pub async fn reach(core: &GroupCore, index: u64, deadline: Instant) -> Result<(), ReadError> {
-    let Some(reached) = core.progress.reach(index) else { return Ok(()) };
+pub async fn wait_until_applied(core: &GroupCore, index: u64, deadline: Instant) -> Result<(), ReadError> {
+    let Some(reached) = core.progress.subscribe_applied(index) else { return Ok(()) };
     if core.progress.halted().is_some() {
         return Err(ReadError::Halted);
     }

@@ -7,15 +7,15 @@ use tokio::sync::oneshot;
 use crate::error::ReadError;
 
 /// The index that a linearizable read has to wait for, or why there is none.
-pub type Point = Result<u64, ReadError>;
+pub type ReadPoint = Result<u64, ReadError>;
 
 /// The waiting reads of one group.
 #[derive(Default)]
-pub struct ReadRounds(pub Mutex<Waiting>);
+pub struct ReadRounds(pub Mutex<WaitingReaders>);
 
 /// Readers that wait for the next round.
 #[derive(Default)]
-pub struct Waiting {
+pub struct WaitingReaders {
     pub readers: Vec<Reader>,
     /// Whether a round is running.
     pub running: bool,
@@ -23,5 +23,5 @@ pub struct Waiting {
 
 pub struct Reader {
     pub request: RequestTag,
-    pub point: oneshot::Sender<Point>,
+    pub point: oneshot::Sender<ReadPoint>,
 }

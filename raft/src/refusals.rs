@@ -34,15 +34,15 @@ struct Tally {
 
 impl Refusals {
     /// Counts a failed handshake.
-    pub fn handshake(&self, with: &dyn Display, why: &dyn Display) {
-        if self.handshakes.count_and_tell() {
+    pub fn count_handshake(&self, with: &dyn Display, why: &dyn Display) {
+        if self.handshakes.count_and_log() {
             tracing::warn!(%with, %why, "TLS handshake with a node failed");
         }
     }
 
     /// Counts a connection or call with a wrong identity.
-    pub fn identity(&self, from: &dyn Display, why: &dyn Display) {
-        if self.identities.count_and_tell() {
+    pub fn count_identity(&self, from: &dyn Display, why: &dyn Display) {
+        if self.identities.count_and_log() {
             tracing::warn!(%from, %why, "call from a peer refused");
         }
     }
@@ -54,7 +54,7 @@ impl Refusals {
 
 impl Tally {
     /// Counts one refusal. Returns whether it should be logged.
-    fn count_and_tell(&self) -> bool {
+    fn count_and_log(&self) -> bool {
         self.count.fetch_add(1, Relaxed);
         let mut told = self.told.lock();
         let is_due = told.is_none_or(|last| last.elapsed() >= TELL_EVERY);

@@ -98,7 +98,7 @@ impl Rescue {
 /// The newest intact snapshot of a group in any of the directories.
 fn newest(disk: &Arc<dyn Disk>, dirs: &[PathBuf], cluster: &ClusterId, group: GroupId) -> Result<Option<Snapshot>, RescueError> {
     let look = |dir: &PathBuf| {
-        let found = store::look(disk, &snapshot_dir(Path::new(dir)), cluster, group);
+        let found = store::list_read_only(disk, &snapshot_dir(Path::new(dir)), cluster, group);
         found.map_err(|source| RescueError::Io { action: "read the snapshots", dir: dir.clone(), source })
     };
     let found = dirs.iter().map(look).collect::<Result<Vec<_>, _>>()?;

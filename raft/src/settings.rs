@@ -43,7 +43,7 @@ impl Settings {
     }
 
     /// Records the settings of a peer.
-    pub fn note(&self, peer: u64, settings: Vec<proto::Setting>) {
+    pub fn record_peer(&self, peer: u64, settings: Vec<proto::Setting>) {
         let settings = settings.into_iter().map(|setting| (setting.name, setting.fingerprint)).collect();
         self.0.lock().peers.insert(peer, settings);
     }
@@ -78,7 +78,7 @@ mod tests {
         let view = |own: u64, peers: &[(u64, u64)], members: [u64; 2]| {
             let settings = Settings::default();
             settings.set_own(BTreeMap::from([("secret".to_owned(), own)]));
-            peers.iter().for_each(|(peer, fingerprint)| settings.note(*peer, told(*fingerprint)));
+            peers.iter().for_each(|(peer, fingerprint)| settings.record_peer(*peer, told(*fingerprint)));
             let found = settings.compare(&members.map(NodeId)).remove(0);
             (found.differ.iter().map(|node| node.0).collect::<Vec<_>>(), found.has_majority)
         };

@@ -46,11 +46,11 @@ impl Stamp {
 /// The time of a group, according to this node's log.
 pub struct GroupClock {
     start: Instant,
-    known: Mutex<Known>,
+    known: Mutex<ClockState>,
 }
 
 #[derive(Default)]
-struct Known {
+struct ClockState {
     /// The latest stamp of any entry in the log, applied or not.
     newest: Stamp,
     /// Steady time minus this node's monotonic time; `None` before the first entry. Entries arrive with a delay, so the largest difference
@@ -114,7 +114,7 @@ impl GroupClock {
     }
 }
 
-impl Known {
+impl ClockState {
     fn note(&mut self, stamp: Stamp, mono_us: i64) {
         if (stamp.resets, stamp.at_us) > (self.newest.resets, self.newest.at_us) {
             self.newest = stamp;

@@ -13,7 +13,7 @@ pub type Machines = std::sync::Arc<dyn Fn(GroupId) -> Box<dyn StateMachine> + Se
 /// A position in a group's log. Positions of different incarnations are not comparable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Position {
-    /// The life of the cluster. A restore from a backup starts a new one.
+    /// The incarnation of the cluster. A restore from a backup starts a new one.
     pub incarnation: u64,
     pub group: GroupId,
     /// Index of the log entry.

@@ -15,7 +15,7 @@ use crate::log::LogStats;
 pub use crate::refusals::RefusalCounts;
 use crate::settings::Comparison;
 
-/// A leader that has not answered a ping for this long does not respond.
+/// A leader that has not responded to a ping for this long does not respond.
 const SILENT_AFTER: Duration = Duration::from_secs(5);
 
 /// The role of a node in a group.
@@ -103,7 +103,7 @@ pub struct NodeStatus {
     /// Why this node may no longer take part, if that is so: it was removed, its build is too old, or its data directory was lost or is an
     /// old copy.
     pub expelled: Option<String>,
-    /// Peers that answered recently.
+    /// Peers that responded recently.
     pub reachable: Vec<NodeId>,
     /// This node's settings, compared with those of its peers.
     pub settings: Vec<Comparison>,

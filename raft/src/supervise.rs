@@ -26,7 +26,7 @@ use crate::types::{entry_id, log_id};
 
 /// How often a core is checked that reports no change.
 const LOOK: Duration = Duration::from_millis(500);
-/// A peer that answered within this time is reachable.
+/// A peer that responded within this time is reachable.
 const ALIVE: Duration = Duration::from_secs(3);
 
 /// What is needed to open a group.

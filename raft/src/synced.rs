@@ -33,7 +33,7 @@ impl SyncedGroup {
     }
 
     /// Records a synced vote and entry. The state never goes back.
-    pub fn note(&self, vote: Option<Vote>, last: Option<EntryId>) {
+    pub fn record(&self, vote: Option<Vote>, last: Option<EntryId>) {
         let mut now = self.now.lock();
         *now = (*now).max(Synced { vote, last });
     }

@@ -178,7 +178,7 @@ impl ClusterTime {
     }
 
     /// Compares the clocks and corrects cluster time. Called at least once per round of pings.
-    pub fn settle(&self) {
+    pub fn correct(&self) {
         let mono_us = self.mono_us();
         let own_us = self.clock.now_us() as i64 - mono_us;
         let mut state = self.state.lock();
@@ -278,7 +278,7 @@ mod tests {
         let time = ClusterTime::new(own, 3);
         time.report(2, 5 * DAY_US, 0, Duration::ZERO);
         time.report(3, 5 * DAY_US + 10, 0, Duration::ZERO);
-        time.settle();
+        time.correct();
         assert_eq!(time.now_us(), 5 * DAY_US + 10);
     }
 
@@ -287,10 +287,10 @@ mod tests {
         let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(9 * DAY_US))), 5);
         tokio::time::advance(STARTUP_WAIT).await;
         time.report(2, 9 * DAY_US, 0, Duration::ZERO);
-        time.settle();
+        time.correct();
         assert!(!time.is_agreed(), "two of five are no quorum");
         time.report(3, 5 * DAY_US, 0, Duration::ZERO);
-        time.settle();
+        time.correct();
         assert_eq!((time.is_agreed(), time.now_us()), (true, 5 * DAY_US));
     }
 
@@ -299,16 +299,16 @@ mod tests {
         let start = || ClusterTime::new(Arc::new(SetClock(AtomicU64::new(4 * DAY_US))), 3);
         let time = start();
         time.report(2, 5 * DAY_US, 0, Duration::ZERO);
-        time.settle();
+        time.correct();
         assert!(!time.is_agreed(), "which one of two is wrong cannot be known");
         time.report(3, 5 * DAY_US, 0, Duration::ZERO);
-        time.settle();
+        time.correct();
         assert_eq!((time.is_agreed(), time.now_us()), (true, 5 * DAY_US));
-        // If the third one does not answer, two are enough.
+        // If the third one does not respond, two are enough.
         let time = start();
         tokio::time::advance(STARTUP_WAIT).await;
         time.report(2, 5 * DAY_US + STARTUP_WAIT.as_micros() as u64, 0, Duration::ZERO);
-        time.settle();
+        time.correct();
         assert_eq!((time.is_agreed(), time.now_us()), (true, 4 * DAY_US));
     }
 
@@ -319,7 +319,7 @@ mod tests {
             let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(own_us))), 3);
             tokio::time::advance(STARTUP_WAIT).await;
             time.report(2, 5 * DAY_US, 5 * DAY_US + 10, Duration::ZERO);
-            time.settle();
+            time.correct();
             let expected_us = if own_us < 5 * DAY_US { 5 * DAY_US } else { 5 * DAY_US + 10 };
             assert!(time.is_agreed() && time.now_us().abs_diff(expected_us) <= 10, "{}", time.now_us());
         }
@@ -337,7 +337,7 @@ mod tests {
                 node.own.0.store(node.real_us() as u64, Ordering::Relaxed);
                 let other_us = (node.real_us() + other_is_ahead_us) as u64;
                 node.time.report(2, other_us, other_us, Duration::ZERO);
-                node.time.settle();
+                node.time.correct();
             }
             assert_eq!(node.ahead_ms(), expected_ms);
         }
@@ -348,7 +348,7 @@ mod tests {
         let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(5 * DAY_US))), 3);
         time.report(2, 5 * DAY_US, 9 * DAY_US, Duration::ZERO);
         time.report(3, 5 * DAY_US, 9 * DAY_US, Duration::ZERO);
-        time.settle();
+        time.correct();
         assert_eq!(time.now_us(), 5 * DAY_US);
     }
 
@@ -357,10 +357,10 @@ mod tests {
         let own = Arc::new(SetClock(AtomicU64::new(DAY_US)));
         let time = ClusterTime::new(own.clone(), 3);
         time.report(2, DAY_US, 0, Duration::ZERO);
-        time.settle();
+        time.correct();
         own.0.store(9 * DAY_US, Ordering::Relaxed);
         tokio::time::advance(Duration::from_secs(10)).await;
-        time.settle();
+        time.correct();
         assert_eq!(time.now_us(), DAY_US + 10_000_000);
     }
 
@@ -391,7 +391,7 @@ mod tests {
                 for (peer, offset_us) in (2..).zip(&clocks[1..]) {
                     self.time.report(peer, (self.real_us() + offset_us) as u64, 0, Duration::ZERO);
                 }
-                self.time.settle();
+                self.time.correct();
             }
         }
 

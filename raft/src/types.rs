@@ -41,7 +41,7 @@ pub struct Replies {
 pub struct Callback<T>(Box<dyn FnOnce(T) + Send>);
 
 impl<T> Callback<T> {
-    /// Calls `told` once, or drops it if openraft never answers.
+    /// Calls `told` once, or drops it if openraft never responds.
     pub fn new(told: impl FnOnce(T) + Send + 'static) -> Self {
         Self(Box::new(told))
     }

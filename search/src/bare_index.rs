@@ -13,17 +13,17 @@ use crate::{EventDoc, SearchError};
 const FILL_BYTES: usize = 100_000_000;
 
 /// An index with the events as plain documents.
-pub struct Raw {
+pub struct BareIndex {
     reader: IndexReader,
     parser: QueryParser,
 }
 
-impl Raw {
+impl BareIndex {
     /// Builds an index in an empty folder.
     ///
     /// # Errors
     /// [`SearchError::Index`] if it cannot be written.
-    pub fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> Result<Raw, SearchError> {
+    pub fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> Result<BareIndex, SearchError> {
         build(dir, events).map_err(|error| SearchError::Index(error.to_string()))
     }
 
@@ -38,7 +38,7 @@ impl Raw {
     }
 }
 
-fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> tantivy::Result<Raw> {
+fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> tantivy::Result<BareIndex> {
     let mut schema = Schema::builder();
     let texts: [Field; 6] =
         ["name", "performers", "venue", "city", "category", "description"].map(|name| schema.add_text_field(name, TEXT));
@@ -63,5 +63,5 @@ fn build(dir: &Path, events: impl IntoIterator<Item = EventDoc>) -> tantivy::Res
     let mut parser = QueryParser::for_index(&index, texts.to_vec());
     parser.set_conjunction_by_default();
     let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
-    Ok(Raw { reader, parser })
+    Ok(BareIndex { reader, parser })
 }

@@ -59,7 +59,7 @@ pub(crate) enum Days {
 
 impl Days {
     /// The days that a word names.
-    pub(crate) fn named(word: &str) -> Option<Self> {
+    pub(crate) fn from_word(word: &str) -> Option<Self> {
         match word {
             "today" | "tonight" => Some(Self::After(0)),
             "tomorrow" => Some(Self::After(1)),
@@ -69,7 +69,7 @@ impl Days {
     }
 
     /// Whether `at` is on one of these days, relative to `now`. Both are local times of the same city, in microseconds.
-    pub(crate) fn have(self, at_us: u64, now_us: u64) -> bool {
+    pub(crate) fn contains(self, at_us: u64, now_us: u64) -> bool {
         let (day, today) = (at_us / DAY_US, now_us / DAY_US);
         // 1 January 1970 was a Thursday. 0 is Monday.
         let weekday = |day: u64| (day + 3) % 7;
@@ -96,14 +96,14 @@ mod tests {
     #[test]
     fn days_are_named_from_today() {
         // Days since 1970: the 4th is a Monday, the 9th a Saturday, the 10th a Sunday.
-        let fits = |word: &str, day: u64, today: u64| Days::named(word).unwrap().have(day * DAY_US + 1, today * DAY_US + 2);
+        let fits = |word: &str, day: u64, today: u64| Days::from_word(word).unwrap().contains(day * DAY_US + 1, today * DAY_US + 2);
         assert_eq!(
             [fits("tonight", 5, 5), fits("today", 6, 5), fits("tomorrow", 6, 5), fits("tomorrow", 5, 5)],
             [true, false, true, false]
         );
         let weekend = |today| (4..18).filter(|day| fits("weekend", *day, today)).collect::<Vec<_>>();
         assert_eq!([weekend(4), weekend(8), weekend(9), weekend(10)], [vec![9, 10], vec![9, 10], vec![9, 10], vec![10]]);
-        assert_eq!(Days::named("monday"), None);
+        assert_eq!(Days::from_word("monday"), None);
     }
 
     #[test]

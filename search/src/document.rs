@@ -70,7 +70,7 @@ pub struct Fingerprints {
 }
 
 impl EventDoc {
-    pub fn prints(&self) -> Fingerprints {
+    pub fn fingerprints(&self) -> Fingerprints {
         let mut content = Fnv::default();
         let texts = [&self.name, &self.description, &self.venue, &self.city, &self.country, &self.category];
         texts.into_iter().chain(&self.performers).for_each(|text| content.text(text));
@@ -137,11 +137,11 @@ mod tests {
     #[test]
     fn prints_show_what_changed() {
         let event = EventDoc { name: "ab".into(), venue: "c".into(), popularity: 5, ..EventDoc::default() };
-        let prints = event.prints();
-        assert_ne!(EventDoc { name: "a".into(), venue: "bc".into(), ..event.clone() }.prints().content, prints.content);
-        assert_eq!(EventDoc { popularity: 7, ..event.clone() }.prints(), prints, "the same number of digits");
-        let sold = EventDoc { popularity: 8, ..event.clone() }.prints();
+        let prints = event.fingerprints();
+        assert_ne!(EventDoc { name: "a".into(), venue: "bc".into(), ..event.clone() }.fingerprints().content, prints.content);
+        assert_eq!(EventDoc { popularity: 7, ..event.clone() }.fingerprints(), prints, "the same number of digits");
+        let sold = EventDoc { popularity: 8, ..event.clone() }.fingerprints();
         assert_eq!((sold.content, sold.figures == prints.figures), (prints.content, false));
-        assert_ne!(EventDoc { from_price: Some(0), ..event }.prints().figures, prints.figures);
+        assert_ne!(EventDoc { from_price: Some(0), ..event }.fingerprints().figures, prints.figures);
     }
 }

@@ -64,18 +64,18 @@ impl Facet {
 }
 
 /// Counts hits, segment by segment.
-pub(crate) struct Counting {
+pub(crate) struct FacetCounter {
     facets: Vec<Facet>,
     totals: Vec<BTreeMap<String, u64>>,
 }
 
-impl Counting {
+impl FacetCounter {
     pub fn new(facets: &[Facet]) -> Self {
-        Counting { facets: facets.to_vec(), totals: vec![BTreeMap::new(); facets.len()] }
+        FacetCounter { facets: facets.to_vec(), totals: vec![BTreeMap::new(); facets.len()] }
     }
 
     /// Counts the hits of a segment.
-    pub fn take(&mut self, matches: &Matches, tables: &Tables, segment: &SegmentReader) -> tantivy::Result<()> {
+    pub fn count_hits(&mut self, matches: &Matches, tables: &Tables, segment: &SegmentReader) -> tantivy::Result<()> {
         for (&facet, total) in self.facets.iter().zip(&mut self.totals) {
             let Some(numbers) = facet.numbers(segment)? else { continue };
             let values = tables.values(facet, segment)?;

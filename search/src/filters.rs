@@ -1,4 +1,4 @@
-//! Filters that posting lists cannot answer: ranges of numbers, and texts of several words.
+//! Filters that posting lists cannot evaluate: ranges of numbers, and texts of several words.
 
 use tantivy::SegmentReader;
 use tantivy::columnar::Column;
@@ -18,7 +18,7 @@ pub(crate) fn words(wanted: &str) -> Vec<String> {
 }
 
 /// Whether no event can match: a text filter has no words, or the range of time ends at 0.
-pub(crate) fn is_void(query: &Query) -> bool {
+pub(crate) fn matches_nothing(query: &Query) -> bool {
     query.to_us == Some(0)
         || query.to_day_us == Some(0)
         || [&query.city, &query.category].into_iter().flatten().any(|wanted| words(wanted).is_empty())
@@ -46,13 +46,13 @@ pub(crate) fn narrow(matches: &mut Matches, segment: &SegmentReader, tables: &Ta
     }
     for (facet, wanted) in [(Facet::City, &query.city), (Facet::Category, &query.category)] {
         let Some(words) = wanted.as_ref().map(|wanted| words(wanted)).filter(|words| words.len() > 1) else { continue };
-        in_a_row(matches, segment, tables, facet, &words)?;
+        keep_adjacent(matches, segment, tables, facet, &words)?;
     }
     Ok(())
 }
 
 /// Keeps the events whose text has these words next to each other. Each distinct text is checked once.
-fn in_a_row(matches: &mut Matches, segment: &SegmentReader, tables: &Tables, facet: Facet, words: &[String]) -> tantivy::Result<()> {
+fn keep_adjacent(matches: &mut Matches, segment: &SegmentReader, tables: &Tables, facet: Facet, words: &[String]) -> tantivy::Result<()> {
     let Some(column) = segment.fast_fields().str(facet.column())? else {
         matches.retain(|_| false);
         return Ok(());

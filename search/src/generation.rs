@@ -28,7 +28,7 @@ const LAYER_FACTOR: f64 = 3.0;
 const META_FILES: [&str; 2] = ["meta.json", ".managed.json"];
 
 /// An open generation.
-pub(crate) struct Live {
+pub(crate) struct OpenGeneration {
     pub generation: Generation,
     pub fields: Fields,
     reader: IndexReader,
@@ -46,7 +46,7 @@ pub(crate) struct View {
 }
 
 /// Opens a generation. `None` if it was never completed, or lacks a field that searches need.
-pub(crate) fn open(generation: &Generation) -> tantivy::Result<Option<Live>> {
+pub(crate) fn open(generation: &Generation) -> tantivy::Result<Option<OpenGeneration>> {
     if META_FILES.iter().any(|file| !generation.path.join(file).exists()) {
         return Ok(None);
     }
@@ -61,7 +61,7 @@ pub(crate) fn open(generation: &Generation) -> tantivy::Result<Option<Live>> {
 }
 
 /// Creates an empty generation.
-pub(crate) fn create(generation: &Generation, writer_bytes: usize) -> tantivy::Result<Live> {
+pub(crate) fn create(generation: &Generation, writer_bytes: usize) -> tantivy::Result<OpenGeneration> {
     std::fs::create_dir_all(&generation.path)?;
     let schema = schema();
     let Some(fields) = Fields::of(&schema) else { return Err(tantivy::TantivyError::SchemaError("a field is missing".into())) };
@@ -75,7 +75,7 @@ fn start(
     fields: Fields,
     position: Option<u64>,
     writer_bytes: usize,
-) -> tantivy::Result<Live> {
+) -> tantivy::Result<OpenGeneration> {
     index.tokenizers().register(text::ANALYZER, text::analyzer());
     index.tokenizers().register(text::CUT, WhitespaceTokenizer::default());
     let options = IndexWriterOptions::builder().memory_budget_per_thread(writer_bytes).num_worker_threads(1).num_merge_threads(1).build();
@@ -91,10 +91,10 @@ fn start(
     let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
     let searcher = reader.searcher();
     let view = RwLock::new(View { tables: Tables::of(&searcher, None), searcher, position });
-    Ok(Live { generation: generation.clone(), fields, reader, writer: Mutex::new(writer), view })
+    Ok(OpenGeneration { generation: generation.clone(), fields, reader, writer: Mutex::new(writer), view })
 }
 
-impl Live {
+impl OpenGeneration {
     /// Applies changes and commits them with their position. If the commit fails, the changes are rolled back.
     pub fn commit(&self, position: u64, change: impl FnOnce(&mut IndexWriter, &Fields) -> tantivy::Result<()>) -> tantivy::Result<()> {
         let mut writer = self.writer.lock();
@@ -126,7 +126,7 @@ impl Live {
 }
 
 /// The fingerprints of each event at the time when it was indexed.
-pub(crate) fn prints(searcher: &Searcher) -> tantivy::Result<Vec<(u128, Fingerprints)>> {
+pub(crate) fn fingerprints(searcher: &Searcher) -> tantivy::Result<Vec<(u128, Fingerprints)>> {
     let mut found = Vec::with_capacity(usize::try_from(searcher.num_docs()).unwrap_or(0));
     for segment in searcher.segment_readers() {
         let columns = segment.fast_fields();

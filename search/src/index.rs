@@ -9,15 +9,15 @@ use parking_lot::{Mutex, RwLock};
 use tantivy::TantivyError;
 use tantivy::directory::error::LockError;
 
-use crate::facets::Counting;
+use crate::facets::FacetCounter;
 use crate::filters;
-use crate::generation::{self, FILL_BYTES, Live, UPDATE_BYTES, View};
+use crate::generation::{self, FILL_BYTES, OpenGeneration, UPDATE_BYTES, View};
 use crate::index_dir::{Generation, generations, keep_only};
 use crate::matches::Matches;
 use crate::partial_matches;
 use crate::postings::{Lookup, PartPostings, SegmentPostings};
-use crate::query::{Part, asked};
-use crate::rank::{Best, Ranking};
+use crate::query::{Part, required_parts};
+use crate::rank::{Ranking, TopHits};
 use crate::schema::{Fields, VERSION};
 use crate::suggest::{Suggestion, suggest};
 use crate::weights::NOTHING_ASKED;
@@ -32,7 +32,7 @@ pub struct Index {
 struct Shared {
     root: PathBuf,
     /// The generation that serves searches. [`Index::replace`] replaces it.
-    live: RwLock<Arc<Live>>,
+    live: RwLock<Arc<OpenGeneration>>,
     /// Held while the index is changed.
     changing: Mutex<()>,
 }
@@ -40,7 +40,7 @@ struct Shared {
 impl Index {
     /// Opens the index in `dir`, which must contain nothing else. If the index is missing or damaged, an empty one is created, whose
     /// [`Index::position`] is `None`. An index of an older version serves searches if it has all fields. In both cases
-    /// [`Index::is_due`] is true, and the caller fills the index with [`Index::replace`].
+    /// [`Index::needs_rebuild`] is true, and the caller fills the index with [`Index::replace`].
     ///
     /// # Errors
     /// [`SearchError::Busy`] if it is open already, [`SearchError::Folder`] if the folder cannot be used.
@@ -61,17 +61,17 @@ impl Index {
         Self::over(dir, empty.map_err(|error| if is_busy(&error) { SearchError::Busy } else { failed(error) })?)
     }
 
-    fn over(dir: &Path, live: Live) -> Result<Index, SearchError> {
+    fn over(dir: &Path, live: OpenGeneration) -> Result<Index, SearchError> {
         keep_only(dir, &live.generation.path).map_err(SearchError::Folder)?;
         let shared = Shared { root: dir.to_owned(), live: RwLock::new(Arc::new(live)), changing: Mutex::new(()) };
         Ok(Index { shared: Arc::new(shared) })
     }
 
-    fn live(&self) -> Arc<Live> {
+    fn live(&self) -> Arc<OpenGeneration> {
         Arc::clone(&self.shared.live.read())
     }
 
-    fn view(&self) -> (Arc<Live>, View) {
+    fn view(&self) -> (Arc<OpenGeneration>, View) {
         let live = self.live();
         let view = live.view.read().clone();
         (live, view)
@@ -83,7 +83,7 @@ impl Index {
     }
 
     /// Whether the index has to be filled with [`Index::replace`]: it is empty, or of an older version.
-    pub fn is_due(&self) -> bool {
+    pub fn needs_rebuild(&self) -> bool {
         let live = self.live();
         let empty = live.view.read().position.is_none();
         empty || live.generation.version < VERSION
@@ -102,9 +102,9 @@ impl Index {
     ///
     /// # Errors
     /// [`SearchError::Index`] if files cannot be read.
-    pub fn prints(&self) -> Result<Vec<(u128, Fingerprints)>, SearchError> {
+    pub fn fingerprints(&self) -> Result<Vec<(u128, Fingerprints)>, SearchError> {
         let (_, view) = self.view();
-        generation::prints(&view.searcher).map_err(failed)
+        generation::fingerprints(&view.searcher).map_err(failed)
     }
 
     /// Applies the catalog's changes up to `position` in one commit. They are searchable when this returns. Deletes are applied
@@ -207,8 +207,8 @@ impl Index {
 fn find(fields: &Fields, view: &View, query: &Query, limit: usize, after: Option<Cursor>, effort: Effort) -> tantivy::Result<Hits> {
     let now_us = after.map_or(query.now_us, |cursor| cursor.now_us);
     let ranking = Ranking::at(now_us);
-    let (mut best, mut counting) = (Best::new(limit + 1, after), Counting::new(&query.facets));
-    if let Some(parts) = asked(&query.text).filter(|_| !filters::is_void(query)) {
+    let (mut best, mut counting) = (TopHits::new(limit + 1, after), FacetCounter::new(&query.facets));
+    if let Some(parts) = required_parts(&query.text).filter(|_| !filters::matches_nothing(query)) {
         let lookup = Lookup { fields, searcher: &view.searcher, loose: effort == Effort::TypingErrors, now_us };
         // Quoted words must always match.
         let can_miss = |part: &Part| effort == Effort::FewerWords && matches!(part, Part::Word { .. });
@@ -233,8 +233,8 @@ fn find(fields: &Fields, view: &View, query: &Query, limit: usize, after: Option
         }
         for ((segment, tables), matches) in segments.iter().zip(&view.tables).zip(found) {
             if !matches.docs.is_empty() {
-                best.take(&matches, &tables.factors(ranking, segment)?, segment)?;
-                counting.take(&matches, tables, segment)?;
+                best.add_hits(&matches, &tables.factors(ranking, segment)?, segment)?;
+                counting.count_hits(&matches, tables, segment)?;
             }
         }
     }

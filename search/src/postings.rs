@@ -153,26 +153,26 @@ impl Lookup<'_> {
         for joined in joined {
             known |= self.term(&mut segments_postings, self.fields.words, &joined, &TYPED)?;
         }
-        if let Some(days) = Days::named(word) {
-            self.days(&mut segments_postings, days)?;
+        if let Some(days) = Days::from_word(word) {
+            self.add_days(&mut segments_postings, days)?;
         }
         let letters = word.chars().count();
         if unfinished && letters >= PREFIX_LETTERS_MIN {
-            known |= self.begun(&mut segments_postings, word)?;
+            known |= self.add_completions(&mut segments_postings, word)?;
         }
-        known = known || self.split(&mut segments_postings, word)?;
+        known = known || self.add_split_words(&mut segments_postings, word)?;
         if (known && !self.loose) || letters > TYPO_LETTERS_MAX || word.bytes().any(|byte| byte.is_ascii_digit()) {
             return Ok(segments_postings);
         }
-        let found = letters >= ONE_TYPO_LETTERS && self.typos(&mut segments_postings, word, 1, &ONE_TYPO)?;
+        let found = letters >= ONE_TYPO_LETTERS && self.add_typos(&mut segments_postings, word, 1, &ONE_TYPO)?;
         if letters >= TWO_TYPOS_LETTERS && (!found || self.loose) {
-            self.typos(&mut segments_postings, word, 2, &TWO_TYPOS)?;
+            self.add_typos(&mut segments_postings, word, 2, &TWO_TYPOS)?;
         }
         Ok(segments_postings)
     }
 
     /// Adds the longer words that start with this one. Returns whether there are any.
-    fn begun(&self, segments_postings: &mut SegmentPostings, word: &str) -> tantivy::Result<bool> {
+    fn add_completions(&self, segments_postings: &mut SegmentPostings, word: &str) -> tantivy::Result<bool> {
         let mut any = false;
         let mut end = word.as_bytes().to_vec();
         // This cannot overflow: no byte of UTF-8 is 255.
@@ -195,7 +195,13 @@ impl Lookup<'_> {
     }
 
     /// Adds the words that differ by at most this many typing errors. Returns whether there are any.
-    fn typos(&self, segments_postings: &mut SegmentPostings, word: &str, errors: u8, weights: &'static Weights) -> tantivy::Result<bool> {
+    fn add_typos(
+        &self,
+        segments_postings: &mut SegmentPostings,
+        word: &str,
+        errors: u8,
+        weights: &'static Weights,
+    ) -> tantivy::Result<bool> {
         let automaton = FuzzyTermQuery::new(Term::from_field_text(self.fields.words, word), errors, true).automaton()?;
         let mut any = false;
         for found in self.each(self.fields.words) {
@@ -210,7 +216,7 @@ impl Lookup<'_> {
     }
 
     /// Adds the events that have this word as two consecutive words. Returns whether there are any.
-    fn split(&self, segments_postings: &mut SegmentPostings, word: &str) -> tantivy::Result<bool> {
+    fn add_split_words(&self, segments_postings: &mut SegmentPostings, word: &str) -> tantivy::Result<bool> {
         if word.len() > SPLIT_BYTES_MAX {
             return Ok(false);
         }
@@ -232,11 +238,11 @@ impl Lookup<'_> {
     }
 
     /// Adds the events on these days, in the local time of each event.
-    fn days(&self, segments_postings: &mut SegmentPostings, days: Days) -> tantivy::Result<()> {
+    fn add_days(&self, segments_postings: &mut SegmentPostings, days: Days) -> tantivy::Result<()> {
         for (part_postings, segment) in segments_postings.iter_mut().zip(self.searcher.segment_readers()) {
             let (utc, local) = (segment.fast_fields().u64(STARTS_AT)?, segment.fast_fields().u64(STARTS_LOCAL)?);
             let fits = |doc: &DocId| match (utc.first(*doc), local.first(*doc)) {
-                (Some(utc), Some(local)) => days.have(local, self.now_us.saturating_add(local).saturating_sub(utc)),
+                (Some(utc), Some(local)) => days.contains(local, self.now_us.saturating_add(local).saturating_sub(utc)),
                 _ => false,
             };
             part_postings.sources.push(Source::Listed { docs: (0..segment.max_doc()).filter(fits).collect(), weight: DATE[0] });

@@ -27,7 +27,7 @@ impl Part {
 }
 
 /// The parts of a text, which must all match. `None` if no event can match the text; no parts if the text is empty.
-pub(crate) fn asked(text: &str) -> Option<Vec<Part>> {
+pub(crate) fn required_parts(text: &str) -> Option<Vec<Part>> {
     let mut parts = parts(text)?;
     if parts.is_empty() {
         return text.trim().is_empty().then_some(parts);
@@ -43,7 +43,7 @@ pub(crate) fn asked(text: &str) -> Option<Vec<Part>> {
 
 /// Splits a text into at most [`QUERY_WORDS_MAX`] words. `None` if one of them is too long to be indexed.
 fn parts(text: &str) -> Option<Vec<Part>> {
-    let pieces: Vec<&str> = text[..bounded(text)].split(['"', '\u{201C}', '\u{201D}', '\u{201E}']).collect();
+    let pieces: Vec<&str> = text[..used_bytes(text)].split(['"', '\u{201C}', '\u{201D}', '\u{201E}']).collect();
     let (mut parts, mut room) = (Vec::new(), QUERY_WORDS_MAX);
     for (position, piece) in pieces.iter().enumerate() {
         let mut words = text::words(piece)?;
@@ -62,13 +62,13 @@ fn parts(text: &str) -> Option<Vec<Part>> {
 
 /// The words of a text, within the limits of a query. `None` if one of them is too long to be indexed.
 pub(crate) fn first_words(text: &str) -> Option<Vec<String>> {
-    let mut words = text::words(&text[..bounded(text)])?;
+    let mut words = text::words(&text[..used_bytes(text)])?;
     words.truncate(QUERY_WORDS_MAX);
     Some(words)
 }
 
 /// The length of the text that is used, in bytes.
-fn bounded(text: &str) -> usize {
+fn used_bytes(text: &str) -> usize {
     let mut end = text.len().min(QUERY_BYTES_MAX);
     while !text.is_char_boundary(end) {
         end -= 1;
@@ -77,7 +77,7 @@ fn bounded(text: &str) -> usize {
 }
 
 /// Finds events with all words in one field, for suggestions. The last word may be unfinished, and with `typo` have one typing error.
-pub(crate) fn begins(field: Field, words: &[String], typo: bool) -> Box<dyn IndexQuery> {
+pub(crate) fn prefix_query(field: Field, words: &[String], typo: bool) -> Box<dyn IndexQuery> {
     let Some((last, finished)) = words.split_last() else { return Box::new(EmptyQuery) };
     let term = |word: &String| Term::from_field_text(field, word);
     let mut clauses: Vec<(Occur, Box<dyn IndexQuery>)> = Vec::new();
@@ -108,9 +108,9 @@ mod tests {
         assert_eq!(parts("\"one\" \"not closed").unwrap(), [word("one"), word("not"), word("closed")]);
         assert_eq!(parts("\"\"\"\" !?*").unwrap(), []);
         let unfinished = Part::Word { word: "b".to_owned(), unfinished: true };
-        assert_eq!(asked("a \"New York\" b").unwrap(), [phrase, unfinished]);
-        assert_eq!(asked("in the ").unwrap(), [word("in"), word("the")], "fillers count if there is nothing else");
-        assert_eq!((asked(" "), asked("?!")), (Some(Vec::new()), None));
+        assert_eq!(required_parts("a \"New York\" b").unwrap(), [phrase, unfinished]);
+        assert_eq!(required_parts("in the ").unwrap(), [word("in"), word("the")], "fillers count if there is nothing else");
+        assert_eq!((required_parts(" "), required_parts("?!")), (Some(Vec::new()), None));
     }
 
     #[test]

@@ -71,23 +71,23 @@ pub(crate) fn score(text: Weight, factor: Factor) -> u64 {
 }
 
 /// Collects the best hits after a cursor, segment by segment.
-pub(crate) struct Best {
+pub(crate) struct TopHits {
     limit: usize,
     after: Option<Key>,
     best: BinaryHeap<Reverse<Key>>,
 }
 
-impl Best {
+impl TopHits {
     /// Collects at most `limit` hits, and only those after the cursor.
     pub fn new(limit: usize, after: Option<Cursor>) -> Self {
-        Best { limit, after: after.map(|cursor| (cursor.score, Reverse(cursor.id))), best: BinaryHeap::new() }
+        TopHits { limit, after: after.map(|cursor| (cursor.score, Reverse(cursor.id))), best: BinaryHeap::new() }
     }
 
     /// Adds the hits of a segment.
-    pub fn take(&mut self, matches: &Matches, factors: &[Factor], segment: &SegmentReader) -> tantivy::Result<()> {
+    pub fn add_hits(&mut self, matches: &Matches, factors: &[Factor], segment: &SegmentReader) -> tantivy::Result<()> {
         let columns = segment.fast_fields();
         let (id_high, id_low) = (columns.u64(ID_HIGH)?, columns.u64(ID_LOW)?);
-        let mut least = self.least();
+        let mut least = self.score_min();
         for (&doc, &weight) in matches.docs.iter().zip(&matches.weights) {
             let score = score(weight, factors[doc as usize]);
             // Most hits of a frequent word are dropped here, before their ids are read.
@@ -96,13 +96,13 @@ impl Best {
             }
             let number = |column: &Column<u64>| column.first(doc).unwrap_or(0);
             self.offer((score, Reverse(u128::from(number(&id_high)) << 64 | u128::from(number(&id_low)))));
-            least = self.least();
+            least = self.score_min();
         }
         Ok(())
     }
 
     /// The lowest score that can still be among the best hits.
-    fn least(&self) -> u64 {
+    fn score_min(&self) -> u64 {
         if self.best.len() < self.limit { 0 } else { self.best.peek().map_or(0, |worst| worst.0.0) }
     }
 

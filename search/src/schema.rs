@@ -178,7 +178,7 @@ impl Fields {
         let mut words = Words::default();
         for (field, grade, text) in single.into_iter().chain(performers) {
             let text = clean(text);
-            words.take(&text, grade);
+            words.add_text(&text, grade);
             document.add_text(field, text);
         }
         document.add_text(self.words, words.graded());
@@ -202,7 +202,7 @@ impl Fields {
     }
 
     fn numbers(&self, event: &EventDoc, document: &mut TantivyDocument) {
-        let prints = event.prints();
+        let prints = event.fingerprints();
         let numbers = [
             (self.id_high, (event.id >> 64) as u64),
             (self.id_low, event.id as u64),

@@ -14,7 +14,7 @@ use tantivy::schema::Field;
 use tantivy::{DocId, Score, Searcher, SegmentOrdinal, SegmentReader};
 
 use crate::facets::text_of;
-use crate::query::{begins, first_words};
+use crate::query::{first_words, prefix_query};
 use crate::rank::{Ranking, score};
 use crate::schema::{CITY_SHOWN, Fields, NAME_SHOWN, OVER_AT, PERFORMER_SHOWN, RANK, VENUE_SHOWN};
 use crate::text;
@@ -67,7 +67,7 @@ fn all_kinds(searcher: &Searcher, fields: &Fields, words: &[String], typo: bool,
     ];
     let mut found = Vec::new();
     for (kind, field, column) in kinds {
-        let groups = searcher.search(&*begins(field, words, typo), &Groups { column, now_us })?;
+        let groups = searcher.search(&*prefix_query(field, words, typo), &Groups { column, now_us })?;
         for (text, group) in groups {
             let Some(own) = text::words(&text) else { continue };
             // An event can have several performers, of which only some match.

@@ -196,7 +196,7 @@ fn pages_join_without_gap_or_repetition() {
 }
 
 #[test]
-fn any_text_is_answered() {
+fn any_text_is_a_valid_query() {
     let dir = TempDir::new().unwrap();
     let index = filled(dir.path());
     let texts = [
@@ -365,7 +365,7 @@ fn an_index_of_another_version_starts_empty() {
 fn an_older_index_serves_until_it_is_rebuilt() {
     let dir = TempDir::new().unwrap();
     let index = filled(dir.path());
-    assert!(!index.is_due());
+    assert!(!index.needs_rebuild());
     drop(index);
     // The index as an older build leaves it: with another version in the folder's name and in the commit.
     let old = generation(dir.path());
@@ -378,14 +378,14 @@ fn an_older_index_serves_until_it_is_rebuilt() {
     fs::create_dir(dir.path().join(format!("v{VERSION}-10"))).unwrap();
 
     let index = Index::open(dir.path()).unwrap();
-    assert!(index.is_due());
+    assert!(index.needs_rebuild());
     assert_eq!((index.position(), index.len()), (Some(7), 104));
     let before = names(&index, &query("mexico"));
     let mut served = 0;
     let events = fixtures().into_iter().inspect(|_| served += usize::from(names(&index, &query("mexico")) == before));
     index.replace(events, 12).unwrap();
-    assert_eq!(served, 104, "it answers all the while");
-    assert!(!index.is_due());
+    assert_eq!(served, 104, "it responds all the while");
+    assert!(!index.needs_rebuild());
     assert_eq!((index.position(), index.len(), names(&index, &query("mexico"))), (Some(12), 104, before));
     drop(index);
     assert_eq!(generation(dir.path()), dir.path().join(format!("v{VERSION}-10")));
@@ -396,8 +396,8 @@ fn an_older_index_serves_until_it_is_rebuilt() {
 fn prints_are_stored_with_the_events() {
     let dir = TempDir::new().unwrap();
     let index = filled(dir.path());
-    let known: BTreeMap<_, _> = index.prints().unwrap().into_iter().collect();
-    let expected: BTreeMap<_, _> = fixtures().iter().map(|event| (event.id, event.prints())).collect();
+    let known: BTreeMap<_, _> = index.fingerprints().unwrap().into_iter().collect();
+    let expected: BTreeMap<_, _> = fixtures().iter().map(|event| (event.id, event.fingerprints())).collect();
     assert_eq!(known, expected);
 }
 

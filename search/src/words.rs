@@ -14,7 +14,7 @@ pub(crate) struct Words {
 
 impl Words {
     /// Adds a text after [`text::clean`].
-    pub fn take(&mut self, text: &str, grade: Grade) {
+    pub fn add_text(&mut self, text: &str, grade: Grade) {
         let mut before: Option<String> = None;
         for word in text::cut(text) {
             let best = self.graded.entry(word.clone()).or_insert(grade);
@@ -54,8 +54,8 @@ mod tests {
     #[test]
     fn a_word_has_the_grade_of_its_best_field() {
         let mut words = Words::default();
-        words.take("Mozart in Berlin", Grade::Description);
-        words.take("Day of Mozart", Grade::Kind);
+        words.add_text("Mozart in Berlin", Grade::Description);
+        words.add_text("Day of Mozart", Grade::Kind);
         assert_eq!(words.graded(), "berlin day day in mozart mozart of of ");
         assert_eq!(words.pairs(), "day+mozart");
     }

@@ -52,14 +52,14 @@ async fn assert_found(workload: Workload, faults: &[Fault], bug: &str, expected:
 
 fn assert_good(outcome: &Outcome, plan: &Plan) {
     let verdict = &outcome.verdict;
-    assert!(verdict.is_good() && outcome.ok > 20, "{outcome:#?}");
+    assert!(verdict.is_valid() && outcome.ok > 20, "{outcome:#?}");
     assert_eq!(outcome.skipped, Vec::<String>::new());
     for name in ["history.jsonl", "history.edn", "results.json", "results.txt", "index.html", "latency.svg", "rate.svg", "n1/log"] {
         assert!(plan.store.join(name).exists(), "{name} is missing");
     }
     // The stored history leads to the same verdict.
-    let (again, text) = ::jepsen::store::judge(&plan.store).expect("the stored run can be judged");
-    assert!(again.is_good(), "{text}");
+    let (again, text) = ::jepsen::store::recheck(&plan.store).expect("the stored run can be judged");
+    assert!(again.is_valid(), "{text}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -90,7 +90,7 @@ async fn orders_match_the_providers_ledger_after_kills_and_faults_of_the_provide
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn everything_acknowledged_survives_a_power_cut() {
-    if let Some(why) = Disk::unavailable() {
+    if let Some(why) = Disk::why_unavailable() {
         return cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed"));
     }
     assert_sale_survives(&[Fault::PowerCut, Fault::PowerCutAll]).await;
@@ -166,7 +166,7 @@ async fn stale_linearizable_reads_are_found() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn writes_without_a_sync_are_found() {
-    if let Some(why) = Disk::unavailable() {
+    if let Some(why) = Disk::why_unavailable() {
         return cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed"));
     }
     let _permit = permit();
@@ -174,7 +174,7 @@ async fn writes_without_a_sync_are_found() {
     // Without its synced data, the cluster loses sales or does not start again. A failure before the first fault proves nothing.
     let before_faults = ["cannot start the cluster", "cannot prepare the workload"];
     match run(&plan).await {
-        Ok(outcome) => assert!(!outcome.verdict.is_good(), "{outcome:#?}"),
+        Ok(outcome) => assert!(!outcome.verdict.is_valid(), "{outcome:#?}"),
         Err(error) => assert!(!before_faults.contains(&error.to_string().as_str()), "{error:#}"),
     }
 }

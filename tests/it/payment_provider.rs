@@ -227,12 +227,12 @@ async fn a_payment_without_a_response_is_found_later() {
 
     let stranger = adapter(&bench.provider, "sk_wrong", &bench.pacer);
     assert_eq!(stranger.authorize(&charge(3, "pm_test_ok")).await, Err(NoAnswer), "a wrong key says nothing about the attempt");
-    bench.provider.go_down(Duration::from_secs(3600)).await;
+    bench.provider.start_outage(Duration::from_secs(3600)).await;
     assert_eq!(bench.stripe.authorize(&charge(4, "pm_test_ok")).await, Err(NoAnswer));
     bench.provider.kill();
     assert_eq!(bench.stripe.look(&lost).await, Err(NoAnswer));
     bench.provider.spawn().expect("it starts again");
-    bench.provider.go_down(Duration::from_secs(1)).await;
+    bench.provider.start_outage(Duration::from_secs(1)).await;
     assert_eq!(bench.decided(&charge(4, "pm_test_ok")).await, AUTHORIZED, "it comes back by itself");
     assert_eq!(bench.provider.ledger().await.len(), 3);
 }

@@ -129,7 +129,7 @@ impl Provider {
     }
 
     /// Simulates an outage for this time: every connection is closed.
-    pub async fn go_down(&self, how_long: Duration) {
+    pub async fn start_outage(&self, how_long: Duration) {
         let _ = self.client().post("/sandbox/down", &serde_json::json!({"seconds": how_long.as_secs_f64()})).await.expect(200);
     }
 

@@ -66,11 +66,12 @@ impl Certificate {
     }
 
     /// Why the certificate is not valid at this time, in seconds since the Unix epoch; `None` if it is valid.
-    pub fn lapse(&self, now_s: u64) -> Option<String> {
+    pub fn why_invalid(&self, now_s: u64) -> Option<String> {
         if now_s > self.not_after_s {
-            return Some(format!("it expired {} ago", span(now_s - self.not_after_s)));
+            return Some(format!("it expired {} ago", format_duration(now_s - self.not_after_s)));
         }
-        (now_s < self.not_before_s).then(|| format!("it is not valid for another {}: check the clock", span(self.not_before_s - now_s)))
+        (now_s < self.not_before_s)
+            .then(|| format!("it is not valid for another {}: check the clock", format_duration(self.not_before_s - now_s)))
     }
 
     /// The remaining validity at this time, in seconds; negative if the certificate has expired.
@@ -88,7 +89,7 @@ fn address(bytes: &[u8]) -> Option<IpAddr> {
 }
 
 /// Formats a duration for people.
-pub fn span(seconds: u64) -> String {
+pub fn format_duration(seconds: u64) -> String {
     match seconds {
         0..7_200 => format!("{} minutes", seconds / 60),
         7_200..172_800 => format!("{} hours", seconds / 3_600),
@@ -120,9 +121,9 @@ mod tests {
     #[test]
     fn a_certificate_expires() {
         let certificate = Certificate { names: Vec::new(), addresses: Vec::new(), not_before_s: 1_000, not_after_s: 2_000 };
-        assert_eq!((certificate.lapse(1_000), certificate.lapse(2_000)), (None, None));
-        assert!(certificate.lapse(2_000 + 3 * 86_400).unwrap().contains("3 days ago"));
-        assert!(certificate.lapse(10).unwrap().contains("clock"));
+        assert_eq!((certificate.why_invalid(1_000), certificate.why_invalid(2_000)), (None, None));
+        assert!(certificate.why_invalid(2_000 + 3 * 86_400).unwrap().contains("3 days ago"));
+        assert!(certificate.why_invalid(10).unwrap().contains("clock"));
         assert_eq!((certificate.seconds_left(1_500), certificate.seconds_left(2_500)), (500, -500));
     }
 

@@ -78,10 +78,10 @@ impl Folder {
     /// When existing files have to be kept, or files cannot be written.
     pub fn make_ca(&self, validity: Validity, existing: Existing) -> Result<(), TlsError> {
         fs::create_dir_all(&self.dir).map_err(|error| TlsError::Write { path: self.dir.clone(), error })?;
-        let key = KeyPair::generate().map_err(unfit)?;
+        let key = KeyPair::generate().map_err(creation_error)?;
         let mut params = self.ca_params();
         (params.not_before, params.not_after) = (moment(validity.from_s)?, moment(validity.until_s)?);
-        let certificate = params.self_signed(&key).map_err(unfit)?;
+        let certificate = params.self_signed(&key).map_err(creation_error)?;
         write(&self.ca(), &certificate.pem(), &key.serialize_pem(), existing)
     }
 
@@ -95,10 +95,10 @@ impl Folder {
         let own = read_certificates(&ca.certificate)?;
         let until_s = validity.until_s.min(Certificate::read(&own[0])?.not_after_s);
         let ca_key = crate::files::read_key(&ca.key)?;
-        let ca_key = KeyPair::try_from(&ca_key).map_err(unfit)?;
+        let ca_key = KeyPair::try_from(&ca_key).map_err(creation_error)?;
         let issuer = Issuer::new(self.ca_params(), ca_key);
 
-        let key = KeyPair::generate().map_err(unfit)?;
+        let key = KeyPair::generate().map_err(creation_error)?;
         let mut params = CertificateParams::default();
         params.distinguished_name = named(names.first().map_or("node", String::as_str));
         params.subject_alt_names = names.iter().map(|name| alternative(name)).collect::<Result<_, _>>()?;
@@ -106,7 +106,7 @@ impl Folder {
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         params.use_authority_key_identifier_extension = true;
         (params.not_before, params.not_after) = (moment(validity.from_s)?, moment(until_s)?);
-        let certificate = params.signed_by(&key, &issuer).map_err(unfit)?;
+        let certificate = params.signed_by(&key, &issuer).map_err(creation_error)?;
         // Verified before anything is written, because the folder may have the CA of another cluster.
         crate::peers::verify(certificate.der().clone(), &own, names.first().map_or("", String::as_str))?;
         write(&self.node(node).own, &certificate.pem(), &key.serialize_pem(), existing)
@@ -159,7 +159,7 @@ fn moment(seconds: u64) -> Result<OffsetDateTime, TlsError> {
     OffsetDateTime::from_unix_timestamp(seconds).map_err(|error| TlsError::Unfit(format!("too many days: {error}")))
 }
 
-fn unfit(error: rcgen::Error) -> TlsError {
+fn creation_error(error: rcgen::Error) -> TlsError {
     TlsError::Unfit(format!("cannot create a certificate: {error}"))
 }
 

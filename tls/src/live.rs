@@ -20,10 +20,10 @@ pub struct Live<T> {
     paths: Vec<PathBuf>,
     make: Make<T>,
     value: watch::Sender<Arc<T>>,
-    seen: Mutex<Seen>,
+    seen: Mutex<LastCheck>,
 }
 
-struct Seen {
+struct LastCheck {
     stamps: Vec<Stamp>,
     looked: Instant,
     /// The error of the last attempt, so that it is logged only once.
@@ -39,14 +39,14 @@ impl<T> Live<T> {
         // Taken before the files are read, so that a change in between is noticed later.
         let stamps = stamps(&paths);
         let value = watch::Sender::new(Arc::new(make()?));
-        let seen = Mutex::new(Seen { stamps, looked: Instant::now(), complaint: String::new() });
+        let seen = Mutex::new(LastCheck { stamps, looked: Instant::now(), complaint: String::new() });
         Ok(Self { paths, make: Box::new(make), value, seen })
     }
 
     /// The value of the files as they are now, or were a second ago. If changed files are invalid, the previous value stays in use,
     /// and the reason is logged.
     pub fn get(&self) -> Arc<T> {
-        self.look();
+        self.reload_if_changed();
         self.value.borrow().clone()
     }
 
@@ -55,7 +55,7 @@ impl<T> Live<T> {
         self.value.subscribe()
     }
 
-    fn look(&self) {
+    fn reload_if_changed(&self) {
         // Another thread is checking the files.
         let Some(mut seen) = self.seen.try_lock() else { return };
         if seen.looked.elapsed() < LOOK_EVERY {

@@ -42,7 +42,7 @@ struct Loaded {
 
 /// The certificate chain of the other side, its own certificate first.
 #[derive(Clone, Debug)]
-pub struct Shown {
+pub struct PeerChain {
     chain: Arc<Vec<CertificateDer<'static>>>,
     /// The other side's own certificate.
     pub certificate: Certificate,
@@ -77,14 +77,14 @@ impl Peers {
     ///
     /// # Errors
     /// When the other side does not use TLS, has no valid certificate of the CA, or disconnects.
-    pub async fn accept(&self, stream: TcpStream) -> io::Result<(Stream, Shown)> {
+    pub async fn accept(&self, stream: TcpStream) -> io::Result<(Stream, PeerChain)> {
         let server = self.live.get().server.clone();
         let stream = TlsAcceptor::from(server).accept(stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let certificate = chain.first().ok_or_else(|| io::Error::other("no certificate"))?;
         let certificate = Certificate::read(certificate).map_err(io::Error::other)?;
         let chain = Arc::new(chain.iter().map(|one| one.clone().into_owned()).collect());
-        Ok((Stream::Tls(Box::new(stream.into())), Shown { chain, certificate }))
+        Ok((Stream::Tls(Box::new(stream.into())), PeerChain { chain, certificate }))
     }
 
     /// Performs the handshake with the node of this name. The caller has to set a timeout.
@@ -106,7 +106,7 @@ impl Peers {
     }
 
     /// Whether the other side of an open connection would still be accepted.
-    pub fn still_trusts(&self, shown: &Shown) -> bool {
+    pub fn still_trusts(&self, shown: &PeerChain) -> bool {
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now_s()));
         let Some((own, rest)) = shown.chain.split_first() else { return false };
         self.live.get().verifier.verify_client_cert(own, rest, now).is_ok()
@@ -127,7 +127,7 @@ impl Renewals {
     }
 
     /// Whether certificates have been reloaded since the last call.
-    pub fn happened(&mut self) -> bool {
+    pub fn take_renewal(&mut self) -> bool {
         let happened = self.0.has_changed().unwrap_or(false);
         self.0.mark_unchanged();
         happened

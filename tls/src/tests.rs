@@ -64,14 +64,14 @@ async fn nodes_of_one_ca_accept_each_other() {
     let folder = folder(dir.path());
     let open = |node| Peers::open(folder.node(node), &name(node)).unwrap();
     let (one, two) = (open(1), open(2));
-    let (shown, answered) = meet(&one, &two, &name(1)).await;
+    let (shown, connected) = meet(&one, &two, &name(1)).await;
     let shown = shown.unwrap();
-    answered.unwrap();
+    connected.unwrap();
     assert!(shown.has_name(&name(2)) && !shown.has_name(&name(1)), "{shown:?}");
     assert!(shown.covers("127.0.0.1") && shown.covers("box.example.net"));
     assert!(shown.not_after_s <= folder.read_ca().unwrap().not_after_s, "never good for longer than the CA");
-    let (_, answered) = meet(&one, &two, &name(3)).await;
-    let refused = answered.unwrap_err().to_string();
+    let (_, connected) = meet(&one, &two, &name(3)).await;
+    let refused = connected.unwrap_err().to_string();
     assert!(refused.contains("node-3.test"), "who is called is checked: {refused}");
 }
 
@@ -88,17 +88,17 @@ async fn foreign_and_expired_certificates_are_refused() {
     let own_ca = fs::read_to_string(&files.ca).unwrap();
     fs::write(&files.ca, own_ca + &fs::read_to_string(folder.node(1).ca).unwrap()).unwrap();
     files.ca = stranger.ca().certificate;
-    let (shown, answered) = meet(&one, &Peers::open(files, &name(2)).unwrap(), &name(1)).await;
-    assert!(shown.is_err() && answered.is_err(), "{shown:?} {answered:?}");
+    let (shown, connected) = meet(&one, &Peers::open(files, &name(2)).unwrap(), &name(1)).await;
+    assert!(shown.is_err() && connected.is_err(), "{shown:?} {connected:?}");
 
     let past = Validity { from_s: now_s() - 20 * 86_400, until_s: now_s() - 86_400 };
     folder.make_node(2, &[name(2)], past, Existing::Replace).unwrap();
     let late = Peers::open(folder.node(2), &name(2)).expect("who is late starts all the same");
-    assert!(late.certificate().lapse(now_s()).unwrap().contains("expired"));
-    let (shown, answered) = meet(&one, &late, &name(1)).await;
-    assert!(shown.unwrap_err().to_string().contains("xpired"), "{answered:?}");
-    let (_, answered) = meet(&late, &one, &name(2)).await;
-    assert!(answered.unwrap_err().to_string().contains("xpired"));
+    assert!(late.certificate().why_invalid(now_s()).unwrap().contains("expired"));
+    let (shown, connected) = meet(&one, &late, &name(1)).await;
+    assert!(shown.unwrap_err().to_string().contains("xpired"), "{connected:?}");
+    let (_, connected) = meet(&late, &one, &name(2)).await;
+    assert!(connected.unwrap_err().to_string().contains("xpired"));
 }
 
 #[test]
@@ -165,8 +165,8 @@ async fn changed_files_are_reloaded_unless_they_are_invalid() {
         }
     };
     tokio::time::timeout(SOON, async { tokio::join!(looking, renewals.next()) }).await.expect("the new one is taken up");
-    let (_, answered) = meet(&one, &two, &name(1)).await;
-    answered.unwrap();
+    let (_, connected) = meet(&one, &two, &name(1)).await;
+    connected.unwrap();
 }
 
 #[tokio::test]

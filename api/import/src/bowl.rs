@@ -129,7 +129,7 @@ impl Block {
     }
 
     /// Position of a point in its part of a row, relative to the centre of the pitch.
-    fn place(&self, radius: f64, along_block: f64) -> (f64, f64) {
+    fn position_at(&self, radius: f64, along_block: f64) -> (f64, f64) {
         let distance = self.part as f64 * self.length(radius) + along_block;
         match self.side {
             Side::Straight { along: (x, y), half, away } => {
@@ -149,7 +149,7 @@ impl Block {
 fn draw_row(name: String, block: &Block, radius: f64, seats: usize, center: (f64, f64), level: LevelIndex) -> Row {
     let first = (block.length(radius) - seats as f64 * SEAT_WIDTH + SEAT_WIDTH) / 2.0;
     let seats = (0..seats).map(|seat| {
-        let (x, y) = block.place(radius, first + seat as f64 * SEAT_WIDTH);
+        let (x, y) = block.position_at(radius, first + seat as f64 * SEAT_WIDTH);
         Seat { name: (seat + 1).to_string(), level, at: at((center.0 + x, center.1 + y)), kind: SeatKind::Standard }
     });
     Row { name, seats: seats.collect() }

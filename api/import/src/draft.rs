@@ -7,7 +7,7 @@ use boxoffice_ledger::plan::{
     Area, LEVELS_MAX, Level, LevelIndex, Plan, PlanProblem, Point, Row, SEATS_MAX, SECTIONS_MAX, Seat, SeatKind, Section,
 };
 
-use super::json::{At, COORDINATE_MAX};
+use super::json::{COORDINATE_MAX, Located};
 use super::problem::{Code, Problems};
 
 /// Most rows in a section, and most seats in a row.
@@ -62,7 +62,7 @@ impl RowDraft {
 }
 
 /// The coordinates of a part, in hundredths of the drawing's unit. Adds a problem if a sum of coordinates is outside the drawing.
-pub(super) fn point(part: &At<'_>, x: f64, y: f64, problems: &mut Problems) -> Point {
+pub(super) fn point(part: &Located<'_>, x: f64, y: f64, problems: &mut Problems) -> Point {
     if x.abs() > COORDINATE_MAX || y.abs() > COORDINATE_MAX {
         problems.add(Code::BadCoordinate, || (part.pointer(), "The position is out of range.".to_owned()));
     }
@@ -84,12 +84,12 @@ pub(super) fn color(text: Option<&str>, position: usize) -> (u32, bool) {
 }
 
 /// Adds a notice that something was left out or set by default.
-pub(super) fn assumed(notices: &mut Problems, pointer: impl Into<String>, detail: impl Into<String>) {
+pub(super) fn add_notice(notices: &mut Problems, pointer: impl Into<String>, detail: impl Into<String>) {
     notices.add(Code::Assumed, || (pointer.into(), detail.into()));
 }
 
 /// Records the position of a label. Adds a problem if the label already has one.
-fn unique<'a>(seen: &mut BTreeMap<&'a str, String>, label: &'a str, pointer: String, code: Code, problems: &mut Problems) {
+fn check_unique<'a>(seen: &mut BTreeMap<&'a str, String>, label: &'a str, pointer: String, code: Code, problems: &mut Problems) {
     match seen.entry(label) {
         Entry::Vacant(entry) => {
             entry.insert(pointer);
@@ -108,14 +108,14 @@ impl Draft {
         for section in &mut self.sections {
             section.rows.retain(|row| {
                 if row.seats.is_empty() {
-                    assumed(notices, row.pointer.clone(), "The row has no seats and was left out.");
+                    add_notice(notices, row.pointer.clone(), "The row has no seats and was left out.");
                 }
                 !row.seats.is_empty()
             });
         }
         self.sections.retain(|section| {
             if section.rows.is_empty() {
-                assumed(notices, section.pointer.clone(), "The section has no seats and was left out.");
+                add_notice(notices, section.pointer.clone(), "The section has no seats and was left out.");
             }
             !section.rows.is_empty()
         });
@@ -127,7 +127,7 @@ impl Draft {
             }
         }
         for (level, _) in self.levels.iter().zip(used).filter(|(_, used)| !used) {
-            assumed(notices, "", format!("No seat or area uses the category {:?}.", level.name));
+            add_notice(notices, "", format!("No seat or area uses the category {:?}.", level.name));
         }
     }
 
@@ -138,8 +138,8 @@ impl Draft {
         let sections = self.sections.iter().map(|section| (&section.name, &section.pointer));
         for (name, pointer) in sections.chain(self.areas.iter().map(|area| (&area.name, &area.pointer))) {
             match name {
-                Some(name) => unique(&mut names, name, pointer.clone(), Code::DuplicateSection, problems),
-                None => missing(problems, || pointer.clone()),
+                Some(name) => check_unique(&mut names, name, pointer.clone(), Code::DuplicateSection, problems),
+                None => add_missing(problems, || pointer.clone()),
             }
         }
         for section in &self.sections {
@@ -149,7 +149,7 @@ impl Draft {
         for row in self.sections.iter().flat_map(|section| &section.rows) {
             for (position, seat) in row.seats.iter().enumerate() {
                 if let Some(id) = &seat.id {
-                    unique(&mut ids, id, row.seat_pointer(position), Code::DuplicateSeatId, problems);
+                    check_unique(&mut ids, id, row.seat_pointer(position), Code::DuplicateSeatId, problems);
                 }
             }
         }
@@ -216,14 +216,14 @@ impl SectionDraft {
         let mut rows = BTreeMap::new();
         for row in &self.rows {
             match &row.name {
-                Some(name) => unique(&mut rows, name, row.pointer.clone(), Code::DuplicateRow, problems),
-                None => missing(problems, || row.pointer.clone()),
+                Some(name) => check_unique(&mut rows, name, row.pointer.clone(), Code::DuplicateRow, problems),
+                None => add_missing(problems, || row.pointer.clone()),
             }
             let mut seats = BTreeMap::new();
             for (position, seat) in row.seats.iter().enumerate() {
                 match &seat.name {
-                    Some(name) => unique(&mut seats, name, row.seat_pointer(position), Code::DuplicateSeat, problems),
-                    None => missing(problems, || row.seat_pointer(position)),
+                    Some(name) => check_unique(&mut seats, name, row.seat_pointer(position), Code::DuplicateSeat, problems),
+                    None => add_missing(problems, || row.seat_pointer(position)),
                 }
             }
         }
@@ -242,7 +242,7 @@ impl RowDraft {
     }
 }
 
-fn missing(problems: &mut Problems, pointer: impl FnOnce() -> String) {
+fn add_missing(problems: &mut Problems, pointer: impl FnOnce() -> String) {
     problems.add(Code::MissingLabel, || (pointer(), "The label is missing.".to_owned()));
 }
 
@@ -262,7 +262,7 @@ mod tests {
     #[test]
     fn points_are_rounded_to_hundredths() {
         let (value, mut problems) = (serde_json::Value::Null, Problems::default());
-        let mut at = |x, y| point(&At::root(&value), x, y, &mut problems);
+        let mut at = |x, y| point(&Located::root(&value), x, y, &mut problems);
         assert_eq!(at(151.94, -0.126), Point { x: 15_194, y: -13 });
         assert_eq!(at(20_000_000.0, -20_000_000.0), Point { x: 2_000_000_000, y: -2_000_000_000 });
         at(60_000_000.0, 0.0);

@@ -30,27 +30,27 @@ static NULL: Value = Value::Null;
 pub(super) fn parse(bytes: &[u8], fields: &[&str]) -> Result<Value, serde_json::Error> {
     let (objects, values) = (Cell::new(0), Cell::new(0));
     let mut deserializer = serde_json::Deserializer::from_slice(bytes);
-    let value = Lean { fields, objects: &objects, values: &values }.deserialize(&mut deserializer)?;
+    let value = FieldFilter { fields, objects: &objects, values: &values }.deserialize(&mut deserializer)?;
     deserializer.end()?;
     Ok(value)
 }
 
 /// Builds a [`Value`] that has only the listed fields.
 #[derive(Clone, Copy)]
-struct Lean<'a> {
+struct FieldFilter<'a> {
     fields: &'a [&'a str],
     objects: &'a Cell<u32>,
     values: &'a Cell<u32>,
 }
 
-impl Lean<'_> {
+impl FieldFilter<'_> {
     fn count<E: Error>(counter: &Cell<u32>, limit: u32, what: &str) -> Result<(), E> {
         counter.set(counter.get() + 1);
         if counter.get() > limit { Err(E::custom(format_args!("more than {limit} {what}"))) } else { Ok(()) }
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Lean<'_> {
+impl<'de> DeserializeSeed<'de> for FieldFilter<'_> {
     type Value = Value;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Value, D::Error> {
@@ -59,7 +59,7 @@ impl<'de> DeserializeSeed<'de> for Lean<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for Lean<'_> {
+impl<'de> Visitor<'de> for FieldFilter<'_> {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -114,10 +114,10 @@ impl<'de> Visitor<'de> for Lean<'_> {
 
 /// A value with its path. Missing fields read as null.
 #[derive(Clone, Copy)]
-pub(super) struct At<'a> {
+pub(super) struct Located<'a> {
     value: &'a Value,
     step: Step<'a>,
-    parent: Option<&'a At<'a>>,
+    parent: Option<&'a Located<'a>>,
 }
 
 #[derive(Clone, Copy)]
@@ -127,33 +127,33 @@ enum Step<'a> {
     Item(usize),
 }
 
-impl<'a> At<'a> {
+impl<'a> Located<'a> {
     /// The whole upload.
     pub fn root(value: &'a Value) -> Self {
-        At { value, step: Step::Root, parent: None }
+        Located { value, step: Step::Root, parent: None }
     }
 
     /// A field. Null if the field is missing or this is not an object.
-    pub fn field(&'a self, name: &'a str) -> At<'a> {
-        At { value: self.value.get(name).unwrap_or(&NULL), step: Step::Field(name), parent: Some(self) }
+    pub fn field(&'a self, name: &'a str) -> Located<'a> {
+        Located { value: self.value.get(name).unwrap_or(&NULL), step: Step::Field(name), parent: Some(self) }
     }
 
     /// The items of an array. Null has none, and any other type is a problem.
-    pub fn items(&'a self, problems: &mut Problems) -> impl Iterator<Item = At<'a>> + use<'a> {
+    pub fn items(&'a self, problems: &mut Problems) -> impl Iterator<Item = Located<'a>> + use<'a> {
         let items = match self.value {
             Value::Array(items) => items.as_slice(),
             Value::Null => &[],
             _ => {
-                self.wrong(problems, "an array");
+                self.add_wrong_type(problems, "an array");
                 &[]
             }
         };
-        items.iter().enumerate().map(|(index, value)| At { value, step: Step::Item(index), parent: Some(self) })
+        items.iter().enumerate().map(|(index, value)| Located { value, step: Step::Item(index), parent: Some(self) })
     }
 
     /// Its JSON pointer.
     pub fn pointer(&self) -> String {
-        let mut pointer = self.parent.map_or_else(String::new, At::pointer);
+        let mut pointer = self.parent.map_or_else(String::new, Located::pointer);
         match self.step {
             Step::Root => {}
             Step::Field(name) => {
@@ -181,7 +181,7 @@ impl<'a> At<'a> {
     /// Whether the value is an object. If not, adds a problem.
     pub fn expect_object(&self, problems: &mut Problems) -> bool {
         if !self.value.is_object() {
-            self.wrong(problems, "an object");
+            self.add_wrong_type(problems, "an object");
         }
         self.value.is_object()
     }
@@ -192,7 +192,7 @@ impl<'a> At<'a> {
             Value::String(text) => Some(text.trim()).filter(|text| !text.is_empty()),
             Value::Null => None,
             _ => {
-                self.wrong(problems, "a string");
+                self.add_wrong_type(problems, "a string");
                 None
             }
         }
@@ -217,7 +217,7 @@ impl<'a> At<'a> {
             Value::Bool(flag) => *flag,
             Value::Null => false,
             _ => {
-                self.wrong(problems, "true or false");
+                self.add_wrong_type(problems, "true or false");
                 false
             }
         }
@@ -241,7 +241,7 @@ impl<'a> At<'a> {
     }
 
     /// The value as a whole number from 0, if it is one.
-    pub fn whole(&self) -> Option<u64> {
+    pub fn whole_number(&self) -> Option<u64> {
         self.value.as_u64()
     }
 
@@ -253,7 +253,7 @@ impl<'a> At<'a> {
         }
     }
 
-    fn wrong(&self, problems: &mut Problems, wanted: &str) {
+    fn add_wrong_type(&self, problems: &mut Problems, wanted: &str) {
         problems.add(Code::WrongType, || (self.pointer(), format!("This must be {wanted}.")));
     }
 }
@@ -281,7 +281,7 @@ mod tests {
     #[test]
     fn pointers_are_escaped_and_resolve() {
         let value = serde_json::json!({"a/b~": [{"x": 1}]});
-        let root = At::root(&value);
+        let root = Located::root(&value);
         let list = root.field("a/b~");
         let item = list.items(&mut Problems::default()).next().unwrap();
         let pointer = item.field("x").pointer();

@@ -31,7 +31,7 @@ use serde_json::Value;
 use strum::{Display, EnumString};
 
 use draft::Draft;
-use json::At;
+use json::Located;
 pub use problem::{Code, LISTED_MAX, Problem, Problems};
 
 /// Largest upload, in bytes.
@@ -118,7 +118,7 @@ pub fn read_plan(bytes: &[u8], fix: Fix) -> Result<Imported, ImportError> {
     let value = json::parse(bytes, &fields).map_err(|error| ImportError::Malformed(error.to_string()))?;
     let format = detect(&value).ok_or(ImportError::UnknownFormat)?;
     let (mut problems, mut warnings) = (Problems::default(), Problems::default());
-    let root = At::root(&value);
+    let root = Located::root(&value);
     let mut draft: Draft = match format {
         Format::Pretix => pretix::read(root, &mut problems, &mut warnings),
         Format::Seatsio => seatsio::read(root, &mut problems, &mut warnings),

@@ -19,7 +19,7 @@ use boxoffice_ledger::limits::{DESCRIPTION_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS
 
 /// The venue of an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Place {
+pub struct ListingVenue {
     /// Such as "David Geffen Hall".
     pub name: String,
     /// Such as "New York".
@@ -50,7 +50,7 @@ pub struct Listing {
     pub description: String,
     /// Such as "concert".
     pub category: String,
-    pub place: Place,
+    pub place: ListingVenue,
     /// The performers, without duplicates.
     pub artists: Vec<Artist>,
     /// Start of the event, in microseconds since the Unix epoch.
@@ -119,8 +119,8 @@ impl Listings {
     }
 
     /// Adds a listing, unless one with the same key is there, or one with the same name, place and time.
-    fn take(&mut self, seen: &mut BTreeMap<String, String>, pointer: String, mut listing: Listing) {
-        let Place { name, city, .. } = &listing.place;
+    fn add_unique(&mut self, seen: &mut BTreeMap<String, String>, pointer: String, mut listing: Listing) {
+        let ListingVenue { name, city, .. } = &listing.place;
         let same = format!("{}|{name}|{city}|{}", listing.name, listing.starts_at_us).to_lowercase();
         for known in [format!("key {}", listing.key), same] {
             match seen.entry(known) {
@@ -133,8 +133,8 @@ impl Listings {
                 }
             }
         }
-        cut(&mut listing.name, NAME_BYTES_MAX);
-        cut(&mut listing.description, DESCRIPTION_BYTES_MAX);
+        truncate_text(&mut listing.name, NAME_BYTES_MAX);
+        truncate_text(&mut listing.description, DESCRIPTION_BYTES_MAX);
         let mut artists: Vec<Artist> = Vec::new();
         for artist in listing.artists {
             if !artists.iter().any(|known| known.name == artist.name) && artists.len() < PERFORMERS_MAX {
@@ -146,7 +146,7 @@ impl Listings {
 }
 
 /// Cuts a text to at most `bytes_max` bytes, at the end of a character.
-fn cut(text: &mut String, bytes_max: usize) {
+fn truncate_text(text: &mut String, bytes_max: usize) {
     while text.len() > bytes_max {
         text.pop();
     }
@@ -164,7 +164,7 @@ fn one_line(text: &str) -> String {
 }
 
 /// The time at which clocks in this time zone show this, in microseconds since the Unix epoch.
-fn moment(day: Date, time: Time, time_zone: &str) -> Option<u64> {
+fn local_to_us(day: Date, time: Time, time_zone: &str) -> Option<u64> {
     let zone = TimeZone::get(time_zone).ok()?;
     let at = day.to_datetime(time).to_zoned(zone).ok()?;
     u64::try_from(at.timestamp().as_microsecond()).ok()

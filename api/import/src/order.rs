@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use boxoffice_ledger::plan::Plan;
 
-use super::json::At;
+use super::json::Located;
 use super::problem::{Code, Problems};
 use super::{ImportError, Imported, bowl, hall};
 
@@ -25,11 +25,11 @@ pub struct CapacityOutOfRange {
 ///
 /// # Errors
 /// If the capacity is missing, or out of range for the shape.
-pub(super) fn read(root: &At<'_>, shape: &'static str, mut problems: Problems) -> Result<Imported, ImportError> {
+pub(super) fn read(root: &Located<'_>, shape: &'static str, mut problems: Problems) -> Result<Imported, ImportError> {
     let order = root.field(shape);
     let name = order.field("name").label(&mut problems).unwrap_or_else(|| "Seats".to_owned());
     let capacity = order.field("capacity");
-    let asked = capacity.whole().and_then(|capacity| u32::try_from(capacity).ok()).unwrap_or(0);
+    let asked = capacity.whole_number().and_then(|capacity| u32::try_from(capacity).ok()).unwrap_or(0);
     match draw(shape, &name, asked) {
         Ok(plan) if problems.total() == 0 => Ok(Imported { plan, warnings: Problems::default() }),
         Ok(_) => Err(ImportError::Invalid(problems)),

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use boxoffice_ledger::plan::{Level, LevelIndex, Point, SeatKind};
 
-use super::draft::{self, Draft, RowDraft, SeatDraft, SectionDraft, assumed};
-use super::json::At;
+use super::draft::{self, Draft, RowDraft, SeatDraft, SectionDraft, add_notice};
+use super::json::Located;
 use super::problem::{Code, Problems};
 
 /// The fields that are read.
@@ -36,7 +36,7 @@ pub(super) const FIELDS: &[&str] = &[
 ];
 
 /// Reads a complete layout. Errors are added to `problems`.
-pub(super) fn read(root: At<'_>, problems: &mut Problems, notices: &mut Problems) -> Draft {
+pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Problems) -> Draft {
     let mut draft = Draft { name: root.field("name").label(problems).unwrap_or_else(|| "Seating plan".to_owned()), ..Draft::default() };
     let categories = read_categories(&root, &mut draft.levels, problems, notices);
     let mut largest: Option<(f64, Point)> = None;
@@ -65,14 +65,14 @@ pub(super) fn read(root: At<'_>, problems: &mut Problems, notices: &mut Problems
     }
     draft.focal = largest.map(|(_, middle)| middle);
     match draft.focal {
-        Some(_) => assumed(notices, "", "The layout has no focal point. The center of its largest shape is used."),
-        None => assumed(notices, "", "The layout has no focal point. The center of its upper edge is used."),
+        Some(_) => add_notice(notices, "", "The layout has no focal point. The center of its largest shape is used."),
+        None => add_notice(notices, "", "The layout has no focal point. The center of its upper edge is used."),
     }
     draft
 }
 
 fn read_categories(
-    root: &At<'_>,
+    root: &Located<'_>,
     levels: &mut Vec<Level>,
     problems: &mut Problems,
     notices: &mut Problems,
@@ -86,7 +86,7 @@ fn read_categories(
         };
         let (color, given) = draft::color(category.field("color").text(problems), levels.len());
         if !given {
-            assumed(notices, category.pointer(), format!("The category {name:?} has no color in the form #RRGGBB. A default is used."));
+            add_notice(notices, category.pointer(), format!("The category {name:?} has no color in the form #RRGGBB. A default is used."));
         }
         let index = LevelIndex(levels.len() as u16);
         if categories.insert(name.clone(), index).is_some() {
@@ -97,7 +97,7 @@ fn read_categories(
     categories
 }
 
-fn read_row(row: &At<'_>, origin: (f64, f64), categories: &BTreeMap<String, LevelIndex>, problems: &mut Problems) -> RowDraft {
+fn read_row(row: &Located<'_>, origin: (f64, f64), categories: &BTreeMap<String, LevelIndex>, problems: &mut Problems) -> RowDraft {
     let origin = position(row, origin, problems);
     let mut read = RowDraft { name: row.field("row_number").label(problems), pointer: row.pointer(), seats: Vec::new() };
     let seats = row.field("seats");
@@ -123,7 +123,7 @@ fn read_row(row: &At<'_>, origin: (f64, f64), categories: &BTreeMap<String, Leve
 }
 
 /// The position of a part. It is relative to the parent, and a part without one has the parent's position.
-fn position(part: &At<'_>, origin: (f64, f64), problems: &mut Problems) -> (f64, f64) {
+fn position(part: &Located<'_>, origin: (f64, f64), problems: &mut Problems) -> (f64, f64) {
     let position = part.field("position");
     if position.is_null() || !position.expect_object(problems) {
         return origin;
@@ -132,9 +132,9 @@ fn position(part: &At<'_>, origin: (f64, f64), problems: &mut Problems) -> (f64,
 }
 
 /// The size of a shape, and its middle. Shapes are only decoration, so invalid numbers count as 0.
-fn shape(area: &At<'_>, (x, y): (f64, f64)) -> (f64, (f64, f64)) {
+fn shape(area: &Located<'_>, (x, y): (f64, f64)) -> (f64, (f64, f64)) {
     let (rectangle, circle, ellipse) = (area.field("rectangle"), area.field("circle"), area.field("ellipse"));
-    let (radii, number) = (ellipse.field("radius"), |at: At<'_>| at.number().unwrap_or(0.0));
+    let (radii, number) = (ellipse.field("radius"), |at: Located<'_>| at.number().unwrap_or(0.0));
     let (width, height) = (number(rectangle.field("width")), number(rectangle.field("height")));
     let radius = number(circle.field("radius"));
     let round = radius * radius + number(radii.field("x")) * number(radii.field("y"));

@@ -97,7 +97,7 @@ impl Problems {
     }
 
     /// Number of problems that are not listed.
-    pub fn more(&self) -> usize {
+    pub fn omitted(&self) -> usize {
         self.total() - self.listed.len()
     }
 

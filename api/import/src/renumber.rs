@@ -55,7 +55,7 @@ impl Names {
 
 /// Gives every part of the draft a unique label.
 pub(super) fn renumber(draft: &mut Draft, notices: &mut Problems) {
-    forget_double_ids(draft, notices);
+    drop_duplicate_ids(draft, notices);
     let mut names = Names::new(draft.sections.iter().map(|section| &section.name).chain(draft.areas.iter().map(|area| &area.name)));
     let mut sections = Vec::new();
     for (position, mut section) in std::mem::take(&mut draft.sections).into_iter().enumerate() {
@@ -94,7 +94,7 @@ pub(super) fn renumber(draft: &mut Draft, notices: &mut Problems) {
 }
 
 /// Drops the identifiers of seats if there are duplicates. A plan identifies seats by section, row and label.
-fn forget_double_ids(draft: &mut Draft, notices: &mut Problems) {
+fn drop_duplicate_ids(draft: &mut Draft, notices: &mut Problems) {
     let seats = || draft.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats);
     let all = seats().filter(|seat| seat.id.is_some()).count();
     let distinct = seats().filter_map(|seat| seat.id.as_deref()).collect::<BTreeSet<_>>().len();

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use boxoffice_ledger::plan::{AREA_CAPACITY_MAX, Level, LevelIndex, Point, SeatKind};
 
-use super::draft::{self, AreaDraft, Draft, RowDraft, SeatDraft, SectionDraft, assumed};
-use super::json::At;
+use super::draft::{self, AreaDraft, Draft, RowDraft, SeatDraft, SectionDraft, add_notice};
+use super::json::Located;
 use super::problem::{Code, Problems};
 
 /// The fields that are read.
@@ -60,13 +60,13 @@ type Categories = BTreeMap<String, Category>;
 
 /// Properties that a part inherits from its section.
 #[derive(Clone, Copy, Default)]
-struct Around {
+struct Inherited {
     origin: (f64, f64),
     category: Option<Category>,
 }
 
 /// Reads a complete chart. Errors are added to `problems`.
-pub(super) fn read(root: At<'_>, problems: &mut Problems, notices: &mut Problems) -> Draft {
+pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Problems) -> Draft {
     let mut draft = Draft { name: root.field("name").label(problems).unwrap_or_else(|| "Chart".to_owned()), ..Draft::default() };
     let categories = read_categories(&root, &mut draft.levels, problems, notices);
     let chart = root.field("subChart");
@@ -79,8 +79,10 @@ pub(super) fn read(root: At<'_>, problems: &mut Problems, notices: &mut Problems
         if !section.expect_object(problems) {
             continue;
         }
-        let around =
-            Around { origin: read_point(&section.field("topLeft"), problems), category: category(&section, &categories, None, problems) };
+        let around = Inherited {
+            origin: read_point(&section.field("topLeft"), problems),
+            category: category(&section, &categories, None, problems),
+        };
         let inner = section.field("subChart");
         let mut read = SectionDraft { name: section.field("label").label(problems), pointer: section.pointer(), rows: Vec::new() };
         let mut rows = Vec::new();
@@ -93,7 +95,7 @@ pub(super) fn read(root: At<'_>, problems: &mut Problems, notices: &mut Problems
     draft
 }
 
-fn read_categories(root: &At<'_>, levels: &mut Vec<Level>, problems: &mut Problems, notices: &mut Problems) -> Categories {
+fn read_categories(root: &Located<'_>, levels: &mut Vec<Level>, problems: &mut Problems, notices: &mut Problems) -> Categories {
     let mut categories = Categories::new();
     let outer = root.field("categories");
     let list = outer.field("list");
@@ -105,7 +107,7 @@ fn read_categories(root: &At<'_>, levels: &mut Vec<Level>, problems: &mut Proble
         let name = category.field("label").label(problems).unwrap_or_else(|| format!("Category {key}"));
         let (color, given) = draft::color(category.field("color").text(problems), levels.len());
         if !given {
-            assumed(notices, category.pointer(), format!("The category {name:?} has no color in the form #RRGGBB. A default is used."));
+            add_notice(notices, category.pointer(), format!("The category {name:?} has no color in the form #RRGGBB. A default is used."));
         }
         let read = Category { level: LevelIndex(levels.len() as u16), accessible: category.field("accessible").flag(problems) };
         if categories.insert(key.clone(), read).is_some() {
@@ -117,9 +119,9 @@ fn read_categories(root: &At<'_>, levels: &mut Vec<Level>, problems: &mut Proble
 }
 
 /// Reads everything that is outside sections. A row is added to the section that it names, or to a common one.
-fn read_main(chart: &At<'_>, categories: &Categories, draft: &mut Draft, problems: &mut Problems) {
+fn read_main(chart: &Located<'_>, categories: &Categories, draft: &mut Draft, problems: &mut Problems) {
     let mut rows = Vec::new();
-    read_rows(chart, Around::default(), categories, &mut rows, problems);
+    read_rows(chart, Inherited::default(), categories, &mut rows, problems);
     for (label, row) in rows {
         let label = label.unwrap_or_else(|| MAIN.to_owned());
         match draft.sections.iter_mut().find(|section| section.name.as_ref() == Some(&label)) {
@@ -127,10 +129,16 @@ fn read_main(chart: &At<'_>, categories: &Categories, draft: &mut Draft, problem
             None => draft.sections.push(SectionDraft { name: Some(label), pointer: chart.pointer(), rows: vec![row] }),
         }
     }
-    read_areas(chart, Around::default(), categories, &mut draft.areas, problems);
+    read_areas(chart, Inherited::default(), categories, &mut draft.areas, problems);
 }
 
-fn read_rows(chart: &At<'_>, around: Around, categories: &Categories, rows: &mut Vec<(Option<String>, RowDraft)>, problems: &mut Problems) {
+fn read_rows(
+    chart: &Located<'_>,
+    around: Inherited,
+    categories: &Categories,
+    rows: &mut Vec<(Option<String>, RowDraft)>,
+    problems: &mut Problems,
+) {
     for list in ["rows", "tables"] {
         let list = chart.field(list);
         for row in list.items(problems) {
@@ -146,7 +154,7 @@ fn read_rows(chart: &At<'_>, around: Around, categories: &Categories, rows: &mut
     }
 }
 
-fn read_row(row: &At<'_>, around: Around, categories: &Categories, problems: &mut Problems) -> RowDraft {
+fn read_row(row: &Located<'_>, around: Inherited, categories: &Categories, problems: &mut Problems) -> RowDraft {
     let mut read = RowDraft { name: row.field("label").label(problems), pointer: row.pointer(), seats: Vec::new() };
     let seats = row.field("seats");
     for seat in seats.items(problems) {
@@ -167,7 +175,7 @@ fn read_row(row: &At<'_>, around: Around, categories: &Categories, problems: &mu
     read
 }
 
-fn kind(seat: &At<'_>, category_accessible: bool, problems: &mut Problems) -> SeatKind {
+fn kind(seat: &Located<'_>, category_accessible: bool, problems: &mut Problems) -> SeatKind {
     let [accessible, by_category, companion, restricted] =
         ["accessible", "categoryAccessible", "companionSeat", "restrictedView"].map(|flag| seat.field(flag).flag(problems));
     if accessible || by_category || category_accessible {
@@ -181,7 +189,7 @@ fn kind(seat: &At<'_>, category_accessible: bool, problems: &mut Problems) -> Se
     }
 }
 
-fn read_areas(chart: &At<'_>, around: Around, categories: &Categories, areas: &mut Vec<AreaDraft>, problems: &mut Problems) {
+fn read_areas(chart: &Located<'_>, around: Inherited, categories: &Categories, areas: &mut Vec<AreaDraft>, problems: &mut Problems) {
     let list = chart.field("generalAdmissionAreas");
     for area in list.items(problems) {
         if !area.expect_object(problems) {
@@ -194,7 +202,7 @@ fn read_areas(chart: &At<'_>, around: Around, categories: &Categories, areas: &m
             problems.add(Code::MissingCategory, || (area.pointer(), "The area has no category.".to_owned()));
         }
         let capacity = area.field("capacity");
-        let people = capacity.whole().filter(|people| (1..=u64::from(AREA_CAPACITY_MAX)).contains(people));
+        let people = capacity.whole_number().filter(|people| (1..=u64::from(AREA_CAPACITY_MAX)).contains(people));
         if people.is_none() {
             problems
                 .add(Code::BadCapacity, || (capacity.pointer(), format!("The capacity must be an integer from 1 to {AREA_CAPACITY_MAX}.")));
@@ -211,7 +219,7 @@ fn read_areas(chart: &At<'_>, around: Around, categories: &Categories, areas: &m
 }
 
 /// The middle of an area: its centre, or the mean of its corners.
-fn middle(area: &At<'_>, problems: &mut Problems) -> (f64, f64) {
+fn middle(area: &Located<'_>, problems: &mut Problems) -> (f64, f64) {
     let (center, points) = (area.field("center"), area.field("points"));
     if !center.is_null() {
         return read_xy(&center, problems);
@@ -225,7 +233,7 @@ fn middle(area: &At<'_>, problems: &mut Problems) -> (f64, f64) {
 }
 
 /// The category of a part, or the inherited one if it has none. An unknown category is a problem.
-fn category(part: &At<'_>, categories: &Categories, around: Option<Category>, problems: &mut Problems) -> Option<Category> {
+fn category(part: &Located<'_>, categories: &Categories, around: Option<Category>, problems: &mut Problems) -> Option<Category> {
     let at = part.field("categoryKey");
     let Some(key) = at.key(problems) else { return around };
     let found = categories.get(&key).copied();
@@ -235,23 +243,23 @@ fn category(part: &At<'_>, categories: &Categories, around: Option<Category>, pr
     found
 }
 
-fn refuse(flag: &At<'_>, what: &str, problems: &mut Problems) {
+fn refuse(flag: &Located<'_>, what: &str, problems: &mut Problems) {
     if flag.flag(problems) {
         problems.add(Code::Unsupported, || (flag.pointer(), format!("{what} is not supported.")));
     }
 }
 
-fn read_xy(at: &At<'_>, problems: &mut Problems) -> (f64, f64) {
+fn read_xy(at: &Located<'_>, problems: &mut Problems) -> (f64, f64) {
     (at.field("x").coordinate(problems), at.field("y").coordinate(problems))
 }
 
 /// A point. A missing one is the origin.
-fn read_point(at: &At<'_>, problems: &mut Problems) -> (f64, f64) {
+fn read_point(at: &Located<'_>, problems: &mut Problems) -> (f64, f64) {
     if at.is_null() { (0.0, 0.0) } else { read_xy(at, problems) }
 }
 
 /// The focal point: that of the chart, that of the first zone with one, or the middle of the stage.
-fn focal(root: &At<'_>, chart: &At<'_>, problems: &mut Problems, notices: &mut Problems) -> Option<Point> {
+fn focal(root: &Located<'_>, chart: &Located<'_>, problems: &mut Problems, notices: &mut Problems) -> Option<Point> {
     let own = chart.field("focalPoint");
     if !own.is_null() {
         let (x, y) = read_xy(&own, problems);
@@ -262,7 +270,7 @@ fn focal(root: &At<'_>, chart: &At<'_>, problems: &mut Problems, notices: &mut P
     for zone in zones.items(problems) {
         let point = zone.field("focalPoint");
         if !point.is_null() {
-            assumed(notices, point.pointer(), "The chart has no focal point. That of a zone is used.");
+            add_notice(notices, point.pointer(), "The chart has no focal point. That of a zone is used.");
             let (x, y) = read_xy(&point, problems);
             return Some(draft::point(&point, x, y, problems));
         }
@@ -271,11 +279,11 @@ fn focal(root: &At<'_>, chart: &At<'_>, problems: &mut Problems, notices: &mut P
     for shape in shapes.items(problems) {
         let center = shape.field("center");
         if shape.field("smartType").text(problems) == Some("stage") && !center.is_null() {
-            assumed(notices, center.pointer(), "The chart has no focal point. The center of its stage is used.");
+            add_notice(notices, center.pointer(), "The chart has no focal point. The center of its stage is used.");
             let (x, y) = read_xy(&center, problems);
             return Some(draft::point(&center, x, y, problems));
         }
     }
-    assumed(notices, "", "The chart has no focal point. The center of its upper edge is used.");
+    add_notice(notices, "", "The chart has no focal point. The center of its upper edge is used.");
     None
 }

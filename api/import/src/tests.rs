@@ -53,7 +53,7 @@ fn assert_sound(plan: &Plan) {
 fn the_stadium_with_duplicate_seats_is_refused_with_the_list_and_the_fix() {
     let problems = refused(read_plan(PRETIX_STADIUM, Fix::None));
     assert_eq!(problems.counts, BTreeMap::from([(Code::DuplicateSeatId, 738 - 318), (Code::DuplicateRow, 60)]));
-    assert_eq!((problems.listed.len(), problems.more()), (100, 380));
+    assert_eq!((problems.listed.len(), problems.omitted()), (100, 380));
     assert_eq!(problems.fix(), Some(Fix::Renumber));
     let value: Value = serde_json::from_slice(PRETIX_STADIUM).unwrap();
     for problem in &problems.listed {
@@ -266,7 +266,7 @@ fn counts_are_bounded() {
     assert_eq!(listed(&refused(read(&chart(json!(many)), Fix::None))), [("/subChart/sections/0/subChart/rows/0", "too_many")]);
     let same: Vec<Value> = (0..1_500).map(|_| seat("1")).collect();
     let problems = refused(read(&chart(json!(same)), Fix::None));
-    assert_eq!((problems.listed.len(), problems.more()), (100, 1_399));
+    assert_eq!((problems.listed.len(), problems.omitted()), (100, 1_399));
     assert_sound(&read(&chart(json!(same)), Fix::Renumber).unwrap().plan);
     assert_eq!(listed(&refused(read(&json!({"zones": []}), Fix::None))), [("", "empty_plan")]);
 }

@@ -6,7 +6,7 @@ use jiff::civil::{Date, Time};
 use jiff::tz::Offset;
 use serde_json::Value;
 
-use super::json::{self, At};
+use super::json::{self, Located};
 use super::problem::{Code, Problem, Problems};
 use super::{ImportError, UPLOAD_BYTES_MAX};
 
@@ -140,23 +140,23 @@ impl Tournament {
 pub fn read(matches: &[u8], stadiums: &[u8]) -> Result<Tournament, ImportError> {
     let (matches, stadiums) = (parse(matches, "matches")?, parse(stadiums, "stadiums")?);
     let mut tournament = Tournament { name: String::new(), stadiums: Vec::new(), fixtures: Vec::new(), skipped: Vec::new() };
-    let root = At::root(&stadiums);
+    let root = Located::root(&stadiums);
     let list = root.field("stadiums");
     for item in list.items(&mut Problems::default()) {
         match read_stadium(&item) {
             Ok(stadium) => tournament.stadiums.push(stadium),
-            Err(reason) => tournament.skipped.push(skipped(&item, reason)),
+            Err(reason) => tournament.skipped.push(skipped_problem(&item, reason)),
         }
     }
     let by_city: BTreeMap<String, usize> =
         tournament.stadiums.iter().enumerate().map(|(position, stadium)| (stadium.city.clone(), position)).collect();
-    let root = At::root(&matches);
+    let root = Located::root(&matches);
     tournament.name = text(&root, "name").unwrap_or_else(|_| "Tournament".to_owned());
     let list = root.field("matches");
     for item in list.items(&mut Problems::default()) {
         match read_fixture(&item, &by_city) {
             Ok(fixture) => tournament.fixtures.push(fixture),
-            Err(reason) => tournament.skipped.push(skipped(&item, reason)),
+            Err(reason) => tournament.skipped.push(skipped_problem(&item, reason)),
         }
     }
     Ok(tournament)
@@ -173,13 +173,13 @@ fn parse(bytes: &[u8], list: &str) -> Result<Value, ImportError> {
     Ok(value)
 }
 
-fn skipped(item: &At<'_>, detail: String) -> Problem {
+fn skipped_problem(item: &Located<'_>, detail: String) -> Problem {
     Problem { pointer: item.pointer(), code: Code::Assumed, detail: format!("Left out: {detail}.") }
 }
 
-fn read_stadium(item: &At<'_>) -> Result<Stadium, String> {
+fn read_stadium(item: &Located<'_>) -> Result<Stadium, String> {
     let (name, city, code) = (text(item, "name")?, text(item, "city")?, text(item, "cc")?.to_uppercase());
-    let capacity = item.field("capacity").whole().and_then(|capacity| u32::try_from(capacity).ok()).filter(|&capacity| capacity > 0);
+    let capacity = item.field("capacity").whole_number().and_then(|capacity| u32::try_from(capacity).ok()).filter(|&capacity| capacity > 0);
     let capacity = capacity.ok_or("the capacity is not a positive integer")?;
     let country = match code.as_str() {
         "CA" => "Canada",
@@ -203,7 +203,7 @@ fn fixed_zone(minutes: i32) -> String {
     }
 }
 
-fn read_fixture(item: &At<'_>, by_city: &BTreeMap<String, usize>) -> Result<Fixture, String> {
+fn read_fixture(item: &Located<'_>, by_city: &BTreeMap<String, usize>) -> Result<Fixture, String> {
     let (home, away, ground) = (text(item, "team1")?, text(item, "team2")?, text(item, "ground")?);
     let stadium = *by_city.get(&ground).ok_or_else(|| format!("unknown stadium in {ground:?}"))?;
     let (date, time) = (text(item, "date")?, text(item, "time")?);
@@ -216,7 +216,7 @@ fn read_fixture(item: &At<'_>, by_city: &BTreeMap<String, usize>) -> Result<Fixt
         away,
         round: text(item, "round")?,
         group: text(item, "group").ok(),
-        number: item.field("num").whole().and_then(|number| u32::try_from(number).ok()),
+        number: item.field("num").whole_number().and_then(|number| u32::try_from(number).ok()),
         starts_at_us: start,
         local_start: local_start(start, minutes),
         utc_offset_minutes: minutes,
@@ -224,7 +224,7 @@ fn read_fixture(item: &At<'_>, by_city: &BTreeMap<String, usize>) -> Result<Fixt
     })
 }
 
-fn text(item: &At<'_>, field: &'static str) -> Result<String, String> {
+fn text(item: &Located<'_>, field: &'static str) -> Result<String, String> {
     let mut problems = Problems::default();
     let label = item.field(field).label(&mut problems);
     label.filter(|_| problems.total() == 0).ok_or_else(|| format!("{field:?} is missing or invalid"))

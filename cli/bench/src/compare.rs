@@ -92,7 +92,7 @@ impl Bench {
         boxoffice_node::files::raise_limit();
         let endpoints: Vec<String> = args.endpoint.iter().cloned().collect();
         let cluster = Cluster::open(&args.config, &endpoints)?;
-        let threads = cluster.config.threads.on(boxoffice_node::scheduling::cores()).http;
+        let threads = cluster.config.threads.for_cores(boxoffice_node::scheduling::cores()).http;
         let node = cluster.endpoints.first().context("the configuration has no member")?.clone();
         Ok(Self {
             operator: cluster.clients(Role::Operator)?.remove(0),

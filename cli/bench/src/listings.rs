@@ -1,7 +1,7 @@
 //! Hundreds of thousands of synthetic events, derived from the real listings: their words, venues and performers, in other cities and on
 //! other days. The same number gives the same event in every run.
 
-use boxoffice_import::listings::{self, Artist, Listing, Place};
+use boxoffice_import::listings::{self, Artist, Listing, ListingVenue};
 use boxoffice_import::{demo, worldcup};
 
 /// The cities of synthetic events.
@@ -89,7 +89,7 @@ pub fn real() -> anyhow::Result<Vec<Listing>> {
             name: format!("{} {}: {}", cup.name, fixture.round, fixture.name),
             description: fixture.group.clone().unwrap_or_default(),
             category: "sport".into(),
-            place: Place {
+            place: ListingVenue {
                 name: stadium.name.clone(),
                 city: stadium.city.clone(),
                 country: stadium.country_code.clone(),
@@ -118,7 +118,7 @@ pub fn synthetic(real: &[Listing], count: usize, from_us: u64) -> impl Iterator<
             name: format!("{} {series} {}", base.name, numbers.below(1_000)),
             description: base.description.chars().take(300).collect(),
             category: base.category.clone(),
-            place: Place {
+            place: ListingVenue {
                 name: format!("{} {}", base.place.name, numbers.below(20)),
                 city: city.into(),
                 country: country.into(),

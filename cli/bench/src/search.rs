@@ -17,7 +17,7 @@ use anyhow::{Context, bail};
 use boxoffice_import::listings::Listing;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::time::Timestamp;
-use boxoffice_search::bare_index::Raw;
+use boxoffice_search::bare_index::BareIndex;
 use boxoffice_search::{Availability, EventDoc, Facet, Index, Query};
 use clap::Args;
 use hdrhistogram::Histogram;
@@ -108,7 +108,7 @@ fn measure(args: &SearchArgs, folder: &Path) -> anyhow::Result<Vec<(&'static str
     index.replace(documents(), 1)?;
     let filled = begun.elapsed().as_secs_f64();
     std::fs::create_dir(folder.join("raw"))?;
-    let raw = Raw::build(&folder.join("raw"), documents())?;
+    let raw = BareIndex::build(&folder.join("raw"), documents())?;
     let some: Vec<EventDoc> = documents().step_by((args.events / 2_000).max(1)).collect();
     let queries: Arc<Vec<Query>> = Arc::new((0..QUERIES).map(|number| query(&some, number, now_us)).collect());
 

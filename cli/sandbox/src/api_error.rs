@@ -40,7 +40,7 @@ impl ApiError {
     }
 
     /// Temporarily unavailable.
-    pub fn down() -> Self {
+    pub fn unavailable() -> Self {
         Self::new(503, "api_error", "api_unavailable", "The provider is down.")
     }
 
@@ -56,7 +56,7 @@ impl ApiError {
     }
 
     /// Adds the name of the wrong parameter.
-    pub fn about(self, parameter: &str) -> Self {
+    pub fn with_param(self, parameter: &str) -> Self {
         self.with("param", parameter.into())
     }
 

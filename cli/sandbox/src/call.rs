@@ -94,17 +94,19 @@ fn limit(form: &Form) -> Result<usize, ApiError> {
     match form.get("limit").map(str::parse) {
         None => Ok(PAGE),
         Some(Ok(limit @ 1..=PAGE_MAX)) => Ok(limit),
-        Some(_) => Err(ApiError::invalid("parameter_invalid_integer", "limit must be between 1 and 100.").about("limit")),
+        Some(_) => Err(ApiError::invalid("parameter_invalid_integer", "limit must be between 1 and 100.").with_param("limit")),
     }
 }
 
 fn list_intents(draft: &Draft<'_>, form: &Form) -> Result<Value, ApiError> {
-    form.only(&["limit", "starting_after", "created[gte]"])?;
+    form.check_names(&["limit", "starting_after", "created[gte]"])?;
     let since_ms = match form.get("created[gte]").map(str::parse::<u64>) {
         None => 0,
         Some(Ok(since_s)) => since_s.saturating_mul(1000),
         Some(Err(_)) => {
-            return Err(ApiError::invalid("parameter_invalid_integer", "created[gte] must be a Unix time in seconds.").about("created"));
+            return Err(
+                ApiError::invalid("parameter_invalid_integer", "created[gte] must be a Unix time in seconds.").with_param("created")
+            );
         }
     };
     let (limit, before) = match form.get("starting_after") {
@@ -117,7 +119,7 @@ fn list_intents(draft: &Draft<'_>, form: &Form) -> Result<Value, ApiError> {
 }
 
 fn list_events(draft: &Draft<'_>, form: &Form) -> Result<Value, ApiError> {
-    form.only(&["limit", "starting_after"])?;
+    form.check_names(&["limit", "starting_after"])?;
     let (limit, before) = match form.get("starting_after") {
         None => (limit(form)?, u64::MAX),
         Some(id) => {

@@ -17,18 +17,18 @@ const DOWN_S_MAX: u64 = 3600;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Down {
+struct OutageBody {
     seconds: f64,
 }
 
 /// Handles a request to `/sandbox/{what}`.
-pub async fn answer(provider: &Provider, call: &Call, what: &str) -> Reply {
+pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
     if !provider.is_authorized(call) {
         return ApiError::unauthorized().into();
     }
     match (call.method.as_str(), what) {
         ("POST", "faults") => match serde_json::from_slice::<Faults>(&call.body) {
-            Ok(faults) => match faults.mistake() {
+            Ok(faults) => match faults.invalid_rate() {
                 None => {
                     provider.set_faults(faults.clone()).await;
                     Reply::json(200, &json!(faults))
@@ -37,16 +37,16 @@ pub async fn answer(provider: &Provider, call: &Call, what: &str) -> Reply {
             },
             Err(error) => ApiError::invalid("parameter_invalid", &error.to_string()).into(),
         },
-        ("GET", "faults") => Reply::json(200, &json!(provider.look(|books| books.faults().clone()).await)),
-        ("POST", "down") => match serde_json::from_slice::<Down>(&call.body) {
-            Ok(Down { seconds }) if (0.0..=DOWN_S_MAX as f64).contains(&seconds) => {
-                provider.go_down(Duration::from_secs_f64(seconds));
+        ("GET", "faults") => Reply::json(200, &json!(provider.read_durable(|books| books.faults().clone()).await)),
+        ("POST", "down") => match serde_json::from_slice::<OutageBody>(&call.body) {
+            Ok(OutageBody { seconds }) if (0.0..=DOWN_S_MAX as f64).contains(&seconds) => {
+                provider.start_outage(Duration::from_secs_f64(seconds));
                 Reply::json(200, &json!({"seconds": seconds}))
             }
             _ => ApiError::invalid("parameter_invalid", "send {\"seconds\": N}, with N from 0 to 3600").into(),
         },
         ("GET", "ledger") => {
-            let body = provider.look(|books| books.all_intents().map(|intent| line(books, intent)).collect::<String>()).await;
+            let body = provider.read_durable(|books| books.all_intents().map(|intent| line(books, intent)).collect::<String>()).await;
             Reply { status: 200, kind: "application/x-ndjson", header: None, body: body.into() }
         }
         (method, _) => ApiError::unknown_path(method, &call.path).into(),

@@ -16,9 +16,9 @@ const OUT_OF_ORDER_MS: u64 = 3_000;
 
 /// How the response to an executed request is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum After {
+pub enum ResponseMode {
     /// Immediately.
-    Answer,
+    Respond,
     /// After this many milliseconds.
     Slow(u64),
     /// Not at all: the connection is closed.
@@ -35,14 +35,14 @@ pub struct Draft<'a> {
     /// The changes so far.
     pub records: Vec<Record>,
     /// How the response is sent.
-    pub after: After,
+    pub after: ResponseMode,
     next: u64,
 }
 
 impl<'a> Draft<'a> {
     /// A draft without changes.
     pub fn new(books: &'a ProviderState, site: &'a str, now_ms: u64) -> Self {
-        Self { books, site, now_ms, records: Vec::new(), after: After::Answer, next: books.next_seq() }
+        Self { books, site, now_ms, records: Vec::new(), after: ResponseMode::Respond, next: books.next_seq() }
     }
 
     /// The next sequence number.
@@ -60,7 +60,7 @@ impl<'a> Draft<'a> {
     pub fn put_intent(&mut self, intent: &Intent, kind: &str) -> Value {
         let object = objects::intent(self.books, self.site, intent, true);
         self.records.push(Record::Intent(intent.clone()));
-        self.tell(kind, &intent.quirks, object.clone());
+        self.record_event(kind, &intent.quirks, object.clone());
         object
     }
 
@@ -68,12 +68,12 @@ impl<'a> Draft<'a> {
     pub fn put_refund(&mut self, refund: &Refund, quirks: &[Quirk], kind: &str) -> Value {
         let object = objects::refund(refund);
         self.records.push(Record::Refund(refund.clone()));
-        self.tell(kind, quirks, object.clone());
+        self.record_event(kind, quirks, object.clone());
         object
     }
 
     /// Records an event for the webhooks.
-    pub fn tell(&mut self, kind: &str, quirks: &[Quirk], object: Value) {
+    pub fn record_event(&mut self, kind: &str, quirks: &[Quirk], object: Value) {
         let has = |quirk: Quirk| quirks.contains(&quirk);
         let copies = if has(Quirk::LostWebhook) { 0 } else { 1 + u32::from(has(Quirk::DuplicateWebhook)) };
         let is_first = kind == Status::RequiresCapture.event();

@@ -68,12 +68,12 @@ impl Faults {
     }
 
     /// The name of the first rate that is not valid.
-    pub fn mistake(&self) -> Option<&'static str> {
+    pub fn invalid_rate(&self) -> Option<&'static str> {
         self.rates().into_iter().find(|(_, rate)| !(0.0..=1.0).contains(rate)).map(|(name, _)| name)
     }
 
     /// Whether the fault `name` affects the `nth` request with this key.
-    pub fn strikes(&self, name: &str, key: &str, nth: u32) -> bool {
+    pub fn affects(&self, name: &str, key: &str, nth: u32) -> bool {
         let Some((_, rate)) = self.rates().into_iter().find(|(known, rate)| *known == name && *rate > 0.0) else { return false };
         let mut hasher = blake3::Hasher::new();
         hasher.update(&self.seed.to_le_bytes()).update(&nth.to_le_bytes());
@@ -96,7 +96,7 @@ impl Faults {
             ("out_of_order_webhook", Quirk::OutOfOrderWebhook),
             ("lost_webhook", Quirk::LostWebhook),
         ];
-        all.into_iter().filter(|(name, _)| self.strikes(name, key, 0)).map(|(_, quirk)| quirk).collect()
+        all.into_iter().filter(|(name, _)| self.affects(name, key, 0)).map(|(_, quirk)| quirk).collect()
     }
 }
 
@@ -106,7 +106,7 @@ mod tests {
 
     fn struck(seed: u64, rate: f64) -> Vec<usize> {
         let faults = Faults { seed, lost_answer: rate, ..Faults::default() };
-        (0..10_000).filter(|number| faults.strikes("lost_answer", &format!("key {number}"), 0)).collect()
+        (0..10_000).filter(|number| faults.affects("lost_answer", &format!("key {number}"), 0)).collect()
     }
 
     #[test]
@@ -122,14 +122,14 @@ mod tests {
     #[test]
     fn a_repeated_request_gets_a_new_draw() {
         let faults = Faults { lost_answer: 0.5, ..Faults::default() };
-        let draws: Vec<bool> = (0..64).map(|nth| faults.strikes("lost_answer", "key", nth)).collect();
+        let draws: Vec<bool> = (0..64).map(|nth| faults.affects("lost_answer", "key", nth)).collect();
         assert!(draws.contains(&true) && draws.contains(&false));
     }
 
     #[test]
     fn an_invalid_rate_is_named() {
-        assert_eq!(Faults { down: 1.5, ..Faults::default() }.mistake(), Some("down"));
-        assert_eq!(Faults { slow: f64::NAN, ..Faults::default() }.mistake(), Some("slow"));
-        assert_eq!(Faults::default().mistake(), None);
+        assert_eq!(Faults { down: 1.5, ..Faults::default() }.invalid_rate(), Some("down"));
+        assert_eq!(Faults { slow: f64::NAN, ..Faults::default() }.invalid_rate(), Some("slow"));
+        assert_eq!(Faults::default().invalid_rate(), None);
     }
 }

@@ -17,13 +17,13 @@ impl Form {
     ///
     /// # Errors
     /// The first unknown name.
-    pub fn only(&self, names: &[&str]) -> Result<(), ApiError> {
+    pub fn check_names(&self, names: &[&str]) -> Result<(), ApiError> {
         let unknown = self
             .0
             .iter()
             .find(|(name, _)| !names.contains(&name.as_str()) && !name.starts_with("metadata[") && !name.starts_with("expand["));
         match unknown {
-            Some((name, _)) => Err(ApiError::invalid("parameter_unknown", &format!("Received unknown parameter: {name}")).about(name)),
+            Some((name, _)) => Err(ApiError::invalid("parameter_unknown", &format!("Received unknown parameter: {name}")).with_param(name)),
             None => Ok(()),
         }
     }
@@ -37,10 +37,10 @@ impl Form {
     ///
     /// # Errors
     /// When it is missing or empty.
-    pub fn need(&self, name: &str) -> Result<&str, ApiError> {
+    pub fn required(&self, name: &str) -> Result<&str, ApiError> {
         self.get(name)
             .filter(|value| !value.is_empty())
-            .ok_or_else(|| ApiError::invalid("parameter_missing", &format!("Missing required param: {name}.")).about(name))
+            .ok_or_else(|| ApiError::invalid("parameter_missing", &format!("Missing required param: {name}.")).with_param(name))
     }
 
     /// An amount in the currency's unit at Stripe, at least 1.
@@ -50,9 +50,9 @@ impl Form {
     pub fn amount(&self, name: &str) -> Result<Option<u64>, ApiError> {
         let Some(text) = self.get(name) else { return Ok(None) };
         match text.parse::<u64>() {
-            Ok(0) => Err(ApiError::invalid("parameter_invalid_integer", "This value must be greater than or equal to 1.").about(name)),
+            Ok(0) => Err(ApiError::invalid("parameter_invalid_integer", "This value must be greater than or equal to 1.").with_param(name)),
             Ok(amount) => Ok(Some(amount)),
-            Err(_) => Err(ApiError::invalid("parameter_invalid_integer", &format!("Invalid integer: {text}")).about(name)),
+            Err(_) => Err(ApiError::invalid("parameter_invalid_integer", &format!("Invalid integer: {text}")).with_param(name)),
         }
     }
 
@@ -98,8 +98,8 @@ mod tests {
         assert_eq!(form.amount("amount").ok(), Some(Some(1200)));
         assert_eq!(form.metadata(), BTreeMap::from([("order".to_owned(), "ord_1".to_owned())]));
         assert!(form.expands("latest_charge"));
-        assert!(form.only(&["amount"]).is_err());
-        assert!(form.only(&["amount", "odd"]).is_ok());
+        assert!(form.check_names(&["amount"]).is_err());
+        assert!(form.check_names(&["amount", "odd"]).is_ok());
     }
 
     #[test]

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::amounts;
 use super::api_error::ApiError;
-use super::draft::{After, Draft};
+use super::draft::{Draft, ResponseMode};
 use super::form::Form;
 use super::methods::{self, ConfirmResult, Quirk};
 use super::objects;
@@ -18,15 +18,15 @@ const PROCESSING_MS: u64 = 2_000;
 
 /// `POST /v1/payment_intents`. `key` is the key for drawing faults.
 pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, ApiError> {
-    form.only(&["amount", "currency", "payment_method", "confirm", "capture_method", "return_url", "description"])?;
-    form.need("amount")?;
+    form.check_names(&["amount", "currency", "payment_method", "confirm", "capture_method", "return_url", "description"])?;
+    form.required("amount")?;
     let amount = form.amount("amount")?.unwrap_or_default();
-    let currency = form.need("currency")?.to_ascii_lowercase();
+    let currency = form.required("currency")?.to_ascii_lowercase();
     amounts::check_total(&currency, amount)?;
     let manual = match form.get("capture_method") {
         None | Some("automatic" | "automatic_async") => false,
         Some("manual") => true,
-        Some(_) => return Err(ApiError::invalid("parameter_unknown", "Invalid capture_method.").about("capture_method")),
+        Some(_) => return Err(ApiError::invalid("parameter_unknown", "Invalid capture_method.").with_param("capture_method")),
     };
     let method = form.get("payment_method").map(known_method).transpose()?;
     let mut quirks = draft.books.faults().quirks(key);
@@ -58,20 +58,20 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         return Err(ApiError::invalid("parameter_missing", "You cannot confirm this PaymentIntent without a payment method."));
     };
     draft.after = match method.quirk {
-        Some(Quirk::SlowAnswer) => After::Slow(SLOW_MS),
-        Some(Quirk::LostAnswer) => After::Lost,
-        _ => After::Answer,
+        Some(Quirk::SlowAnswer) => ResponseMode::Slow(SLOW_MS),
+        Some(Quirk::LostAnswer) => ResponseMode::Lost,
+        _ => ResponseMode::Respond,
     };
     let fate = match method.fate {
-        ConfirmResult::Pays if draft.books.faults().strikes("decline", key, 0) => ConfirmResult::Declined("generic_decline"),
+        ConfirmResult::Pays if draft.books.faults().affects("decline", key, 0) => ConfirmResult::Declined("generic_decline"),
         fate => fate,
     };
-    settle_fate(draft, &mut intent, fate)
+    apply_confirm_result(draft, &mut intent, fate)
 }
 
 /// `POST /v1/payment_intents/{id}/confirm`.
 pub fn confirm(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, ApiError> {
-    form.only(&["payment_method", "return_url"])?;
+    form.check_names(&["payment_method", "return_url"])?;
     let mut intent = known(draft, id)?;
     if !matches!(intent.status, Status::RequiresConfirmation | Status::RequiresPaymentMethod) {
         return Err(unexpected(draft, &intent, "confirm"));
@@ -87,14 +87,14 @@ pub fn confirm(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Ap
         return Err(ApiError::invalid("parameter_missing", "You cannot confirm this PaymentIntent without a payment method."));
     };
     intent.refusal = None;
-    settle_fate(draft, &mut intent, known_method(&token)?.fate)
+    apply_confirm_result(draft, &mut intent, known_method(&token)?.fate)
 }
 
 /// The buyer's decision on the sandbox's page.
 ///
 /// # Errors
 /// When the intent does not wait for a decision.
-pub fn act(draft: &mut Draft<'_>, id: &str, accepts: bool) -> Result<Intent, ApiError> {
+pub fn decide(draft: &mut Draft<'_>, id: &str, accepts: bool) -> Result<Intent, ApiError> {
     let mut intent = known(draft, id)?;
     if intent.status != Status::RequiresAction {
         return Err(unexpected(draft, &intent, "complete"));
@@ -110,7 +110,7 @@ pub fn act(draft: &mut Draft<'_>, id: &str, accepts: bool) -> Result<Intent, Api
 
 /// `POST /v1/payment_intents/{id}/capture`.
 pub fn capture(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, ApiError> {
-    form.only(&[])?;
+    form.check_names(&[])?;
     let mut intent = known(draft, id)?;
     if intent.status != Status::RequiresCapture {
         return Err(unexpected(draft, &intent, "capture"));
@@ -127,7 +127,7 @@ pub fn capture(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Ap
 
 /// `POST /v1/payment_intents/{id}/cancel`.
 pub fn cancel(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, ApiError> {
-    form.only(&["cancellation_reason"])?;
+    form.check_names(&["cancellation_reason"])?;
     let mut intent = known(draft, id)?;
     if matches!(intent.status, Status::Processing | Status::Succeeded | Status::Canceled) {
         return Err(unexpected(draft, &intent, "cancel"));
@@ -138,7 +138,7 @@ pub fn cancel(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Api
 }
 
 /// Authorizes an intent that is in `processing`.
-pub fn settle(draft: &mut Draft<'_>, id: &str) {
+pub fn finish_processing(draft: &mut Draft<'_>, id: &str) {
     if let Some(mut intent) = draft.books.intent(id).filter(|intent| intent.status == Status::Processing).cloned() {
         intent.settles_ms = None;
         authorize(draft, &mut intent);
@@ -150,7 +150,7 @@ fn known(draft: &Draft<'_>, id: &str) -> Result<Intent, ApiError> {
 }
 
 fn known_method(token: &str) -> Result<&'static methods::Method, ApiError> {
-    methods::find(token).ok_or_else(|| ApiError::missing("PaymentMethod", token).about("payment_method").with_status(400))
+    methods::find(token).ok_or_else(|| ApiError::missing("PaymentMethod", token).with_param("payment_method").with_status(400))
 }
 
 fn unexpected(draft: &Draft<'_>, intent: &Intent, verb: &str) -> ApiError {
@@ -159,7 +159,7 @@ fn unexpected(draft: &Draft<'_>, intent: &Intent, verb: &str) -> ApiError {
     ApiError::invalid("payment_intent_unexpected_state", &message).with("payment_intent", object)
 }
 
-fn settle_fate(draft: &mut Draft<'_>, intent: &mut Intent, fate: ConfirmResult) -> Result<Value, ApiError> {
+fn apply_confirm_result(draft: &mut Draft<'_>, intent: &mut Intent, fate: ConfirmResult) -> Result<Value, ApiError> {
     match fate {
         ConfirmResult::Pays if intent.quirks.contains(&Quirk::Processing) => {
             intent.status = Status::Processing;
@@ -201,7 +201,7 @@ fn take(draft: &mut Draft<'_>, intent: &mut Intent) -> Value {
     let object = draft.put_intent(intent, intent.status.event());
     if intent.disputed {
         let dispute = objects::dispute(intent, draft.now_ms);
-        draft.tell("charge.dispute.created", &intent.quirks, dispute);
+        draft.record_event("charge.dispute.created", &intent.quirks, dispute);
     }
     object
 }

@@ -10,13 +10,13 @@ use super::record::{Intent, Status};
 use boxoffice_node::payment::stripe;
 
 /// Shows the page, or handles the buyer's decision and redirects to the shop.
-pub async fn answer(provider: &Provider, call: &Call, id: &str) -> Reply {
+pub async fn handle(provider: &Provider, call: &Call, id: &str) -> Reply {
     let Some(intent) = provider.intent(id) else { return html(404, "<p>Payment not found.</p>") };
     match call.method.as_str() {
         "GET" => show(&intent),
         "POST" => match Form::parse(&call.body).get("decision") {
-            Some(decision @ ("accept" | "decline")) => match provider.act(id, decision == "accept").await {
-                Ok(intent) => back(&intent),
+            Some(decision @ ("accept" | "decline")) => match provider.decide(id, decision == "accept").await {
+                Ok(intent) => redirect_to_shop(&intent),
                 Err(_) => html(409, "<p>This payment does not wait for a decision.</p>"),
             },
             _ => html(400, "<p>Send decision=accept or decision=decline.</p>"),
@@ -45,7 +45,7 @@ fn show(intent: &Intent) -> Reply {
 }
 
 /// Redirects to the shop, with the parameters that Stripe adds to the URL.
-fn back(intent: &Intent) -> Reply {
+fn redirect_to_shop(intent: &Intent) -> Reply {
     let result = if intent.status == Status::RequiresPaymentMethod { "failed" } else { "succeeded" };
     let Some(url) = intent.return_url.as_deref().filter(|url| url.starts_with("https://") || url.starts_with("http://")) else {
         return html(200, &format!("<p>The payment {result}.</p>"));

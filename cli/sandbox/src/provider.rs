@@ -9,7 +9,7 @@ use tokio::sync::Notify;
 
 use super::api_error::ApiError;
 use super::call::{Call, Reply};
-use super::draft::{After, Draft};
+use super::draft::{Draft, ResponseMode};
 use super::faults::Faults;
 use super::journal::Journal;
 use super::record::{Delivery, Event, Intent, Key, Record};
@@ -75,7 +75,7 @@ impl Provider {
     }
 
     /// Simulates an outage for this time.
-    pub fn go_down(&self, how_long: Duration) {
+    pub fn start_outage(&self, how_long: Duration) {
         self.inner.lock().down_until = Some(Instant::now() + how_long);
     }
 
@@ -90,7 +90,7 @@ impl Provider {
     }
 
     /// Handles a request to `/v1`. `None` closes the connection without a response.
-    pub async fn answer(&self, call: &Call) -> Option<Reply> {
+    pub async fn handle(&self, call: &Call) -> Option<Reply> {
         if !self.is_authorized(call) {
             return Some(ApiError::unauthorized().into());
         }
@@ -101,33 +101,33 @@ impl Provider {
             let nth = if faults == Faults::default() { 0 } else { inner.try_number(&key) };
             (faults, key, nth)
         };
-        if faults.strikes("lost_request", &key, nth) {
+        if faults.affects("lost_request", &key, nth) {
             return None;
         }
-        if faults.strikes("down", &key, nth) {
-            return Some(ApiError::down().into());
+        if faults.affects("down", &key, nth) {
+            return Some(ApiError::unavailable().into());
         }
-        if faults.strikes("too_many", &key, nth) {
+        if faults.affects("too_many", &key, nth) {
             return Some(ApiError::too_many().into());
         }
-        let (reply, after, line) = self.carry_out(call);
+        let (reply, after, line) = self.execute(call);
         self.journal.wait(line).await;
         self.bell.notify_one();
         match after {
-            After::Lost => return None,
-            After::Slow(ms) => tokio::time::sleep(Duration::from_millis(ms)).await,
-            After::Answer => {}
+            ResponseMode::Lost => return None,
+            ResponseMode::Slow(ms) => tokio::time::sleep(Duration::from_millis(ms)).await,
+            ResponseMode::Respond => {}
         }
-        if faults.strikes("lost_answer", &key, nth) {
+        if faults.affects("lost_answer", &key, nth) {
             return None;
         }
-        if faults.strikes("slow", &key, nth) {
+        if faults.affects("slow", &key, nth) {
             tokio::time::sleep(Duration::from_millis(faults.slow_ms)).await;
         }
         Some(reply)
     }
 
-    fn carry_out(&self, call: &Call) -> (Reply, After, u64) {
+    fn execute(&self, call: &Call) -> (Reply, ResponseMode, u64) {
         let now_ms = new_id::now_ms();
         let fingerprint = call.form().fingerprint(&call.path);
         let key = call.key.as_ref().filter(|_| call.method == "POST");
@@ -139,7 +139,7 @@ impl Provider {
             } else {
                 ApiError::key_reused().into()
             };
-            return (reply, After::Answer, inner.line);
+            return (reply, ResponseMode::Respond, inner.line);
         }
         let mut draft = Draft::new(&inner.books, &self.site, now_ms);
         let reply = match call.run(&mut draft) {
@@ -165,11 +165,11 @@ impl Provider {
     ///
     /// # Errors
     /// When the intent does not wait for a decision.
-    pub async fn act(&self, id: &str, accepts: bool) -> Result<Intent, ApiError> {
+    pub async fn decide(&self, id: &str, accepts: bool) -> Result<Intent, ApiError> {
         let (result, line) = {
             let mut inner = self.inner.lock();
             let mut draft = Draft::new(&inner.books, &self.site, new_id::now_ms());
-            let result = intents::act(&mut draft, id, accepts);
+            let result = intents::decide(&mut draft, id, accepts);
             let records = draft.records;
             (result, inner.write(&self.journal, records))
         };
@@ -179,7 +179,7 @@ impl Provider {
     }
 
     /// Reads the state, and waits until everything in it is durable.
-    pub async fn look<T>(&self, see: impl FnOnce(&ProviderState) -> T) -> T {
+    pub async fn read_durable<T>(&self, see: impl FnOnce(&ProviderState) -> T) -> T {
         let (seen, line) = {
             let inner = self.inner.lock();
             (see(&inner.books), inner.line)
@@ -196,8 +196,8 @@ impl Provider {
             for what in inner.books.due_settling(now_ms) {
                 let mut draft = Draft::new(&inner.books, &self.site, now_ms);
                 match what {
-                    Settling::Intent(id) => intents::settle(&mut draft, &id),
-                    Settling::Refund(id) => refunds::settle(&mut draft, &id),
+                    Settling::Intent(id) => intents::finish_processing(&mut draft, &id),
+                    Settling::Refund(id) => refunds::finish_pending(&mut draft, &id),
                 }
                 let records = draft.records;
                 inner.write(&self.journal, records);
@@ -209,7 +209,7 @@ impl Provider {
     }
 
     /// Records the results of deliveries. They need not be durable: an event may be sent twice.
-    pub fn delivered(&self, deliveries: Vec<Delivery>) {
+    pub fn record_deliveries(&self, deliveries: Vec<Delivery>) {
         let mut inner = self.inner.lock();
         inner.write(&self.journal, deliveries.into_iter().map(Record::Delivery).collect());
     }

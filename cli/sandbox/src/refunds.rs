@@ -14,8 +14,8 @@ const PENDING_MS: u64 = 2_000;
 
 /// `POST /v1/refunds`.
 pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
-    form.only(&["payment_intent", "amount", "reason"])?;
-    let id = form.need("payment_intent")?;
+    form.check_names(&["payment_intent", "amount", "reason"])?;
+    let id = form.required("payment_intent")?;
     let intent = draft.books.intent(id).ok_or_else(|| ApiError::missing("payment_intent", id))?;
     if intent.status != Status::Succeeded {
         return Err(ApiError::invalid(
@@ -30,9 +30,11 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
         return Err(ApiError::invalid("charge_already_refunded", "The charge has already been refunded."));
     }
     if amount > left {
-        return Err(ApiError::invalid("amount_too_large", "The refund is greater than the remaining amount of the charge.").about("amount"));
+        return Err(
+            ApiError::invalid("amount_too_large", "The refund is greater than the remaining amount of the charge.").with_param("amount")
+        );
     }
-    amounts::check_decimals(&intent.currency, amount).map_err(|error| error.about("amount"))?;
+    amounts::check_decimals(&intent.currency, amount).map_err(|error| error.with_param("amount"))?;
     let has = |quirk: Quirk| intent.quirks.contains(&quirk);
     let (status, settles_ms, kind) = if has(Quirk::RefundFails) {
         (RefundStatus::Failed, None, "refund.failed")
@@ -57,7 +59,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
 }
 
 /// Completes a refund that is `pending`.
-pub fn settle(draft: &mut Draft<'_>, id: &str) {
+pub fn finish_pending(draft: &mut Draft<'_>, id: &str) {
     if let Some(mut refund) = draft.books.refund(id).filter(|refund| refund.status == RefundStatus::Pending).cloned() {
         refund.status = RefundStatus::Succeeded;
         refund.settles_ms = None;

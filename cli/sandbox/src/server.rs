@@ -46,13 +46,13 @@ async fn converse(stream: TcpStream, provider: Arc<Provider>) {
     let _ = stream.set_nodelay(true);
     let service = service_fn(move |request| {
         let provider = Arc::clone(&provider);
-        async move { answer(&provider, request).await.map(response).ok_or(Dropped) }
+        async move { handle(&provider, request).await.map(response).ok_or(Dropped) }
     });
     // An error is a client that disconnected, or a response that was dropped on purpose.
     let _ = http1::Builder::new().serve_connection(TokioIo::new(stream), service).await;
 }
 
-async fn answer(provider: &Provider, request: Request<Incoming>) -> Option<Reply> {
+async fn handle(provider: &Provider, request: Request<Incoming>) -> Option<Reply> {
     let (head, body) = request.into_parts();
     let header = |name: &str| head.headers.get(name).and_then(|value| value.to_str().ok()).map(ToOwned::to_owned);
     let mut call = Call {
@@ -69,10 +69,10 @@ async fn answer(provider: &Provider, request: Request<Incoming>) -> Option<Reply
     }
     let segments: Vec<&str> = call.path.trim_matches('/').split('/').collect();
     match segments.as_slice() {
-        ["sandbox", "action", id] if !provider.is_down() => Some(page::answer(provider, &call, id).await),
-        ["sandbox", what] => Some(control::answer(provider, &call, what).await),
+        ["sandbox", "action", id] if !provider.is_down() => Some(page::handle(provider, &call, id).await),
+        ["sandbox", what] => Some(control::handle(provider, &call, what).await),
         _ if provider.is_down() => None,
-        _ => provider.answer(&call).await,
+        _ => provider.handle(&call).await,
     }
 }
 

@@ -9,7 +9,7 @@ use super::record::{Delivery, Event, Intent, Key, Record, Refund, RefundStatus};
 const EVENTS_KEPT: usize = 1_000;
 
 /// How long an idempotency key is kept, in milliseconds.
-const KEY_LIFE_MS: u64 = 24 * 3600 * 1000;
+const KEY_TTL_MS: u64 = 24 * 3600 * 1000;
 
 /// An object whose undecided state ends after a while.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,7 +49,7 @@ impl ProviderState {
 
     /// The current state as records. Old idempotency keys are left out.
     pub fn records(&self, now_ms: u64) -> impl Iterator<Item = Record> {
-        let fresh = move |key: &&Key| now_ms.saturating_sub(key.at_ms) < KEY_LIFE_MS;
+        let fresh = move |key: &&Key| now_ms.saturating_sub(key.at_ms) < KEY_TTL_MS;
         std::iter::once(Record::Faults(self.faults.clone()))
             .chain(self.by_age.values().filter_map(|id| self.intents.get(id)).cloned().map(Record::Intent))
             .chain(self.refunds.values().cloned().map(Record::Refund))
@@ -102,7 +102,7 @@ impl ProviderState {
 
     /// The first response for an idempotency key.
     pub fn key(&self, key: &str, now_ms: u64) -> Option<&Key> {
-        self.keys.get(key).filter(|known| now_ms.saturating_sub(known.at_ms) < KEY_LIFE_MS)
+        self.keys.get(key).filter(|known| now_ms.saturating_sub(known.at_ms) < KEY_TTL_MS)
     }
 
     /// At most `most` events that are due for delivery, the most overdue first.
@@ -128,7 +128,7 @@ impl ProviderState {
         self.by_age.insert(intent.seq, intent.id.clone());
         let (id, settles_ms) = (intent.id.clone(), intent.settles_ms);
         let before = self.intents.insert(id.clone(), intent).and_then(|before| before.settles_ms);
-        self.settles(before, settles_ms, Settling::Intent(id));
+        self.track_settling(before, settles_ms, Settling::Intent(id));
     }
 
     fn put_refund(&mut self, refund: Refund) {
@@ -138,10 +138,10 @@ impl ProviderState {
         if before.is_none() {
             self.refunds_of.entry(intent).or_default().push(id.clone());
         }
-        self.settles(before.and_then(|before| before.settles_ms), settles_ms, Settling::Refund(id));
+        self.track_settling(before.and_then(|before| before.settles_ms), settles_ms, Settling::Refund(id));
     }
 
-    fn settles(&mut self, before: Option<u64>, after: Option<u64>, what: Settling) {
+    fn track_settling(&mut self, before: Option<u64>, after: Option<u64>, what: Settling) {
         if let Some(before) = before {
             self.settling.remove(&(before, what.clone()));
         }

@@ -30,7 +30,7 @@ impl Bench {
     }
 
     async fn try_post(&self, path: &str, key: &str, form: &str) -> Option<Reply> {
-        self.provider.answer(&call("POST", path, Some(key), form)).await
+        self.provider.handle(&call("POST", path, Some(key), form)).await
     }
 
     async fn post(&self, path: &str, key: &str, form: &str) -> (u16, Value) {
@@ -40,7 +40,7 @@ impl Bench {
     async fn get(&self, path: &str) -> Value {
         let (path, query) = path.split_once('?').unwrap_or((path, ""));
         let call = Call { query: query.to_owned(), ..call("GET", path, None, "") };
-        parts(&self.provider.answer(&call).await.unwrap()).1
+        parts(&self.provider.handle(&call).await.unwrap()).1
     }
 
     async fn pay(&self, key: &str, method: &str) -> (u16, Value) {
@@ -48,7 +48,7 @@ impl Bench {
     }
 
     async fn ledger(&self) -> Vec<Value> {
-        let reply = control::answer(&self.provider, &call("GET", "/sandbox/ledger", None, ""), "ledger").await;
+        let reply = control::handle(&self.provider, &call("GET", "/sandbox/ledger", None, ""), "ledger").await;
         String::from_utf8_lossy(&reply.body).lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     }
 
@@ -181,15 +181,15 @@ async fn requests_without_the_key_are_refused() {
     let bench = Bench::new();
     for authorization in [None, Some("Bearer sk_other"), Some("Basic c2tfb3RoZXI6"), Some("sk_test")] {
         let call = Call { authorization: authorization.map(ToOwned::to_owned), ..call("GET", "/v1/events", None, "") };
-        assert_eq!(bench.provider.answer(&call).await.unwrap().status, 401, "{authorization:?}");
-        assert_eq!(control::answer(&bench.provider, &call, "ledger").await.status, 401);
+        assert_eq!(bench.provider.handle(&call).await.unwrap().status, 401, "{authorization:?}");
+        assert_eq!(control::handle(&bench.provider, &call, "ledger").await.status, 401);
     }
     let basic = Call { authorization: Some("Basic c2tfdGVzdDo=".into()), ..call("GET", "/v1/events", None, "") };
-    assert_eq!(bench.provider.answer(&basic).await.unwrap().status, 200);
+    assert_eq!(bench.provider.handle(&basic).await.unwrap().status, 200);
 }
 
 #[tokio::test]
-async fn a_lost_answer_is_lost_once_and_the_money_is_reserved() {
+async fn a_lost_response_is_lost_once_and_the_money_is_reserved() {
     let bench = Bench::new();
     let lost = bench.try_post("/v1/payment_intents", "key", &form("pm_test_lost_answer")).await;
     assert!(lost.is_none());
@@ -207,16 +207,16 @@ async fn the_buyer_decides_on_the_page() {
         assert_eq!(intent["status"], "requires_action");
         let url = intent["next_action"]["redirect_to_url"]["url"].as_str().unwrap();
         assert_eq!(url, format!("http://sandbox/sandbox/action/{}", id(&intent)));
-        let shown = page::answer(&bench.provider, &call("GET", "", None, ""), id(&intent)).await;
+        let shown = page::handle(&bench.provider, &call("GET", "", None, ""), id(&intent)).await;
         assert!(String::from_utf8_lossy(&shown.body).contains("12.00 EUR"));
         let decision = call("POST", "", None, &format!("decision={word}"));
-        let back = page::answer(&bench.provider, &decision, id(&intent)).await;
+        let back = page::handle(&bench.provider, &decision, id(&intent)).await;
         let target = format!("https://shop/?x=1&payment_intent={}&redirect_status={result}", id(&intent));
         assert_eq!((back.status, back.header), (303, Some(("location", target))));
-        assert_eq!(page::answer(&bench.provider, &decision, id(&intent)).await.status, 409, "once");
+        assert_eq!(page::handle(&bench.provider, &decision, id(&intent)).await.status, 409, "once");
         assert_eq!(bench.get(&format!("/v1/payment_intents/{}", id(&intent))).await["status"], status);
     }
-    assert_eq!(page::answer(&bench.provider, &call("GET", "", None, ""), "pi_none").await.status, 404);
+    assert_eq!(page::handle(&bench.provider, &call("GET", "", None, ""), "pi_none").await.status, 404);
 }
 
 #[tokio::test]
@@ -250,7 +250,7 @@ fn out_of_order_events_are_sent_in_reverse() {
     let kinds = [Status::RequiresCapture, Status::Succeeded].map(Status::event);
     for (now_ms, kind) in [(0, kinds[0]), (1, kinds[1])] {
         let mut draft = Draft::new(&books, "", now_ms);
-        draft.tell(kind, &[Quirk::OutOfOrderWebhook], Value::Null);
+        draft.record_event(kind, &[Quirk::OutOfOrderWebhook], Value::Null);
         let records = draft.records;
         records.into_iter().for_each(|record| books.apply(record));
     }
@@ -285,16 +285,16 @@ async fn lists_are_paged_newest_first() {
 async fn faults_are_switched_and_survive_a_restart() {
     let bench = Bench::new();
     let switch = call("POST", "/sandbox/faults", None, r#"{"decline": 1.0, "seed": 3}"#);
-    assert_eq!(control::answer(&bench.provider, &switch, "faults").await.status, 200);
+    assert_eq!(control::handle(&bench.provider, &switch, "faults").await.status, 200);
     let bench = bench.restarted();
     assert_eq!(bench.pay("k1", "pm_test_ok").await.0, 402);
     for bad in [r#"{"decline": 2}"#, r#"{"declines": 1}"#, "x"] {
-        assert_eq!(control::answer(&bench.provider, &call("POST", "", None, bad), "faults").await.status, 400, "{bad}");
+        assert_eq!(control::handle(&bench.provider, &call("POST", "", None, bad), "faults").await.status, 400, "{bad}");
     }
     let switch = call("POST", "", None, r#"{"lost_request": 1.0}"#);
-    let _ = control::answer(&bench.provider, &switch, "faults").await;
+    let _ = control::handle(&bench.provider, &switch, "faults").await;
     assert!(bench.try_post("/v1/payment_intents", "k2", &form("pm_test_ok")).await.is_none());
-    let _ = control::answer(&bench.provider, &call("POST", "", None, "{}"), "faults").await;
+    let _ = control::handle(&bench.provider, &call("POST", "", None, "{}"), "faults").await;
     assert_eq!(bench.ledger().await.len(), 1);
 }
 
@@ -322,7 +322,7 @@ async fn random_calls_and_restarts_keep_the_books() {
             4 => bench.post("/v1/refunds", &key, &format!("payment_intent={some}&amount={}", 1 + draw(900))).await,
             _ => {
                 let accepts = draw(2) == 0;
-                let _ = bench.provider.act(&some, accepts).await;
+                let _ = bench.provider.decide(&some, accepts).await;
                 continue;
             }
         };

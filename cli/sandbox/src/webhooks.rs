@@ -16,7 +16,7 @@ use boxoffice_node::payment::signature;
 const AT_ONCE: usize = 16;
 
 /// The timeout of a webhook's response.
-const ANSWER_MAX: Duration = Duration::from_secs(3);
+const RESPONSE_MAX: Duration = Duration::from_secs(3);
 
 /// The pause after the first failure, in milliseconds. It doubles with each further failure, up to the maximum.
 const PAUSE_MS: u64 = 250;
@@ -55,7 +55,7 @@ impl WebhookSender {
                 continue;
             }
             let sent = futures::stream::iter(events).map(|event| self.deliver(event)).buffer_unordered(AT_ONCE);
-            provider.delivered(sent.collect().await);
+            provider.record_deliveries(sent.collect().await);
         }
     }
 
@@ -77,8 +77,8 @@ impl WebhookSender {
     async fn send(&self, url: &str, event: &Value) -> bool {
         let body = event.to_string();
         let signed = signature::sign(self.secret.as_bytes(), new_id::now_ms() / 1000, body.as_bytes());
-        let request = self.http.post(url).timeout(ANSWER_MAX).header("content-type", "application/json");
-        let answer = request.header(signature::HEADER, signed).body(body).send().await;
-        answer.is_ok_and(|answer| answer.status().is_success())
+        let request = self.http.post(url).timeout(RESPONSE_MAX).header("content-type", "application/json");
+        let response = request.header(signature::HEADER, signed).body(body).send().await;
+        response.is_ok_and(|response| response.status().is_success())
     }
 }

@@ -145,7 +145,7 @@ fn existing(replace: bool) -> Existing {
 }
 
 fn folder(place: &Place) -> anyhow::Result<Folder> {
-    if !ClusterId(place.cluster.clone()).is_legal() {
+    if !ClusterId(place.cluster.clone()).is_valid() {
         bail!("--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", place.cluster);
     }
     Ok(Folder::at(&place.dir, &place.cluster))

@@ -58,7 +58,7 @@ struct Node {
 /// # Errors
 /// When the directory is not empty, an address is not valid, or a file cannot be written.
 pub fn run(args: &InitArgs) -> anyhow::Result<ExitCode> {
-    ensure!(ClusterId(args.cluster.clone()).is_legal(), "--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", args.cluster);
+    ensure!(ClusterId(args.cluster.clone()).is_valid(), "--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", args.cluster);
     let nodes = nodes(&args.node)?;
     if fs::read_dir(&args.dir).is_ok_and(|mut entries| entries.next().is_some()) {
         bail!("{} is not empty; choose an empty or new directory", args.dir.display());

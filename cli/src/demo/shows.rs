@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use boxoffice_import::listings::{self, Artist, Listing, Place};
+use boxoffice_import::listings::{self, Artist, Listing, ListingVenue};
 use boxoffice_import::{demo, worldcup};
 
 /// The seating plan of an event.
@@ -98,7 +98,7 @@ fn matches(now_us: u64) -> anyhow::Result<Vec<Show>> {
             name: format!("{} {round}: {}", tournament.name, fixture.name),
             description: format!("{} of the {}, {} local time in the source data.", fixture.round, tournament.name, fixture.local_start),
             category: "sport".into(),
-            place: Place {
+            place: ListingVenue {
                 name: stadium.name.clone(),
                 city: stadium.city.clone(),
                 country: stadium.country_code.clone(),
@@ -120,7 +120,7 @@ fn matches(now_us: u64) -> anyhow::Result<Vec<Show>> {
 
 /// A concert in the venue of the seats.io sample chart, with 8,897 seats.
 fn race_track() -> Show {
-    let place = Place {
+    let place = ListingVenue {
         name: "Race Track".into(),
         city: "Brussels".into(),
         country: "BE".into(),

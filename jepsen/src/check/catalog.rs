@@ -10,7 +10,7 @@ use crate::history::{Kind, Op};
 
 /// The writes to one event.
 #[derive(Default)]
-struct Story<'a> {
+struct EventWrites<'a> {
     /// The earliest time at which it may have been public.
     public_from: Option<u64>,
     /// The names that it may have in the end: the last acknowledged one, and all later ones with an unknown outcome.
@@ -23,7 +23,7 @@ struct Story<'a> {
 /// Checks the operations on events.
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
-    let stories = stories(ops);
+    let stories = writes_by_event(ops);
     for op in ops.iter().filter(|op| ["search", "show"].contains(&op.f.as_str()) && op.end == Kind::Ok && op.got["name"].is_string()) {
         let event = op.asked["event"].as_str().unwrap_or_default();
         let early = stories.get(event).is_none_or(|story| story.public_from.is_none_or(|from| op.to < from));
@@ -40,7 +40,7 @@ pub fn check(ops: &[Op]) -> Verdict {
         if let Some(detail) = disagreement(&op.got) {
             verdict.anomalies.push(Anomaly::new("search_did_not_converge", format!("{event}: {detail}"), vec![op.index]));
         }
-        if let Some(detail) = stories.get(event).and_then(|story| lost(story, &op.got["catalog"])) {
+        if let Some(detail) = stories.get(event).and_then(|story| lost_change(story, &op.got["catalog"])) {
             verdict.anomalies.push(Anomaly::new("lost_change", format!("{event}: {detail}"), vec![op.index]));
         }
     }
@@ -53,8 +53,8 @@ pub fn check(ops: &[Op]) -> Verdict {
     verdict
 }
 
-fn stories(ops: &[Op]) -> BTreeMap<&str, Story<'_>> {
-    let mut stories: BTreeMap<&str, Story> = BTreeMap::new();
+fn writes_by_event(ops: &[Op]) -> BTreeMap<&str, EventWrites<'_>> {
+    let mut stories: BTreeMap<&str, EventWrites> = BTreeMap::new();
     for op in ops {
         let is_made = op.f == "make" && op.end == Kind::Ok;
         let event = if is_made { &op.got["event"] } else { &op.asked["event"] };
@@ -85,7 +85,7 @@ fn stories(ops: &[Op]) -> BTreeMap<&str, Story<'_>> {
 }
 
 /// An acknowledged change that is not in the catalog.
-fn lost(story: &Story, catalog: &Value) -> Option<String> {
+fn lost_change(story: &EventWrites, catalog: &Value) -> Option<String> {
     let (name, status) = (catalog["name"].as_str().unwrap_or_default(), catalog["status"].as_str().unwrap_or_default());
     if !story.words.contains(&name) {
         return Some(format!("its name is {name}, expected {:?}", story.words));
@@ -97,9 +97,9 @@ fn lost(story: &Story, catalog: &Value) -> Option<String> {
 }
 
 /// Whether the final state of an event is correct.
-pub fn is_as_it_should(ops: &[Op], seen: &Value) -> bool {
-    let story = seen["event"].as_str().and_then(|event| stories(ops).remove(event));
-    disagreement(seen).is_none() && story.is_none_or(|story| lost(&story, &seen["catalog"]).is_none())
+pub fn matches_history(ops: &[Op], seen: &Value) -> bool {
+    let story = seen["event"].as_str().and_then(|event| writes_by_event(ops).remove(event));
+    disagreement(seen).is_none() && story.is_none_or(|story| lost_change(&story, &seen["catalog"]).is_none())
 }
 
 /// The difference between the catalog and what nodes find, if there is one.
@@ -136,9 +136,9 @@ mod tests {
     use super::*;
 
     #[derive(Default)]
-    struct Tale(Vec<Op>);
+    struct HistoryBuilder(Vec<Op>);
 
-    impl Tale {
+    impl HistoryBuilder {
         fn op(mut self, f: &str, asked: Value, end: Kind, got: Value) -> Self {
             let index = self.0.len() as u64;
             let to = if end == Kind::Info { u64::MAX } else { index * 10 + 5 };
@@ -172,7 +172,7 @@ mod tests {
 
     #[test]
     fn a_published_and_renamed_event_is_good() {
-        let tale = Tale::made(true)
+        let tale = HistoryBuilder::made(true)
             .shown("search", Value::Null, "")
             .wrote("publish", Kind::Ok)
             .shown("show", json!("one"), "published")
@@ -182,40 +182,40 @@ mod tests {
 
     #[test]
     fn a_draft_that_is_shown_is_found() {
-        let tale = || Tale::made(true).shown("search", json!("one"), "draft");
+        let tale = || HistoryBuilder::made(true).shown("search", json!("one"), "draft");
         assert_eq!(tale().ends("one", "draft", json!({"name": null})), ["draft_shown"]);
-        let early = Tale::made(true).shown("show", json!("one"), "published").wrote("publish", Kind::Ok);
+        let early = HistoryBuilder::made(true).shown("show", json!("one"), "published").wrote("publish", Kind::Ok);
         assert_eq!(early.ends("one", "published", hit("one", "published")), ["draft_shown"]);
-        assert_eq!(Tale::made(true).ends("one", "draft", hit("one", "draft")), ["search_did_not_converge"]);
+        assert_eq!(HistoryBuilder::made(true).ends("one", "draft", hit("one", "draft")), ["search_did_not_converge"]);
     }
 
     #[test]
     fn an_event_with_an_unknown_publication_may_be_shown() {
-        let tale = Tale::made(true).wrote("publish", Kind::Info).shown("show", json!("one"), "published");
+        let tale = HistoryBuilder::made(true).wrote("publish", Kind::Info).shown("show", json!("one"), "published");
         assert_eq!(tale.ends("one", "published", hit("one", "published")), Vec::<String>::new());
     }
 
     #[test]
     fn a_stale_index_is_found() {
-        assert_eq!(Tale::made(false).ends("one", "published", json!({"name": null})), ["search_did_not_converge"]);
-        let renamed = || Tale::made(false).wrote("rename", Kind::Ok);
+        assert_eq!(HistoryBuilder::made(false).ends("one", "published", json!({"name": null})), ["search_did_not_converge"]);
+        let renamed = || HistoryBuilder::made(false).wrote("rename", Kind::Ok);
         assert_eq!(renamed().ends("two", "published", hit("one", "published")), ["search_did_not_converge"]);
-        assert_eq!(Tale::made(false).ends("one", "published", Value::Null), ["search_did_not_converge"]);
+        assert_eq!(HistoryBuilder::made(false).ends("one", "published", Value::Null), ["search_did_not_converge"]);
     }
 
     #[test]
     fn lost_changes_are_found() {
-        let renamed = || Tale::made(false).wrote("rename", Kind::Ok);
+        let renamed = || HistoryBuilder::made(false).wrote("rename", Kind::Ok);
         assert_eq!(renamed().ends("one", "published", hit("one", "published")), ["lost_change"]);
-        let published = Tale::made(true).wrote("publish", Kind::Ok);
+        let published = HistoryBuilder::made(true).wrote("publish", Kind::Ok);
         assert_eq!(published.ends("one", "draft", json!({"name": null})), ["lost_change"]);
-        let over = Tale::made(false).wrote("cancel", Kind::Ok);
+        let over = HistoryBuilder::made(false).wrote("cancel", Kind::Ok);
         assert_eq!(over.ends("one", "published", hit("one", "published")), ["lost_change"]);
     }
 
     #[test]
     fn an_event_without_a_final_read_is_not_judged() {
-        assert_eq!(check(&Tale::made(false).0).unknown.len(), 1);
+        assert_eq!(check(&HistoryBuilder::made(false).0).unknown.len(), 1);
         assert_eq!(check(&[]).unknown.len(), 1);
     }
 }

@@ -14,13 +14,13 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
     match cluster.command(&["check", "ledger", "--endpoint", &urls.join(","), "-o", "json"]).await {
         Ok(output) => {
             let report = serde_json::from_slice(&output.stdout).unwrap_or(Value::Null);
-            judge(output.status.code(), &report, &String::from_utf8_lossy(&output.stderr))
+            verdict_of(output.status.code(), &report, &String::from_utf8_lossy(&output.stderr))
         }
         Err(error) => Verdict { unknown: vec![format!("check ledger: {error:#}")], ..Verdict::default() },
     }
 }
 
-fn judge(code: Option<i32>, report: &Value, said: &str) -> Verdict {
+fn verdict_of(code: Option<i32>, report: &Value, said: &str) -> Verdict {
     let mut verdict = Verdict::default();
     let lines = report["findings"].as_array().map(Vec::as_slice).unwrap_or_default();
     let checked: u64 = lines.iter().filter_map(|line| line["checked"].as_u64()).sum();
@@ -47,11 +47,11 @@ mod tests {
     #[test]
     fn only_a_complete_check_without_findings_is_good() {
         let report = |violated: u64| json!({"findings": [{"invariant": "seats", "checked": 9, "violated": violated, "violations": []}]});
-        assert!(judge(Some(0), &report(0), "").is_good());
-        assert!(!judge(Some(0), &json!({}), "").is_good(), "nothing was checked");
-        assert_eq!(judge(Some(8), &report(1), "").anomalies.len(), 1);
-        assert_eq!(judge(Some(8), &json!({}), "a violation").anomalies.len(), 1);
-        assert_eq!(judge(Some(6), &Value::Null, "no quorum").unknown.len(), 1);
-        assert_eq!(judge(None, &Value::Null, "").unknown.len(), 1);
+        assert!(verdict_of(Some(0), &report(0), "").is_valid());
+        assert!(!verdict_of(Some(0), &json!({}), "").is_valid(), "nothing was checked");
+        assert_eq!(verdict_of(Some(8), &report(1), "").anomalies.len(), 1);
+        assert_eq!(verdict_of(Some(8), &json!({}), "a violation").anomalies.len(), 1);
+        assert_eq!(verdict_of(Some(6), &Value::Null, "no quorum").unknown.len(), 1);
+        assert_eq!(verdict_of(None, &Value::Null, "").unknown.len(), 1);
     }
 }

@@ -10,7 +10,7 @@ use crate::history::{Kind, Record};
 
 /// Checks what watchers received.
 pub fn check(records: &[Record]) -> Verdict {
-    let (mut seen, mut asked) = (Seen::default(), BTreeMap::new());
+    let (mut seen, mut asked) = (MapObservations::default(), BTreeMap::new());
     for record in records.iter().filter(|record| ["frame", "caught", "as_of"].contains(&record.f.as_str())) {
         if record.kind == Kind::Invoke {
             asked.insert(record.process, record.index);
@@ -18,7 +18,7 @@ pub fn check(records: &[Record]) -> Verdict {
             seen.take(record, asked.get(&record.process).copied().unwrap_or(record.index));
         }
     }
-    let Seen { mut verdict, frames, behind, resyncs, caught, compared, .. } = seen;
+    let MapObservations { mut verdict, frames, behind, resyncs, caught, compared, .. } = seen;
     verdict.anomalies.truncate(20);
     if caught == 0 || frames == 0 {
         verdict.unknown.push("no map was followed to the end".into());
@@ -35,7 +35,7 @@ pub fn check(records: &[Record]) -> Verdict {
 }
 
 #[derive(Default)]
-struct Seen<'a> {
+struct MapObservations<'a> {
     verdict: Verdict,
     /// The first map that was seen of an event at each revision, and the operation that saw it.
     maps: BTreeMap<(u64, u64), (&'a Value, u64)>,
@@ -48,7 +48,7 @@ struct Seen<'a> {
     compared: usize,
 }
 
-impl<'a> Seen<'a> {
+impl<'a> MapObservations<'a> {
     fn take(&mut self, record: &'a Record, op: u64) {
         let number = |name: &str| record.value[name].as_u64().unwrap_or(0);
         let (event, rev, states) = (number("event"), number("rev"), &record.value["states"]);
@@ -58,7 +58,7 @@ impl<'a> Seen<'a> {
                 self.frames += 1;
                 let last = self.own.insert((record.process, event), rev).unwrap_or(0);
                 if rev < last {
-                    self.wrong("map_goes_back", format!("{at}: after revision {last}"), vec![op]);
+                    self.add_anomaly("map_goes_back", format!("{at}: after revision {last}"), vec![op]);
                 }
             }
             ("frame", _, Some("behind")) => self.behind += 1,
@@ -68,12 +68,16 @@ impl<'a> Seen<'a> {
             }
             ("frame", _, Some("gap")) => {
                 self.own.remove(&(record.process, event));
-                self.wrong("gap_in_a_map", format!("{at}: {}", record.value), vec![op]);
+                self.add_anomaly("gap_in_a_map", format!("{at}: {}", record.value), vec![op]);
             }
             ("caught", Kind::Ok, _) => {
                 self.caught += 1;
                 if *states != record.value["ledger"] {
-                    self.wrong("map_did_not_converge", format!("{at}: {states}, but the ledger has {}", record.value["ledger"]), vec![op]);
+                    self.add_anomaly(
+                        "map_did_not_converge",
+                        format!("{at}: {states}, but the ledger has {}", record.value["ledger"]),
+                        vec![op],
+                    );
                 }
             }
             ("as_of", Kind::Ok, _) => self.compared += 1,
@@ -83,12 +87,12 @@ impl<'a> Seen<'a> {
             let (known, other) = *self.maps.entry((event, rev)).or_insert((states, op));
             if known != states {
                 let name = if record.f == "as_of" { "map_is_not_the_ledgers" } else { "maps_differ" };
-                self.wrong(name, format!("{at}: {states}, but {known} elsewhere"), vec![other, op]);
+                self.add_anomaly(name, format!("{at}: {states}, but {known} elsewhere"), vec![other, op]);
             }
         }
     }
 
-    fn wrong(&mut self, name: &str, detail: String, ops: Vec<u64>) {
+    fn add_anomaly(&mut self, name: &str, detail: String, ops: Vec<u64>) {
         self.verdict.anomalies.push(Anomaly::new(name, detail, ops));
     }
 }
@@ -100,9 +104,9 @@ mod tests {
     use super::*;
 
     #[derive(Default)]
-    struct Tale(Vec<Record>);
+    struct HistoryBuilder(Vec<Record>);
 
-    impl Tale {
+    impl HistoryBuilder {
         fn note(mut self, process: u64, f: &str, end: (Kind, Value, Option<&str>)) -> Self {
             for (kind, value, error) in [(Kind::Invoke, json!({}), None), end] {
                 let (index, error) = (self.0.len() as u64, error.map(str::to_owned));
@@ -131,8 +135,8 @@ mod tests {
         }
     }
 
-    fn begun() -> Tale {
-        Tale::default().frame(1, 5, json!([0, 0])).frame(2, 7, json!([1, 0]))
+    fn begun() -> HistoryBuilder {
+        HistoryBuilder::default().frame(1, 5, json!([0, 0])).frame(2, 7, json!([1, 0]))
     }
 
     #[test]
@@ -143,7 +147,7 @@ mod tests {
 
     #[test]
     fn what_goes_wrong_with_a_map_is_found() {
-        let end = |tale: Tale| tale.caught(7, json!([1, 0]), json!([1, 0]));
+        let end = |tale: HistoryBuilder| tale.caught(7, json!([1, 0]), json!([1, 0]));
         assert_eq!(end(begun().failed("gap")), ["gap_in_a_map"]);
         assert_eq!(end(begun().frame(1, 4, json!([0, 0]))), ["map_goes_back"]);
         assert_eq!(end(begun().frame(1, 7, json!([2, 0]))), ["maps_differ"]);

@@ -14,14 +14,14 @@ pub fn check(ops: &[Op]) -> Verdict {
     }
     for op in told {
         verdict.count("nodes in the registry", op.got["expected"].as_array().map_or(0, Vec::len));
-        let wrong = wrong(&op.got).into_iter().map(|detail| Anomaly::new("wrong_members", detail, vec![op.index]));
+        let wrong = violations(&op.got).into_iter().map(|detail| Anomaly::new("wrong_members", detail, vec![op.index]));
         verdict.anomalies.extend(wrong);
     }
     verdict
 }
 
 /// All errors in what the nodes report, as text.
-pub fn wrong(seen: &Value) -> Vec<String> {
+pub fn violations(seen: &Value) -> Vec<String> {
     let expected: Vec<u64> = seen["expected"].as_array().into_iter().flatten().filter_map(Value::as_u64).collect();
     let mut found = Vec::new();
     let told = seen["told"].as_array().map(Vec::as_slice).unwrap_or_default();
@@ -68,7 +68,7 @@ mod tests {
 
     #[test]
     fn a_correct_registry_is_good() {
-        assert_eq!(wrong(&seen(&[(1, "active", 5), (2, "removed", 0), (4, "active", 5)])), Vec::<String>::new());
+        assert_eq!(violations(&seen(&[(1, "active", 5), (2, "removed", 0), (4, "active", 5)])), Vec::<String>::new());
     }
 
     #[test]
@@ -80,8 +80,8 @@ mod tests {
             &[(1, "active", 4), (4, "active", 5)],
             &[(1, "active", 5)],
         ];
-        bad.iter().for_each(|members| assert_eq!(wrong(&seen(members)).len(), 2, "both nodes report it: {members:?}"));
-        assert_ne!(wrong(&json!({})), Vec::<String>::new());
+        bad.iter().for_each(|members| assert_eq!(violations(&seen(members)).len(), 2, "both nodes report it: {members:?}"));
+        assert_ne!(violations(&json!({})), Vec::<String>::new());
         assert_ne!(check(&[]).unknown, Vec::<String>::new());
     }
 }

@@ -52,7 +52,7 @@ pub struct Verdict {
 
 impl Verdict {
     /// Whether everything was checked and no anomaly was found.
-    pub fn is_good(&self) -> bool {
+    pub fn is_valid(&self) -> bool {
         self.anomalies.is_empty() && self.unknown.is_empty()
     }
 

@@ -2,7 +2,7 @@
 //! replayed in that order against the rules of a seat. This takes O(n log n), except for operations in the same entry. The position of a
 //! read is only a lower bound, so reads are left to the search.
 
-use super::seats::{Rows, Touch};
+use super::seats::{Rows, SeatOp};
 use super::{Anomaly, Verdict};
 use crate::seat::{Act, Seat, SeatModel};
 use crate::wgl::Model;
@@ -12,11 +12,11 @@ pub fn check(rows: &Rows) -> Verdict {
     let mut verdict = Verdict::default();
     for (seat, touches) in rows {
         let writes = || touches.iter().filter(|touch| !matches!(touch.act, Act::Read(_)));
-        let mut placed: Vec<&Touch> = writes().filter(|touch| touch.position.is_some() && touch.to.is_some()).collect();
+        let mut placed: Vec<&SeatOp> = writes().filter(|touch| touch.position.is_some() && touch.to.is_some()).collect();
         placed.sort_by_key(|touch| touch.position.map(|position| position.index));
         verdict.count("operations on seats replayed in log order", placed.len());
         // Operations without a position or an end may have happened at any point.
-        let loose: Vec<&Touch> = writes().filter(|touch| touch.position.is_none() || touch.to.is_none()).collect();
+        let loose: Vec<&SeatOp> = writes().filter(|touch| touch.position.is_none() || touch.to.is_none()).collect();
         if let Err(stuck) = replay(&placed, &loose) {
             let at = placed[stuck];
             let before = last_changes(&placed[..stuck]);
@@ -32,7 +32,7 @@ pub fn check(rows: &Rows) -> Verdict {
     verdict
 }
 
-fn name(touch: &Touch) -> &'static str {
+fn name(touch: &SeatOp) -> &'static str {
     match touch.act {
         Act::Hold(_) => "double_sale",
         Act::Confirm(_) => "confirm_without_hold",
@@ -43,32 +43,32 @@ fn name(touch: &Touch) -> &'static str {
 }
 
 /// The last three operations that changed the seat.
-fn last_changes<'a>(placed: &[&'a Touch]) -> Vec<&'a Touch> {
+fn last_changes<'a>(placed: &[&'a SeatOp]) -> Vec<&'a SeatOp> {
     let changes =
         placed.iter().rev().filter(|touch| !matches!(touch.act, Act::HoldRefused | Act::ConfirmRefused(_) | Act::ReleaseRefused(_)));
-    let mut last: Vec<&Touch> = changes.take(3).copied().collect();
+    let mut last: Vec<&SeatOp> = changes.take(3).copied().collect();
     last.reverse();
     last
 }
 
 /// # Errors
 /// The index of the first operation that no order allows.
-fn replay(placed: &[&Touch], loose: &[&Touch]) -> Result<(), usize> {
-    let mut worlds = vec![World { seat: SeatModel.start(), used: Vec::new() }];
+fn replay(placed: &[&SeatOp], loose: &[&SeatOp]) -> Result<(), usize> {
+    let mut worlds = vec![Candidate { seat: SeatModel.start(), used: Vec::new() }];
     let mut at = 0;
     while at < placed.len() {
         let index = placed[at].position.map(|position| position.index);
-        let together: Vec<&Touch> =
+        let together: Vec<&SeatOp> =
             placed[at..].iter().take_while(|touch| touch.position.map(|position| position.index) == index).copied().collect();
         let mut next = Vec::new();
         for world in worlds {
-            world.orders(&together, loose, &mut next);
+            world.try_orders(&together, loose, &mut next);
         }
         if next.is_empty() {
             return Err(at);
         }
         worlds = next;
-        World::dedup(&mut worlds);
+        Candidate::dedup(&mut worlds);
         at += together.len();
     }
     Ok(())
@@ -76,23 +76,23 @@ fn replay(placed: &[&Touch], loose: &[&Touch]) -> Result<(), usize> {
 
 /// A possible state after the operations so far.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct World {
+struct Candidate {
     seat: Seat,
     /// Indexes in `loose` of the operations that have happened.
     used: Vec<usize>,
 }
 
-impl World {
+impl Candidate {
     /// Tries all orders of the operations in one entry.
-    fn orders(self, together: &[&Touch], loose: &[&Touch], into: &mut Vec<Self>) {
+    fn try_orders(self, together: &[&SeatOp], loose: &[&SeatOp], into: &mut Vec<Self>) {
         if together.is_empty() {
             into.push(self);
             return;
         }
         for place in 0..together.len() {
-            let rest: Vec<&Touch> = together.iter().enumerate().filter(|(other, _)| *other != place).map(|(_, touch)| *touch).collect();
-            for next in self.then(together[place], loose) {
-                next.orders(&rest, loose, into);
+            let rest: Vec<&SeatOp> = together.iter().enumerate().filter(|(other, _)| *other != place).map(|(_, touch)| *touch).collect();
+            for next in self.next_states(together[place], loose) {
+                next.try_orders(&rest, loose, into);
                 if into.len() > 64 {
                     Self::dedup(into);
                 }
@@ -101,7 +101,7 @@ impl World {
     }
 
     /// The possible states after an operation. Up to two operations from `loose` may have happened right before it.
-    fn then(&self, touch: &Touch, loose: &[&Touch]) -> Vec<Self> {
+    fn next_states(&self, touch: &SeatOp, loose: &[&SeatOp]) -> Vec<Self> {
         let mut found = Vec::new();
         let mut before = vec![self.clone()];
         for _ in 0..3 {
@@ -112,7 +112,7 @@ impl World {
         found
     }
 
-    fn loosened(&self, touch: &Touch, loose: &[&Touch]) -> Vec<Self> {
+    fn loosened(&self, touch: &SeatOp, loose: &[&SeatOp]) -> Vec<Self> {
         let latest = touch.to.unwrap_or(u64::MAX);
         let can = loose.iter().enumerate().filter(|(place, other)| other.from <= latest && !self.used.contains(place));
         can.filter_map(|(place, other)| {
@@ -136,19 +136,19 @@ mod tests {
     use super::*;
     use crate::history::Position;
 
-    fn touch(act: Act, index: u64) -> Touch {
-        Touch { act, from: index * 10, to: Some(index * 10 + 5), position: Some(Position { group: 1, index }), op: index }
+    fn touch(act: Act, index: u64) -> SeatOp {
+        SeatOp { act, from: index * 10, to: Some(index * 10 + 5), position: Some(Position { group: 1, index }), op: index }
     }
 
-    fn names(touches: &[Touch]) -> Vec<String> {
+    fn names(touches: &[SeatOp]) -> Vec<String> {
         check(&Rows::from([(0, touches.to_vec())])).anomalies.into_iter().map(|anomaly| anomaly.name).collect()
     }
 
     #[test]
     fn a_legal_sequence_is_good() {
         let acts = [Act::Hold(1), Act::HoldRefused, Act::Confirm(1), Act::ReleaseRefused(1), Act::Void(1), Act::Hold(2), Act::Release(2)];
-        let life: Vec<Touch> = (1..).zip(acts).map(|(index, act)| touch(act, index)).collect();
-        assert_eq!(names(&life), Vec::<String>::new());
+        let ops: Vec<SeatOp> = (1..).zip(acts).map(|(index, act)| touch(act, index)).collect();
+        assert_eq!(names(&ops), Vec::<String>::new());
     }
 
     #[test]
@@ -175,13 +175,13 @@ mod tests {
 
     #[test]
     fn an_unknown_outcome_explains_at_most_one_change() {
-        let open = Touch { to: None, position: None, ..touch(Act::Release(1), 2) };
-        let mut life = vec![touch(Act::Hold(1), 1), open.clone(), touch(Act::Hold(2), 3)];
-        assert_eq!(names(&life), Vec::<String>::new());
-        life.push(touch(Act::Hold(3), 4));
-        assert_eq!(names(&life), ["double_sale"]);
+        let open = SeatOp { to: None, position: None, ..touch(Act::Release(1), 2) };
+        let mut ops = vec![touch(Act::Hold(1), 1), open.clone(), touch(Act::Hold(2), 3)];
+        assert_eq!(names(&ops), Vec::<String>::new());
+        ops.push(touch(Act::Hold(3), 4));
+        assert_eq!(names(&ops), ["double_sale"]);
         // The release was requested only after the second hold was acknowledged.
-        let late = Touch { from: 1_000, ..open };
+        let late = SeatOp { from: 1_000, ..open };
         assert_eq!(names(&[touch(Act::Hold(1), 1), late, touch(Act::Hold(2), 3)]), ["double_sale"]);
     }
 }

@@ -15,7 +15,7 @@ const SESSION_SURE_NS: u64 = 50_000_000_000;
 
 /// What clients know about a queue. Times can have any unit.
 #[derive(Clone, Debug, Default)]
-pub struct Seen {
+pub struct QueueObservations {
     /// The commitment when the queue was created.
     pub promised: Hash,
     /// All requests to join.
@@ -23,7 +23,7 @@ pub struct Seen {
     /// All requests to enter.
     pub enters: Vec<Enter>,
     /// The public states that were seen.
-    pub looks: Vec<Look>,
+    pub looks: Vec<Poll>,
     /// The public record at the end.
     pub record: Record,
 }
@@ -37,14 +37,14 @@ pub struct Join {
     /// When the response arrived.
     pub to: u64,
     /// The place in the response; `None` = there is none.
-    pub place: Option<Place>,
+    pub place: Option<QueuePlace>,
     /// The index of the operation.
     pub op: u64,
 }
 
 /// A place in a queue, as a response shows it.
 #[derive(Clone, Copy, Debug)]
-pub struct Place {
+pub struct QueuePlace {
     pub number: u64,
     pub is_early: bool,
     pub position: Option<u64>,
@@ -64,7 +64,7 @@ pub struct Enter {
 
 /// The public state of a queue at some time.
 #[derive(Clone, Copy, Debug)]
-pub struct Look {
+pub struct Poll {
     pub count: u64,
     pub root: Hash,
     pub threshold: u64,
@@ -100,11 +100,11 @@ pub struct Entry {
 }
 
 /// A violated guarantee: its name, what happened, and the operations that show it.
-pub type Wrong = (&'static str, String, Vec<u64>);
+pub type Violation = (&'static str, String, Vec<u64>);
 
 /// Checks the operations on all queues.
 pub fn check(ops: &[Op]) -> Verdict {
-    let (mut verdict, mut queues, mut recorded) = (Verdict::default(), BTreeMap::<u64, Seen>::new(), BTreeSet::new());
+    let (mut verdict, mut queues, mut recorded) = (Verdict::default(), BTreeMap::<u64, QueueObservations>::new(), BTreeSet::new());
     for op in ops.iter().filter(|op| ["join", "enter", "queue", "record"].contains(&op.f.as_str())) {
         let event = op.asked["event"].as_u64().unwrap_or(0);
         if queues.entry(event).or_default().take(op).is_some() && op.f == "record" {
@@ -122,7 +122,7 @@ pub fn check(ops: &[Op]) -> Verdict {
         verdict.count("people who joined queues", seen.people());
         verdict.count("draws that were recomputed", usize::from(seen.record.published.draw.is_some()));
         verdict.count("states of queues compared with the join list", seen.looks.len());
-        let wrong = seen.wrong().into_iter().map(|(name, detail, ops)| Anomaly::new(name, format!("queue {event}: {detail}"), ops));
+        let wrong = seen.violations().into_iter().map(|(name, detail, ops)| Anomaly::new(name, format!("queue {event}: {detail}"), ops));
         verdict.anomalies.extend(wrong);
     }
     verdict.count("people who entered from queues", entered);
@@ -135,14 +135,15 @@ pub fn check(ops: &[Op]) -> Verdict {
     verdict
 }
 
-impl Seen {
+impl QueueObservations {
     /// All violations.
-    pub fn wrong(&self) -> Vec<Wrong> {
+    pub fn violations(&self) -> Vec<Violation> {
         // Somebody may have joined between two reads, so the longest list has everyone.
         let lists = self.record.lists.iter().map(|(_, list)| list.as_slice());
         let list = lists.max_by_key(|list| list.len()).unwrap_or_default();
-        let (lists, places, order) = (self.lists(list), self.places(), self.order(list));
-        [lists, places, order, self.draw(list), self.witnesses(list), self.entries(list), self.thresholds()].concat()
+        let (lists, places, order) = (self.check_lists(list), self.check_places(), self.check_order(list));
+        [lists, places, order, self.check_draw(list), self.check_list_prefixes(list), self.check_entries(list), self.check_thresholds()]
+            .concat()
     }
 
     /// The number of different people who know their place.
@@ -151,7 +152,7 @@ impl Seen {
     }
 
     /// All nodes have the same list, with everyone at their number.
-    fn lists(&self, list: &[u128]) -> Vec<Wrong> {
+    fn check_lists(&self, list: &[u128]) -> Vec<Violation> {
         let mut found = Vec::new();
         for (node, own) in &self.record.lists {
             if !list.starts_with(own) {
@@ -159,7 +160,7 @@ impl Seen {
                 found.push(("lists_differ", detail, Vec::new()));
             }
             for join in &self.joins {
-                let Some(Place { number, .. }) = join.place else { continue };
+                let Some(QueuePlace { number, .. }) = join.place else { continue };
                 if own.get(number as usize) != Some(&join.person) {
                     found.push(("lost_join", format!("node {node} does not have {:032x} at {number}", join.person), vec![join.op]));
                 }
@@ -169,11 +170,11 @@ impl Seen {
     }
 
     /// Everyone has one position, and keeps their place until they enter.
-    fn places(&self) -> Vec<Wrong> {
+    fn check_places(&self) -> Vec<Violation> {
         let (mut found, mut numbers) = (Vec::new(), BTreeMap::<u128, BTreeMap<u64, u64>>::new());
         let published = &self.record.published;
         for Join { person, place, op, .. } in &self.joins {
-            let Some(Place { number, is_early, position }) = *place else { continue };
+            let Some(QueuePlace { number, is_early, position }) = *place else { continue };
             numbers.entry(*person).or_default().insert(number, *op);
             let (is_wrong, expected) =
                 (published.closing.is_some_and(|(early, _)| is_early != (number < early)), published.position(*person, number));
@@ -196,7 +197,7 @@ impl Seen {
     }
 
     /// Anyone who had a place before somebody else asked for one is before them in the list. Nobody is in the list without having asked.
-    fn order(&self, list: &[u128]) -> Vec<Wrong> {
+    fn check_order(&self, list: &[u128]) -> Vec<Violation> {
         let (mut found, mut asked) = (Vec::new(), BTreeMap::<u128, &Join>::new());
         for join in &self.joins {
             let earliest = asked.entry(join.person).or_insert(join);
@@ -211,13 +212,13 @@ impl Seen {
                 found.push(("invented_person", format!("{person:032x} is in the list at {number}, but never asked"), Vec::new()));
             }
         }
-        let mut answered: Vec<(&Join, u64)> = self.joins.iter().filter_map(|join| Some((join, join.place?.number))).collect();
-        answered.sort_by_key(|(join, _)| join.to);
+        let mut completed: Vec<(&Join, u64)> = self.joins.iter().filter_map(|join| Some((join, join.place?.number))).collect();
+        completed.sort_by_key(|(join, _)| join.to);
         let mut asked: Vec<&Join> = asked.into_values().collect();
         asked.sort_by_key(|join| join.from);
-        let (mut answered, mut last) = (answered.into_iter().peekable(), None::<(&Join, u64)>);
+        let (mut completed, mut last) = (completed.into_iter().peekable(), None::<(&Join, u64)>);
         for join in asked {
-            while let Some(before) = answered.next_if(|(before, _)| before.to < join.from) {
+            while let Some(before) = completed.next_if(|(before, _)| before.to < join.from) {
                 last = last.filter(|(_, number)| *number > before.1).or(Some(before));
             }
             let (Some((before, number)), Some(own)) = (last, numbers.get(&join.person)) else { continue };
@@ -230,7 +231,7 @@ impl Seen {
     }
 
     /// The draw took place, and follows from what was published.
-    fn draw(&self, list: &[u128]) -> Vec<Wrong> {
+    fn check_draw(&self, list: &[u128]) -> Vec<Violation> {
         let Record { published, is_restored, .. } = &self.record;
         let mut found = Vec::new();
         let mut wrong = |name: &'static str, detail: &str| found.push((name, detail.to_owned(), Vec::new()));
@@ -264,7 +265,7 @@ impl Seen {
     }
 
     /// Every list that anyone saw is the start of the final one.
-    fn witnesses(&self, list: &[u128]) -> Vec<Wrong> {
+    fn check_list_prefixes(&self, list: &[u128]) -> Vec<Violation> {
         let (mut found, mut roots) = (Vec::new(), BTreeMap::<u64, Option<Hash>>::new());
         for look in &self.looks {
             let expected = roots.entry(look.count).or_insert_with(|| list.get(..look.count as usize).map(root));
@@ -276,7 +277,7 @@ impl Seen {
     }
 
     /// Nobody entered whose position was not below the threshold, and everyone who was let in is in the record.
-    fn entries(&self, list: &[u128]) -> Vec<Wrong> {
+    fn check_entries(&self, list: &[u128]) -> Vec<Violation> {
         let Record { published, entries, .. } = &self.record;
         let mut found = Vec::new();
         for (at, entry) in entries.iter().enumerate() {
@@ -298,7 +299,7 @@ impl Seen {
     }
 
     /// The threshold never falls.
-    fn thresholds(&self) -> Vec<Wrong> {
+    fn check_thresholds(&self) -> Vec<Violation> {
         let Record { threshold: last, entries, .. } = &self.record;
         let mut found = Vec::new();
         let mut wrong = |from: u64, to: u64, ops: Vec<u64>| found.push(("threshold_fell", format!("from {from:016x} to {to:016x}"), ops));
@@ -327,14 +328,15 @@ impl Seen {
         let (asked, got, is_ok) = (&op.asked, &op.got, op.end == Kind::Ok);
         match op.f.as_str() {
             "join" => {
-                let place = || Some(Place { number: got["number"].as_u64()?, is_early: got["early"].as_bool()?, position: position(got) });
+                let place =
+                    || Some(QueuePlace { number: got["number"].as_u64()?, is_early: got["early"].as_bool()?, position: position(got) });
                 let (person, place) = (person(asked)?, if is_ok { place() } else { None });
                 self.joins.push(Join { person, from: op.from, to: op.to, place, op: op.index });
             }
             "enter" => self.enters.push(Enter { person: person(asked)?, from: op.from, is_in: is_ok, op: op.index }),
             "queue" if is_ok => {
                 let (count, root, threshold) = (got["count"].as_u64()?, hash_of(&got["root"])?, number_of(&got["threshold"])?);
-                self.looks.push(Look { count, root, threshold, to: op.to, op: op.index });
+                self.looks.push(Poll { count, root, threshold, to: op.to, op: op.index });
             }
             "record" if is_ok => {
                 self.promised = hash_of(&asked["commitment"])?;

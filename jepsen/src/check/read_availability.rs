@@ -10,7 +10,7 @@ const SLOW_NS: u64 = 1_000_000_000;
 
 /// Statistics of the reads in a period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Looks {
+pub struct ReadStats {
     /// Completed reads.
     pub all: u64,
     /// Reads without a response from any node.
@@ -21,15 +21,15 @@ pub struct Looks {
     pub longest_ns: u64,
 }
 
-impl Looks {
+impl ReadStats {
     pub fn json(&self) -> Value {
         json!({"all": self.all, "failed": self.failed, "slow": self.slow, "longest_s": self.longest_ns as f64 / 1e9})
     }
 }
 
 /// Searches and reads of events that started in this period. Linearizable reads are excluded, because they wait for a leader.
-pub fn within(records: &[Record], from: u64, to: u64) -> Looks {
-    let mut looks = Looks::default();
+pub fn within(records: &[Record], from: u64, to: u64) -> ReadStats {
+    let mut looks = ReadStats::default();
     let is_one = |f: &str| LOOKS.contains(&f) && ["search", "show"].contains(&f);
     for op in operations(records).iter().filter(|op| is_one(&op.f) && (from..to).contains(&op.from) && op.end != Kind::Info) {
         let took = op.to - op.from;

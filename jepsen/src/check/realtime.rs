@@ -10,11 +10,11 @@ pub fn check(ops: &[Op]) -> Verdict {
     let placed = |op: &&Op| op.end == Kind::Ok && is_dated(op) && op.position.is_some() && op.got["replayed"].as_bool() != Some(true);
     let mut asked: Vec<&Op> = ops.iter().filter(placed).collect();
     asked.sort_by_key(|op| op.from);
-    let mut answered = asked.clone();
-    answered.sort_by_key(|op| op.to);
+    let mut completed = asked.clone();
+    completed.sort_by_key(|op| op.to);
     verdict.count("log positions compared with real time", asked.len());
     let mut newest: std::collections::BTreeMap<u32, (&Op, u64)> = std::collections::BTreeMap::new();
-    let mut seen = answered.into_iter().peekable();
+    let mut seen = completed.into_iter().peekable();
     for op in asked {
         while let Some(before) = seen.next_if(|before| before.to < op.from) {
             let Some(Position { group, index }) = before.position else { continue };

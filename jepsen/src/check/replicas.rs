@@ -11,13 +11,13 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// Compares the replicas of these nodes, and searches the logs of all nodes for panics.
 pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
     let mut verdict = Verdict::default();
-    let status = cluster.operators_view(nodes[0], "/status").await.unwrap_or_default();
+    let status = cluster.get_as_operator(nodes[0], "/status").await.unwrap_or_default();
     let groups: Vec<u64> = status["groups"].as_array().into_iter().flatten().filter_map(|line| line["group"].as_u64()).collect();
     if groups.is_empty() {
         verdict.unknown.push(format!("node {} does not list its groups", nodes[0]));
     }
     for group in groups {
-        match agree(cluster, nodes, group).await {
+        match compare_group(cluster, nodes, group).await {
             Ok(()) => verdict.count("groups with equal replicas", 1),
             Err(Some(differ)) => verdict.anomalies.push(Anomaly::new("replicas_differ", differ, Vec::new())),
             Err(None) => verdict.unknown.push(format!("the replicas of group {group} never reached the same index")),
@@ -33,9 +33,9 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
 
 /// # Errors
 /// The difference; `None` when the replicas could not be compared.
-async fn agree(cluster: &Cluster, nodes: &[u64], group: u64) -> Result<(), Option<String>> {
+async fn compare_group(cluster: &Cluster, nodes: &[u64], group: u64) -> Result<(), Option<String>> {
     let digest = async |node: u64, query: &str| {
-        let view = cluster.operators_view(node, &format!("/digest/{group}{query}")).await?;
+        let view = cluster.get_as_operator(node, &format!("/digest/{group}{query}")).await?;
         Some((view["index"].as_u64()?, view["digest"].as_str()?.to_owned()))
     };
     let since = Instant::now();

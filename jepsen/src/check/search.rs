@@ -1,6 +1,6 @@
 //! Linearizability per seat, by search. It uses only requests, responses and times, not the positions in the log.
 
-use super::seats::{Rows, Touch};
+use super::seats::{Rows, SeatOp};
 use super::{Anomaly, Verdict};
 use crate::seat::{Act, SeatModel};
 use crate::wgl::{self, Call};
@@ -11,7 +11,7 @@ pub fn check(rows: &Rows) -> Verdict {
     for (seat, touches) in rows {
         verdict.count("operations on seats searched", touches.iter().filter(|touch| !matches!(touch.act, Act::Expire(_))).count());
         let Some(stuck) = stuck(touches) else { continue };
-        let least = least(touches, &stuck);
+        let least = minimize(touches, &stuck);
         let act = least.last().map(|touch| touch.act);
         let ops = least.iter().map(|touch| touch.op).collect();
         verdict.anomalies.push(Anomaly::new("not_linearizable", format!("seat {seat}: no valid order has {act:?}"), ops));
@@ -19,7 +19,7 @@ pub fn check(rows: &Rows) -> Verdict {
     verdict
 }
 
-fn stuck(touches: &[Touch]) -> Option<wgl::Stuck> {
+fn stuck(touches: &[SeatOp]) -> Option<wgl::Stuck> {
     let calls: Vec<Call<Act>> = touches.iter().map(|touch| Call { act: touch.act, from: touch.from, to: touch.to }).collect();
     wgl::check(&SeatModel, &calls).err()
 }
@@ -28,9 +28,9 @@ fn stuck(touches: &[Touch]) -> Option<wgl::Stuck> {
 ///
 /// An operation may be removed only if that cannot make a good history bad. This holds for single reads and refusals, and for all
 /// operations of one hold together.
-fn least(touches: &[Touch], stuck: &wgl::Stuck) -> Vec<Touch> {
+fn minimize(touches: &[SeatOp], stuck: &wgl::Stuck) -> Vec<SeatOp> {
     let end = touches[stuck.at].to.unwrap_or(u64::MAX);
-    let mut kept: Vec<Touch> = touches.iter().filter(|touch| touch.from <= end).cloned().collect();
+    let mut kept: Vec<SeatOp> = touches.iter().filter(|touch| touch.from <= end).cloned().collect();
     if self::stuck(&kept).is_none() {
         kept = touches.to_vec();
     }
@@ -38,7 +38,7 @@ fn least(touches: &[Touch], stuck: &wgl::Stuck) -> Vec<Touch> {
     groups.sort_unstable();
     groups.dedup();
     for left_out in groups {
-        let fewer: Vec<Touch> = kept.iter().filter(|touch| group(touch) != left_out).cloned().collect();
+        let fewer: Vec<SeatOp> = kept.iter().filter(|touch| group(touch) != left_out).cloned().collect();
         if self::stuck(&fewer).is_some() {
             kept = fewer;
         }
@@ -54,7 +54,7 @@ enum Group {
     Single(u64),
 }
 
-fn group(touch: &Touch) -> Group {
+fn group(touch: &SeatOp) -> Group {
     match touch.act {
         Act::Hold(hold) | Act::Confirm(hold) | Act::Release(hold) | Act::Expire(hold) | Act::Void(hold) => Group::Hold(hold),
         Act::ConfirmRefused(hold) | Act::ReleaseRefused(hold) => Group::Hold(hold),

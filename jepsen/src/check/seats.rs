@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use crate::history::{Kind, Op, Position};
-use crate::seat::{Act, Shown};
+use crate::seat::{Act, MapState};
 
 /// An operation on one seat.
 #[derive(Clone, Debug)]
-pub struct Touch {
+pub struct SeatOp {
     pub act: Act,
     /// When it was requested, in nanoseconds.
     pub from: u64,
@@ -28,7 +28,7 @@ const EARLY_NS: u64 = 1_000_000_000;
 pub const SEATS_MAX: u64 = 1000;
 
 /// The operations on each seat, in the order of their requests.
-pub type Rows = BTreeMap<u64, Vec<Touch>>;
+pub type Rows = BTreeMap<u64, Vec<SeatOp>>;
 
 /// Sorts operations by seat. Holds expire after `hold_ttl_ns`, counted from the request, or slightly earlier.
 pub fn rows(ops: &[Op], hold_ttl_ns: u64) -> Rows {
@@ -36,9 +36,9 @@ pub fn rows(ops: &[Op], hold_ttl_ns: u64) -> Rows {
     let mut rows = Rows::new();
     for op in ops {
         let first = op.asked["event"].as_u64().unwrap_or(0) * SEATS_MAX;
-        let mut add = |seat: u64, touch: Touch| rows.entry(first + seat).or_default().push(touch);
+        let mut add = |seat: u64, touch: SeatOp| rows.entry(first + seat).or_default().push(touch);
         let is_replay = op.got["replayed"].as_bool().unwrap_or(false);
-        let touch = |act| Touch {
+        let touch = |act| SeatOp {
             act,
             from: op.from,
             to: (op.to != u64::MAX).then_some(op.to),
@@ -55,13 +55,13 @@ pub fn rows(ops: &[Op], hold_ttl_ns: u64) -> Rows {
                 for seat in numbers(&op.asked["seats"]) {
                     add(seat, touch(Act::Hold(number)));
                     let from = op.from.saturating_add(hold_ttl_ns.saturating_sub(EARLY_NS));
-                    add(seat, Touch { act: Act::Expire(number), from, to: None, position: None, op: op.index });
+                    add(seat, SeatOp { act: Act::Expire(number), from, to: None, position: None, op: op.index });
                 }
             }
             ("hold", Kind::Fail) => numbers(&op.got["conflicts"]).for_each(|seat| add(seat, touch(Act::HoldRefused))),
             ("read", Kind::Ok) => {
                 for (seat, state) in numbers(&op.got["states"]).enumerate() {
-                    let shown = [Shown::Free, Shown::Held, Shown::Sold].get(state as usize);
+                    let shown = [MapState::Free, MapState::Held, MapState::Sold].get(state as usize);
                     shown.into_iter().for_each(|shown| add(seat as u64, touch(Act::Read(*shown))));
                 }
             }

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{Anomaly, Verdict};
 use crate::history::{Kind, Op};
-use crate::ticket::{Act, No, TicketModel, Why};
+use crate::ticket::{Act, GateRefusal, Refusal, TicketModel};
 use crate::wgl::{Call, check as search};
 
 /// Checks the operations on tickets.
@@ -42,7 +42,7 @@ pub fn check(ops: &[Op]) -> Verdict {
         }
     }
     verdict.add(super::realtime::check(ops));
-    verdict.add(owned(ops, issued.keys().copied().collect()));
+    verdict.add(check_owners(ops, issued.keys().copied().collect()));
     verdict
 }
 
@@ -52,8 +52,8 @@ fn act(op: &Op) -> Option<Act> {
     let by = number(&op.asked, "by");
     let error = op.error.as_deref().unwrap_or_default();
     let why = match error {
-        "not_found" => Some(Why::NotTheirs),
-        "wrong_state" => Some(Why::State),
+        "not_found" => Some(Refusal::NotTheirs),
+        "wrong_state" => Some(Refusal::State),
         _ => None,
     };
     // An operation with an unknown outcome is treated as successful. The search also tries histories without it.
@@ -68,8 +68,8 @@ fn act(op: &Op) -> Option<Act> {
         ("scan", Kind::Fail) => {
             let epoch = number(&op.asked, "epoch")?;
             match error {
-                "transferred" => Some(Act::NotAdmitted(epoch, No::Transferred)),
-                "already_used" | "no_reentry" => Some(Act::NotAdmitted(epoch, No::Used)),
+                "transferred" => Some(Act::NotAdmitted(epoch, GateRefusal::Transferred)),
+                "already_used" | "no_reentry" => Some(Act::NotAdmitted(epoch, GateRefusal::Used)),
                 _ => None,
             }
         }
@@ -83,20 +83,20 @@ fn act(op: &Op) -> Option<Act> {
 }
 
 /// Compares everybody's final tickets with the sold seats.
-fn owned(ops: &[Op], issued: BTreeSet<&str>) -> Verdict {
+fn check_owners(ops: &[Op], issued: BTreeSet<&str>) -> Verdict {
     let mut verdict = Verdict::default();
     let Some(op) = ops.iter().rev().find(|op| op.f == "owned" && op.end == Kind::Ok) else {
         verdict.unknown.push("the tickets were not read at the end".into());
         return verdict;
     };
-    let wrong = wrong(&op.got, &issued);
+    let wrong = violations(&op.got, &issued);
     verdict.count("tickets at the end", op.got["tickets"].as_array().map_or(0, Vec::len));
     verdict.anomalies.extend(wrong.into_iter().map(|(name, detail)| Anomaly::new(name, detail, vec![op.index])));
     verdict
 }
 
 /// All errors in the final state: `tickets` is a list of (person, ticket, seat), `sold` a list of seats.
-pub fn wrong(seen: &Value, issued: &BTreeSet<&str>) -> Vec<(&'static str, String)> {
+pub fn violations(seen: &Value, issued: &BTreeSet<&str>) -> Vec<(&'static str, String)> {
     let mut found = Vec::new();
     let list = |name: &str| seen[name].as_array().map(Vec::as_slice).unwrap_or_default();
     let mut owners: BTreeMap<&str, Vec<&Value>> = BTreeMap::new();
@@ -132,9 +132,9 @@ mod tests {
 
     /// A sequence of operations. Each takes 5 of 10 units of time.
     #[derive(Default)]
-    struct Tale(Vec<Op>);
+    struct HistoryBuilder(Vec<Op>);
 
-    impl Tale {
+    impl HistoryBuilder {
         fn begun() -> Self {
             Self::default().op("issued", json!({"ticket": "t", "buyer": 1, "epoch": 1}), Kind::Ok, json!({}))
         }
@@ -172,7 +172,7 @@ mod tests {
         }
 
         /// Ends with a correct final state.
-        fn well(self) -> Vec<String> {
+        fn end_correctly(self) -> Vec<String> {
             self.owned(json!([[1, "t", 0]]), json!([0])).names()
         }
     }
@@ -182,8 +182,8 @@ mod tests {
         asked
     }
 
-    fn given() -> Tale {
-        Tale::begun().seen(1, 1, false, false).ok("offer", json!({"by": 1, "to": 2})).ok("accept", json!({"by": 2}))
+    fn given() -> HistoryBuilder {
+        HistoryBuilder::begun().seen(1, 1, false, false).ok("offer", json!({"by": 1, "to": 2})).ok("accept", json!({"by": 2}))
     }
 
     #[test]
@@ -195,54 +195,58 @@ mod tests {
             .ok("scan", json!({"epoch": 3}))
             .no("scan", json!({"epoch": 3}), "already_used")
             .no("offer", json!({"by": 2, "to": 1}), "wrong_state");
-        assert_eq!(tale.well(), Vec::<String>::new());
+        assert_eq!(tale.end_correctly(), Vec::<String>::new());
     }
 
     #[test]
     fn two_admissions_are_found() {
-        let tale = Tale::begun().ok("scan", json!({"epoch": 1})).ok("scan", json!({"epoch": 1}));
-        assert_eq!(tale.well(), ["ticket_not_linearizable", "admitted_twice"]);
+        let tale = HistoryBuilder::begun().ok("scan", json!({"epoch": 1})).ok("scan", json!({"epoch": 1}));
+        assert_eq!(tale.end_correctly(), ["ticket_not_linearizable", "admitted_twice"]);
     }
 
     #[test]
     fn an_old_code_that_admits_is_found() {
-        assert_eq!(given().ok("scan", json!({"epoch": 1})).well(), ["ticket_not_linearizable"]);
-        let offered = Tale::begun().ok("offer", json!({"by": 1, "to": 2})).ok("scan", json!({"epoch": 1}));
-        assert_eq!(offered.well(), ["ticket_not_linearizable"]);
+        assert_eq!(given().ok("scan", json!({"epoch": 1})).end_correctly(), ["ticket_not_linearizable"]);
+        let offered = HistoryBuilder::begun().ok("offer", json!({"by": 1, "to": 2})).ok("scan", json!({"epoch": 1}));
+        assert_eq!(offered.end_correctly(), ["ticket_not_linearizable"]);
     }
 
     #[test]
     fn a_good_code_that_is_refused_is_found() {
-        assert_eq!(Tale::begun().no("scan", json!({"epoch": 1}), "transferred").well(), ["ticket_not_linearizable"]);
-        assert_eq!(Tale::begun().no("scan", json!({"epoch": 1}), "already_used").well(), ["ticket_not_linearizable"]);
+        assert_eq!(HistoryBuilder::begun().no("scan", json!({"epoch": 1}), "transferred").end_correctly(), ["ticket_not_linearizable"]);
+        assert_eq!(HistoryBuilder::begun().no("scan", json!({"epoch": 1}), "already_used").end_correctly(), ["ticket_not_linearizable"]);
     }
 
     #[test]
     fn a_ticket_with_two_owners_is_found() {
-        let two = Tale::begun().ok("offer", json!({"by": 1, "to": 2})).ok("accept", json!({"by": 2})).ok("accept", json!({"by": 2}));
-        assert_eq!(two.well(), ["ticket_not_linearizable"]);
-        assert_eq!(given().seen(1, 1, false, false).well(), ["ticket_not_linearizable"]);
+        let two =
+            HistoryBuilder::begun().ok("offer", json!({"by": 1, "to": 2})).ok("accept", json!({"by": 2})).ok("accept", json!({"by": 2}));
+        assert_eq!(two.end_correctly(), ["ticket_not_linearizable"]);
+        assert_eq!(given().seen(1, 1, false, false).end_correctly(), ["ticket_not_linearizable"]);
         assert_eq!(given().owned(json!([[1, "t", 0], [2, "t", 0]]), json!([0])).names(), ["ticket_doubled"]);
     }
 
     #[test]
     fn a_stale_read_of_a_ticket_is_found() {
-        assert_eq!(Tale::begun().ok("scan", json!({"epoch": 1})).seen(1, 1, false, false).well(), ["ticket_not_linearizable"]);
+        assert_eq!(
+            HistoryBuilder::begun().ok("scan", json!({"epoch": 1})).seen(1, 1, false, false).end_correctly(),
+            ["ticket_not_linearizable"]
+        );
     }
 
     #[test]
     fn an_unknown_outcome_explains_later_operations() {
-        let open = Tale::begun().op("offer", of_ticket(json!({"by": 1, "to": 2})), Kind::Info, json!({}));
-        assert_eq!(open.seen(1, 2, true, false).well(), Vec::<String>::new());
-        let not_both = Tale::begun().op("offer", of_ticket(json!({"by": 1, "to": 2})), Kind::Info, json!({}));
-        assert_eq!(not_both.seen(1, 2, true, false).seen(1, 1, false, false).well(), ["ticket_not_linearizable"]);
+        let open = HistoryBuilder::begun().op("offer", of_ticket(json!({"by": 1, "to": 2})), Kind::Info, json!({}));
+        assert_eq!(open.seen(1, 2, true, false).end_correctly(), Vec::<String>::new());
+        let not_both = HistoryBuilder::begun().op("offer", of_ticket(json!({"by": 1, "to": 2})), Kind::Info, json!({}));
+        assert_eq!(not_both.seen(1, 2, true, false).seen(1, 1, false, false).end_correctly(), ["ticket_not_linearizable"]);
     }
 
     #[test]
     fn a_lost_ticket_and_a_seat_without_one_are_found() {
-        assert_eq!(Tale::begun().owned(json!([]), json!([0])).names(), ["ticket_lost", "tickets_are_not_the_seats"]);
-        assert_eq!(Tale::begun().owned(json!([[1, "t", 0], [1, "u", 0]]), json!([0])).names(), ["double_sale"]);
-        assert_eq!(Tale::begun().owned(json!([[1, "t", 0]]), json!([])).names(), ["tickets_are_not_the_seats"]);
-        assert_ne!(check(&Tale::begun().0).unknown, Vec::<String>::new());
+        assert_eq!(HistoryBuilder::begun().owned(json!([]), json!([0])).names(), ["ticket_lost", "tickets_are_not_the_seats"]);
+        assert_eq!(HistoryBuilder::begun().owned(json!([[1, "t", 0], [1, "u", 0]]), json!([0])).names(), ["double_sale"]);
+        assert_eq!(HistoryBuilder::begun().owned(json!([[1, "t", 0]]), json!([])).names(), ["tickets_are_not_the_seats"]);
+        assert_ne!(check(&HistoryBuilder::begun().0).unknown, Vec::<String>::new());
     }
 }

@@ -39,14 +39,14 @@ impl Cluster {
         let node = self.newest() + 1;
         ensure!(node <= self.nodes.len() as u64, "no more nodes can join: node {node} is not configured");
         let (peer, http, key) = (self.node(node).peer.to_string(), self.url(node), format!("invite-{node}"));
-        let invited = self.insist(&["cluster", "add", "--peer", &peer, "--http", &http, "--key", &key, "-o", "json"]).await?;
+        let invited = self.retry_command(&["cluster", "add", "--peer", &peer, "--http", &http, "--key", &key, "-o", "json"]).await?;
         let invited: Value = serde_json::from_str(&invited).context("cannot read the invitation")?;
         ensure!(invited["node"] == node, "expected an invitation for node {node}: {invited}");
         let token = self.node(node).folder.join("token");
         fs::write(&token, invited["token"].as_str().context("the invitation has no token")?)?;
         let (config, token, key) = (self.config(node).display().to_string(), token.display().to_string(), format!("join-{node}"));
-        let asked = self.running();
-        self.insist(&["cluster", "join", "--config", &config, "--token-file", &token, "--key", &key, "--endpoint", &asked]).await?;
+        let asked = self.running_urls();
+        self.retry_command(&["cluster", "join", "--config", &config, "--token-file", &token, "--key", &key, "--endpoint", &asked]).await?;
         self.spawn(node)?;
         lock(&self.members).push(node);
         Ok(node)
@@ -54,12 +54,12 @@ impl Cluster {
 
     /// Drains a node and waits until that is complete.
     pub async fn drain(&self, node: u64) -> anyhow::Result<()> {
-        self.insist(&["cluster", "drain", &node.to_string(), "--yes", "-o", "json"]).await.map(drop)
+        self.retry_command(&["cluster", "drain", &node.to_string(), "--yes", "-o", "json"]).await.map(drop)
     }
 
     /// Removes a node permanently and kills its process.
     pub async fn remove(&self, node: u64) -> anyhow::Result<()> {
-        self.insist(&["cluster", "remove", &node.to_string(), "--yes", "-o", "json"]).await?;
+        self.retry_command(&["cluster", "remove", &node.to_string(), "--yes", "-o", "json"]).await?;
         lock(&self.members).retain(|member| *member != node);
         self.kill(node);
         Ok(())
@@ -67,7 +67,7 @@ impl Cluster {
 
     /// Resets the time of groups that are ahead because clocks were.
     pub async fn reset_time(&self) -> anyhow::Result<()> {
-        self.insist(&["cluster", "reset-time", "-o", "json"]).await.map(drop)
+        self.retry_command(&["cluster", "reset-time", "-o", "json"]).await.map(drop)
     }
 
     /// The number of the next rescue, starting at 1.
@@ -75,8 +75,8 @@ impl Cluster {
         (1..).take_while(|number| self.options.folder.join(format!("rescue-{number}")).exists()).count() as u64 + 1
     }
 
-    /// Creates a backup of the combined data of stopped nodes, and restores it as a new life of the cluster. The old data is kept beside
-    /// the new.
+    /// Creates a backup of the combined data of stopped nodes, and restores it as a new incarnation of the cluster. The old data is kept
+    /// beside the new.
     pub fn rescue(&self, nodes: &[u64], name: &str) -> anyhow::Result<()> {
         let place = self.options.folder.join(name);
         let configs = nodes.iter().map(|node| self.config(*node).display().to_string()).collect::<Vec<_>>().join(",");
@@ -90,7 +90,7 @@ impl Cluster {
     }
 
     /// Repeats a command as an admin until it succeeds. Returns its output.
-    async fn insist(&self, words: &[&str]) -> anyhow::Result<String> {
+    async fn retry_command(&self, words: &[&str]) -> anyhow::Result<String> {
         for _ in 0..TRIES {
             let output = self.command(words).await?;
             if output.status.success() {
@@ -106,12 +106,12 @@ impl Cluster {
     /// Runs `boxoffice` with these arguments, as an admin of this cluster. The endpoints are the running nodes.
     pub async fn command(&self, words: &[&str]) -> anyhow::Result<Output> {
         let mut command = Command::new(&self.options.binary);
-        command.args(words).env("BOXOFFICE_ENDPOINT", self.running()).env("BOXOFFICE_TOKEN", &self.admin);
+        command.args(words).env("BOXOFFICE_ENDPOINT", self.running_urls()).env("BOXOFFICE_TOKEN", &self.admin);
         Ok(tokio::task::spawn_blocking(move || command.output()).await??)
     }
 
     /// The URLs of the members whose processes run, comma separated.
-    fn running(&self) -> String {
+    fn running_urls(&self) -> String {
         let urls: Vec<String> = self.nodes().into_iter().filter(|node| self.is_running(*node)).map(|node| self.url(node)).collect();
         urls.join(",")
     }
@@ -129,7 +129,7 @@ impl Cluster {
     /// The Raft timers in effect, including defaults, as the command line reports them.
     pub async fn timers(&self) -> anyhow::Result<String> {
         let config = self.config(1).display().to_string();
-        let shown: Value = serde_json::from_str(&self.insist(&["config", "show", "--config", &config, "-o", "json"]).await?)?;
+        let shown: Value = serde_json::from_str(&self.retry_command(&["config", "show", "--config", &config, "-o", "json"]).await?)?;
         let timer = |name: &str| {
             let told = shown["values"]["raft"][name].as_u64();
             format!("{name} = {}", told.or(shown["defaults"]["raft"][name].as_u64()).unwrap_or(0))

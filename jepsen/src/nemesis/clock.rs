@@ -24,7 +24,7 @@ impl Nemesis<'_> {
     /// Restarts all nodes with clocks that are eight hours wrong. The clocks are corrected while the nodes run, then the nodes are
     /// restarted. If the clocks were ahead, the operator resets the time of the groups.
     pub(super) async fn start_all_wrong(&mut self) -> anyhow::Result<(bool, String)> {
-        let nodes = self.living();
+        let nodes = self.surviving_members();
         let is_ahead = self.draw.below(2) == 0;
         let set_all = |lie: &str| nodes.iter().try_for_each(|node| std::fs::write(self.cluster.clock_file(*node), lie));
         nodes.iter().for_each(|node| self.cluster.kill(*node));

@@ -23,7 +23,7 @@ const TIMEOUT: Duration = Duration::from_secs(6);
 
 impl Nemesis<'_> {
     pub(super) async fn crash(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
-        let wanted = if self.draw.percent(50) { *self.draw.one(&PAYING) } else { *self.draw.one(&OFTEN) };
+        let wanted = if self.draw.chance(50) { *self.draw.pick(&PAYING) } else { *self.draw.pick(&OFTEN) };
         let mut died_at = None;
         // If the node does not reach the point, a common one is used instead.
         for point in [wanted, "log.after_write"] {

@@ -28,7 +28,7 @@ impl Nemesis<'_> {
         self.rest().await;
         self.cluster.spawn(victim)?;
         let Some(what) = damaged else { return Ok((false, format!("node {victim}: not enough data in {}", folder.display()))) };
-        let refused = self.refuses(victim).await;
+        let refused = self.exits_soon(victim).await;
         if refused {
             self.lost.push(victim);
         }
@@ -44,7 +44,7 @@ impl Nemesis<'_> {
         if files.is_empty() {
             return Ok(None);
         }
-        let (path, used) = self.draw.one(&files).clone();
+        let (path, used) = self.draw.pick(&files).clone();
         let bytes = fs::read(&path)?;
         let (at, new, what) = if is_of_sectors {
             let sector = 1 + self.draw.below(((used - END) / SECTOR - 1) as u64) as usize;
@@ -65,9 +65,9 @@ impl Nemesis<'_> {
     }
 
     /// Whether a node exits soon after its start.
-    async fn refuses(&self, node: u64) -> bool {
+    async fn exits_soon(&self, node: u64) -> bool {
         let since = tokio::time::Instant::now();
-        while since.elapsed() < REFUSE_TIMEOUT && self.cluster.operators_view(node, "/readyz").await.is_none() {
+        while since.elapsed() < REFUSE_TIMEOUT && self.cluster.get_as_operator(node, "/readyz").await.is_none() {
             if !self.cluster.is_running(node) {
                 return true;
             }
@@ -79,7 +79,7 @@ impl Nemesis<'_> {
     /// Damages the logs of all nodes, each in different entries, and follows the manual: creates a backup from the combined data and
     /// restores a new cluster from it.
     pub(super) async fn damage_all(&mut self) -> anyhow::Result<(bool, String)> {
-        let nodes = self.living();
+        let nodes = self.surviving_members();
         nodes.iter().for_each(|node| self.cluster.kill(*node));
         let folders: Vec<PathBuf> = nodes.iter().map(|node| self.cluster.data(*node).join("log")).collect();
         let damaged = logs::flip_apart(&folders, FRAMES, &mut self.draw)?;
@@ -89,7 +89,7 @@ impl Nemesis<'_> {
             self.cluster.spawn(*node)?;
         }
         for node in &nodes {
-            refused += usize::from(self.refuses(*node).await);
+            refused += usize::from(self.exits_soon(*node).await);
             self.cluster.kill(*node);
         }
         let number = self.cluster.next_rescue();

@@ -26,7 +26,7 @@ impl Nemesis<'_> {
         // The nodes are paused, so that all disks are cut at the same time.
         victims.iter().for_each(|node| self.cluster.signal(*node, libc::SIGSTOP));
         for node in victims {
-            self.disks[*node as usize - 1].cut()?;
+            self.disks[*node as usize - 1].cut_power()?;
         }
         victims.iter().for_each(|node| self.cluster.kill(*node));
         self.rest().await;
@@ -84,7 +84,7 @@ impl Nemesis<'_> {
         let old = data.with_extension("old");
         self.copy_data(fault, victim, &old).await?;
         self.rest().await;
-        let mut away: Vec<u64> = self.living().into_iter().filter(|node| *node != victim).collect();
+        let mut away: Vec<u64> = self.surviving_members().into_iter().filter(|node| *node != victim).collect();
         let knowing = away.split_off(away.len() / 2);
         away.iter().for_each(|node| self.cluster.kill(*node));
         self.rest().await;
@@ -96,7 +96,7 @@ impl Nemesis<'_> {
         let mut is_kept_out = true;
         for start in 0..STARTS {
             self.cluster.spawn(victim)?;
-            is_kept_out &= self.kept_out(victim, Duration::from_secs(2)).await;
+            is_kept_out &= self.stays_out(victim, Duration::from_secs(2)).await;
             self.cluster.kill(victim);
             if start % 2 == 0 {
                 self.restart(&knowing).await?;
@@ -106,13 +106,13 @@ impl Nemesis<'_> {
         for node in away.iter().chain([&victim]) {
             self.cluster.spawn(*node)?;
         }
-        is_kept_out &= self.kept_out(victim, Duration::from_secs(5)).await;
+        is_kept_out &= self.stays_out(victim, Duration::from_secs(5)).await;
         for node in &knowing {
             self.cluster.spawn(*node)?;
         }
         self.lost.push(victim);
         ensure!(is_kept_out, "node {victim} was accepted under its old number without its data");
-        for node in self.living() {
+        for node in self.surviving_members() {
             self.wait_for(node).await?;
         }
         Ok((true, format!("node {victim} was refused at each of {} starts", STARTS + 1)))
@@ -146,13 +146,13 @@ impl Nemesis<'_> {
     }
 
     /// Whether a node that must not come back exits or stays unready for this time.
-    pub(super) async fn kept_out(&self, node: u64, timeout: Duration) -> bool {
+    pub(super) async fn stays_out(&self, node: u64, timeout: Duration) -> bool {
         let since = tokio::time::Instant::now();
         while since.elapsed() < timeout {
             if !self.cluster.is_running(node) {
                 return true;
             }
-            if self.cluster.operators_view(node, "/readyz").await.is_some() {
+            if self.cluster.get_as_operator(node, "/readyz").await.is_some() {
                 return false;
             }
             tokio::time::sleep(Duration::from_millis(100)).await;

@@ -15,7 +15,7 @@ impl Nemesis<'_> {
         let joined = self.join().await?;
         self.rest().await;
         self.cluster.drain(victim).await.context("cannot drain the node")?;
-        self.until(victim, "drained", |member| member["votes"] == 0 && member["leads"] == 0).await?;
+        self.wait_for_member(victim, "drained", |member| member["votes"] == 0 && member["leads"] == 0).await?;
         self.cluster.remove(victim).await.context("cannot remove the node")?;
         Ok((true, format!("node {joined} joined; node {victim} was drained and removed")))
     }
@@ -33,7 +33,7 @@ impl Nemesis<'_> {
         self.cluster.kill(victim);
         std::fs::remove_dir_all(self.cluster.data(victim))?;
         self.cluster.spawn(victim)?;
-        let kept_out = self.kept_out(victim, Duration::from_secs(5)).await;
+        let kept_out = self.stays_out(victim, Duration::from_secs(5)).await;
         ensure!(kept_out, "node {victim} was accepted under its old number without its data");
         self.cluster.kill(victim);
         self.cluster.remove(victim).await.context("cannot remove the node")?;
@@ -44,17 +44,17 @@ impl Nemesis<'_> {
     /// Adds a node and waits until it votes.
     async fn join(&self) -> anyhow::Result<u64> {
         let joined = self.cluster.join().await.context("no new node can join")?;
-        self.until(joined, "active", |member| member["state"] == "active" && member["votes"].as_u64() > Some(0)).await?;
+        self.wait_for_member(joined, "active", |member| member["state"] == "active" && member["votes"].as_u64() > Some(0)).await?;
         Ok(joined)
     }
 
     /// Waits until a node's entry in the registry is as expected.
-    async fn until(&self, node: u64, what: &str, is_so: impl Fn(&Value) -> bool) -> anyhow::Result<()> {
+    async fn wait_for_member(&self, node: u64, what: &str, is_so: impl Fn(&Value) -> bool) -> anyhow::Result<()> {
         let since = tokio::time::Instant::now();
         loop {
             let mut last = Value::Null;
             for via in self.cluster.nodes() {
-                let Some(list) = self.cluster.operators_view(via, "/cluster/member").await else { continue };
+                let Some(list) = self.cluster.get_as_operator(via, "/cluster/member").await else { continue };
                 let of_node = |member: &&Value| member["node"] == node;
                 last = list["data"].as_array().into_iter().flatten().find(of_node).cloned().unwrap_or_default();
                 if is_so(&last) {

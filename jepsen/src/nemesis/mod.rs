@@ -122,7 +122,7 @@ pub struct Nemesis<'a> {
 
 /// A fault that was injected.
 #[derive(Clone, Debug)]
-pub struct Struck {
+pub struct InjectedFault {
     pub fault: Fault,
     /// When it started, in nanoseconds since the run started.
     pub from: u64,
@@ -141,12 +141,12 @@ impl Fault {
     }
 
     /// Why it cannot be injected here; `None` when it can.
-    pub fn unavailable(self, cluster: &Cluster, disks: usize) -> Option<String> {
+    pub fn why_unavailable(self, cluster: &Cluster, disks: usize) -> Option<String> {
         let no = |why: &str| Some(why.to_owned());
         match self {
-            Self::ClockJump | Self::ClockDrift | Self::WrongClocks if !cluster.clocks_can_lie() => no("libfaketime is not installed"),
+            Self::ClockJump | Self::ClockDrift | Self::WrongClocks if !cluster.can_skew_clocks() => no("libfaketime is not installed"),
             Self::DiskFull | Self::DiskHang | Self::PowerCut | Self::PowerCutAll if disks == 0 => {
-                no(Disk::unavailable().unwrap_or("nodes have no separate disks"))
+                no(Disk::why_unavailable().unwrap_or("nodes have no separate disks"))
             }
             Self::SyncError | Self::SlowSync if !disk::has_strace() => no("strace is not installed"),
             Self::Bridge if cluster.size() < 5 => no("it needs five nodes"),
@@ -183,21 +183,21 @@ impl Nemesis<'_> {
     ///
     /// # Errors
     /// When it cannot be injected or undone. The run is void then.
-    pub async fn strike(&mut self, fault: Fault) -> anyhow::Result<Struck> {
+    pub async fn inject(&mut self, fault: Fault) -> anyhow::Result<InjectedFault> {
         let victim = self.victim(fault).await;
         let from = self.recorder.now();
         self.recorder.fault(&format!("start {}", fault.name()), json!({"node": victim}));
-        let outcome = self.strike_at(fault, victim).await;
+        let outcome = self.inject_at(fault, victim).await;
         self.recorder.fault(
             &format!("stop {}", fault.name()),
             json!({"node": victim, "error": outcome.as_ref().err().map(|error| format!("{error:#}"))}),
         );
         let (is_real, note) = outcome?;
-        Ok(Struck { fault, from, to: self.recorder.now(), is_real, note })
+        Ok(InjectedFault { fault, from, to: self.recorder.now(), is_real, note })
     }
 
     /// Whether a fault is possible now: a majority must survive, and a node that joins needs a free number.
-    pub fn can(&self, fault: Fault) -> bool {
+    pub fn can_inject(&self, fault: Fault) -> bool {
         let spares = fault.loses_a_node() && (self.lost.len() as u64 + 1) * 2 < self.cluster.size();
         let room = fault.changes_members() && self.cluster.spares_left() > 0 && self.lost.is_empty();
         let whole = fault != Fault::FlipAllLogs || self.lost.is_empty();
@@ -209,35 +209,35 @@ impl Nemesis<'_> {
         let leader = if leads { self.cluster.leader(self.group).await } else { None };
         let reached = self.cluster.linked();
         let linked = |node: &u64| !fault.is_of_links() || reached.contains(node);
-        let living: Vec<u64> = self.living().into_iter().filter(linked).collect();
-        leader.filter(linked).unwrap_or_else(|| *self.draw.one(&living))
+        let living: Vec<u64> = self.surviving_members().into_iter().filter(linked).collect();
+        leader.filter(linked).unwrap_or_else(|| *self.draw.pick(&living))
     }
 
-    async fn strike_at(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
+    async fn inject_at(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
         match fault {
             Fault::Kill | Fault::KillLeader => self.kill(&[victim]).await,
-            Fault::KillAll => self.kill(&self.living()).await,
+            Fault::KillAll => self.kill(&self.surviving_members()).await,
             Fault::Pause | Fault::PauseLeader => self.pause(victim).await,
             Fault::Halves | Fault::Ring | Fault::Bridge | Fault::OneWay | Fault::IsolateLeader | Fault::ClientCut => {
                 self.partition(fault, victim).await
             }
             Fault::Flapping => self.flap(victim).await,
-            Fault::SlowLinks => self.bend(Link { delay_ms: 20, jitter_ms: 80, ..Link::default() }).await,
-            Fault::LossyLinks => self.bend(Link { reset_permille: 20, ..Link::default() }).await,
+            Fault::SlowLinks => self.degrade_links(Link { delay_ms: 20, jitter_ms: 80, ..Link::default() }).await,
+            Fault::LossyLinks => self.degrade_links(Link { reset_permille: 20, ..Link::default() }).await,
             Fault::ClockJump | Fault::ClockDrift => self.skew(fault, victim).await,
             Fault::WrongClocks => self.start_all_wrong().await,
             Fault::DiskFull => self.fill_disk(victim).await,
             Fault::DiskHang => self.hang_disk(victim).await,
             Fault::PowerCut => self.cut_power(&[victim]).await,
-            Fault::PowerCutAll => self.cut_power(&self.living()).await,
+            Fault::PowerCutAll => self.cut_power(&self.surviving_members()).await,
             Fault::SyncError | Fault::SlowSync => self.trace(fault, victim).await,
             Fault::FlipLog | Fault::FlipSnapshot | Fault::TearLog | Fault::StaleLog => self.damage(fault, victim).await,
             Fault::FlipAllLogs => self.damage_all().await,
             Fault::Wipe | Fault::OldData | Fault::RolledBack => self.lose_data(fault, victim).await,
             Fault::LoseIndex => self.lose_index(victim).await,
-            Fault::RollingRestart => self.roll().await,
+            Fault::RollingRestart => self.rolling_restart().await,
             Fault::Provider => self.stop_provider().await,
-            Fault::ProviderFaults => self.upset_provider().await,
+            Fault::ProviderFaults => self.inject_provider_faults().await,
             Fault::CrashPoint => self.crash(victim).await,
             Fault::GrowAndShrink => self.grow_and_shrink(victim).await,
             Fault::ReplaceKilled => self.replace_killed(victim).await,
@@ -246,7 +246,7 @@ impl Nemesis<'_> {
     }
 
     /// Members that are not lost.
-    fn living(&self) -> Vec<u64> {
+    fn surviving_members(&self) -> Vec<u64> {
         self.cluster.nodes().into_iter().filter(|node| !self.lost.contains(node)).collect()
     }
 
@@ -271,8 +271,8 @@ impl Nemesis<'_> {
         Ok((is_real, format!("node {victim}")))
     }
 
-    async fn roll(&self) -> anyhow::Result<(bool, String)> {
-        for node in self.living() {
+    async fn rolling_restart(&self) -> anyhow::Result<(bool, String)> {
+        for node in self.surviving_members() {
             self.cluster.stop(node).await?;
             self.cluster.spawn(node)?;
             self.wait_for(node).await?;
@@ -283,7 +283,7 @@ impl Nemesis<'_> {
     /// Waits until a node is ready.
     async fn wait_for(&self, node: u64) -> anyhow::Result<()> {
         let since = tokio::time::Instant::now();
-        while self.cluster.operators_view(node, "/readyz").await.is_none() {
+        while self.cluster.get_as_operator(node, "/readyz").await.is_none() {
             ensure!(
                 self.cluster.is_running(node),
                 "node {node} exited after a restart:\n{}",
@@ -302,24 +302,24 @@ impl Nemesis<'_> {
         Ok((true, "killed and restarted".into()))
     }
 
-    async fn upset_provider(&mut self) -> anyhow::Result<(bool, String)> {
+    async fn inject_provider_faults(&mut self) -> anyhow::Result<(bool, String)> {
         let faults = json!({
             "seed": self.draw.below(1 << 32), "lost_answer": 0.1, "lost_request": 0.05, "slow": 0.1, "slow_ms": 1500, "decline": 0.1,
             "processing": 0.05, "capture_fails": 0.05, "duplicate_webhook": 0.2, "late_webhook": 0.2, "lost_webhook": 0.2,
             "out_of_order_webhook": 0.2, "down": 0.05, "dispute": 0.1, "refund_pending": 0.1,
         });
-        let is_real = self.tell_provider(&faults).await;
+        let is_real = self.post_to_provider(&faults).await;
         self.rest().await;
-        let undone = self.tell_provider(&json!({})).await;
+        let undone = self.post_to_provider(&json!({})).await;
         ensure!(undone, "the provider's faults could not be switched off");
         Ok((is_real, faults.to_string()))
     }
 
-    async fn tell_provider(&self, faults: &Value) -> bool {
+    async fn post_to_provider(&self, faults: &Value) -> bool {
         let (base, key) = self.cluster.provider();
         let http = client::builder().build();
         let Ok(http) = http else { return false };
         let sent = http.post(format!("{base}/sandbox/faults")).bearer_auth(key).json(faults).send().await;
-        sent.is_ok_and(|answer| answer.status().is_success())
+        sent.is_ok_and(|response| response.status().is_success())
     }
 }

@@ -10,14 +10,14 @@ const CUT: Link = Link { is_cut: true, delay_ms: 0, jitter_ms: 0, reset_permille
 
 impl Nemesis<'_> {
     pub(super) async fn partition(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
-        let before = self.cluster.network.touched();
+        let before = self.cluster.network.affected_count();
         let cut = self.cuts(fault, victim);
         for (from, to) in &cut {
             self.cluster.network.set(*from, *to, CUT);
         }
         self.rest().await;
         self.cluster.network.heal();
-        Ok((self.cluster.network.touched() > before, format!("cut {cut:?}")))
+        Ok((self.cluster.network.affected_count() > before, format!("cut {cut:?}")))
     }
 
     /// The directed links that a partition cuts.
@@ -59,7 +59,7 @@ impl Nemesis<'_> {
     }
 
     pub(super) async fn flap(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
-        let before = self.cluster.network.touched();
+        let before = self.cluster.network.affected_count();
         let until = tokio::time::Instant::now() + self.lasts;
         let mut times = 0;
         while tokio::time::Instant::now() < until {
@@ -72,17 +72,17 @@ impl Nemesis<'_> {
             tokio::time::sleep(Duration::from_millis(50 + self.draw.below(400))).await;
             times += 1;
         }
-        Ok((self.cluster.network.touched() > before, format!("node {victim}, {times} times")))
+        Ok((self.cluster.network.affected_count() > before, format!("node {victim}, {times} times")))
     }
 
-    pub(super) async fn bend(&mut self, link: Link) -> anyhow::Result<(bool, String)> {
-        let before = self.cluster.network.touched();
+    pub(super) async fn degrade_links(&mut self, link: Link) -> anyhow::Result<(bool, String)> {
+        let before = self.cluster.network.affected_count();
         let nodes = self.cluster.linked();
         for from in &nodes {
             nodes.iter().for_each(|to| self.cluster.network.set(*from, *to, link));
         }
         self.rest().await;
         self.cluster.network.heal();
-        Ok((self.cluster.network.touched() > before, format!("{link:?}")))
+        Ok((self.cluster.network.affected_count() > before, format!("{link:?}")))
     }
 }

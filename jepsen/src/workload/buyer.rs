@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::client::{Answer, Http, Reply, Request};
+use crate::client::{CallResult, Http, Reply, Request};
 use crate::cluster::Cluster;
 use crate::draw::Draw;
 use crate::history::Kind;
@@ -25,7 +25,7 @@ pub struct Shared {
     pub http: Http,
     pub recorder: Arc<Recorder>,
     /// Writes with an unknown outcome.
-    pub open: Mutex<Vec<Open>>,
+    pub open: Mutex<Vec<UnresolvedWrite>>,
     /// The next process number.
     pub processes: std::sync::atomic::AtomicU64,
 }
@@ -62,7 +62,7 @@ pub struct Read<'a> {
 }
 
 /// A write with an unknown outcome, and its process.
-pub struct Open {
+pub struct UnresolvedWrite {
     process: u64,
     write: Write,
 }
@@ -100,14 +100,14 @@ impl Buyer {
         shared.recorder.note(self.process, Kind::Invoke, write.f, write.asked.clone(), Details::default());
         let (since, mut unknown, mut last) = (Instant::now(), false, String::new());
         while since.elapsed() < INSIST {
-            let node = *self.draw.one(&shared.cluster.nodes());
+            let node = *self.draw.pick(&shared.cluster.nodes());
             match self.send(&write, node).await {
-                Answer::Definite(reply) => {
+                CallResult::Definite(reply) => {
                     shared.complete(self.process, &write, &reply, Some(node), value(&reply));
                     return Outcome::Reply(reply);
                 }
-                Answer::Again(why) => last = why,
-                Answer::Unknown(why) => (unknown, last) = (true, why),
+                CallResult::Again(why) => last = why,
+                CallResult::Unknown(why) => (unknown, last) = (true, why),
             }
             tokio::time::sleep(Duration::from_millis(20 + self.draw.below(150))).await;
         }
@@ -116,13 +116,13 @@ impl Buyer {
             shared.recorder.note(self.process, Kind::Fail, write.f, Value::Null, details);
             return Outcome::Nothing;
         }
-        shared.open.lock().unwrap_or_else(PoisonError::into_inner).push(Open { process: self.process, write });
+        shared.open.lock().unwrap_or_else(PoisonError::into_inner).push(UnresolvedWrite { process: self.process, write });
         self.process = shared.next_process();
         Outcome::Open
     }
 
     /// Sends a write once, to this node. For requests that can be repeated without a key, so that each of them is an operation of its own.
-    pub async fn once(
+    pub async fn write_once(
         &mut self,
         node: u64,
         write: &Write,
@@ -136,15 +136,15 @@ impl Buyer {
         let request = Request { method, base: &base, path: &write.path, token, pass, body, within, ..Request::default() };
         let details = |error: String| Details { node: Some(node), error: Some(error), position: None };
         match shared.http.send(&request).await {
-            Answer::Definite(reply) => {
+            CallResult::Definite(reply) => {
                 shared.complete(self.process, write, &reply, Some(node), value(write, &reply));
                 Outcome::Reply(reply)
             }
-            Answer::Again(why) => {
+            CallResult::Again(why) => {
                 shared.recorder.note(self.process, Kind::Fail, f, Value::Null, details(format!("not executed: {why}")));
                 Outcome::Nothing
             }
-            Answer::Unknown(why) => {
+            CallResult::Unknown(why) => {
                 shared.recorder.note(self.process, Kind::Info, f, Value::Null, details(why));
                 self.process = shared.next_process();
                 Outcome::Open
@@ -154,42 +154,42 @@ impl Buyer {
 
     /// Sends a write to this node, and its copies to random nodes at the same time. If the responses differ, returns a definite response
     /// that reports this.
-    async fn send(&mut self, write: &Write, node: u64) -> Answer {
+    async fn send(&mut self, write: &Write, node: u64) -> CallResult {
         let shared = self.shared.clone();
         let known = shared.cluster.nodes();
-        let nodes: Vec<u64> = [node].into_iter().chain((1..self.copies).map(|_| *self.draw.one(&known))).collect();
+        let nodes: Vec<u64> = [node].into_iter().chain((1..self.copies).map(|_| *self.draw.pick(&known))).collect();
         let sent = nodes.into_iter().map(|node| shared.send(write, node));
         let mut definite: Vec<Reply> = Vec::new();
         let mut other = None;
-        for answer in futures::future::join_all(sent).await {
-            match answer {
-                Answer::Definite(reply) => definite.push(reply),
-                Answer::Unknown(why) => other = Some(Answer::Unknown(why)),
-                Answer::Again(why) => other = other.or(Some(Answer::Again(why))),
+        for response in futures::future::join_all(sent).await {
+            match response {
+                CallResult::Definite(reply) => definite.push(reply),
+                CallResult::Unknown(why) => other = Some(CallResult::Unknown(why)),
+                CallResult::Again(why) => other = other.or(Some(CallResult::Again(why))),
             }
         }
         // The response that is not a replay has the position of the effect.
         definite.sort_by_key(|reply| reply.replayed);
-        let differs = definite.windows(2).any(|pair| !agree(&pair[0], &pair[1]));
+        let differs = definite.windows(2).any(|pair| !are_consistent(&pair[0], &pair[1]));
         match definite.into_iter().next() {
             Some(mut reply) if differs => {
                 reply.status = 599;
                 reply.body = json!({"code": "responses to one key differ"});
-                Answer::Definite(reply)
+                CallResult::Definite(reply)
             }
-            Some(reply) => Answer::Definite(reply),
-            None => other.unwrap_or(Answer::Again("nothing was sent".into())),
+            Some(reply) => CallResult::Definite(reply),
+            None => other.unwrap_or(CallResult::Again("nothing was sent".into())),
         }
     }
 
     /// Reads from a random node. `value` converts the response into the result for the history.
     pub async fn read(&mut self, read: Read<'_>, value: impl Fn(&Reply) -> Option<Value>) -> Option<Reply> {
-        let node = *self.draw.one(&self.shared.cluster.nodes());
+        let node = *self.draw.pick(&self.shared.cluster.nodes());
         self.read_at(read, value, &[node], None).await
     }
 
     /// Like [`read`](Self::read), but tries other nodes when one does not respond within `LOOK`.
-    pub async fn look(&mut self, read: Read<'_>, value: impl Fn(&Reply) -> Option<Value>) -> Option<Reply> {
+    pub async fn read_from_any(&mut self, read: Read<'_>, value: impl Fn(&Reply) -> Option<Value>) -> Option<Reply> {
         let mut nodes = self.shared.cluster.nodes();
         self.draw.shuffle(&mut nodes);
         // Each node is tried twice, because it may restart while the others are tried.
@@ -213,8 +213,8 @@ impl Buyer {
             let base = shared.cluster.url(node);
             let request = Request { base: &base, path, token, within, ..Request::default() };
             match shared.http.send(&request).await {
-                Answer::Definite(definite) => reply = Some(definite),
-                Answer::Again(why) | Answer::Unknown(why) => error = Some(why),
+                CallResult::Definite(definite) => reply = Some(definite),
+                CallResult::Again(why) | CallResult::Unknown(why) => error = Some(why),
             }
             if reply.is_some() {
                 error = None;
@@ -241,7 +241,7 @@ impl Buyer {
 
 /// Whether two responses to one key can be right. A node does not remember a hold that it refused because of its sale round, so each copy
 /// can get another reason, but none may succeed.
-fn agree(a: &Reply, b: &Reply) -> bool {
+fn are_consistent(a: &Reply, b: &Reply) -> bool {
     let is_about_the_round = |reply: &Reply| matches!(reply.code(), "sold_out" | "sale_round_changed" | "sale_not_on");
     if is_about_the_round(a) || is_about_the_round(b) {
         return a.status >= 400 && b.status >= 400;
@@ -255,7 +255,7 @@ impl Shared {
         self.processes.fetch_add(1, std::sync::atomic::Ordering::Relaxed)
     }
 
-    async fn send(&self, write: &Write, node: u64) -> Answer {
+    async fn send(&self, write: &Write, node: u64) -> CallResult {
         let base = self.cluster.url(node);
         let (token, key) = (Some(write.token.as_str()), Some(write.key.as_str()));
         let body = (write.method != Method::DELETE).then_some(&write.body);
@@ -283,7 +283,7 @@ impl Shared {
     pub async fn resolve(&self, value: impl Fn(&Write, &Reply) -> Result<Value, (String, Value)>) -> u64 {
         let open = std::mem::take(&mut *self.open.lock().unwrap_or_else(PoisonError::into_inner));
         let mut left = 0;
-        for Open { process, write } in open {
+        for UnresolvedWrite { process, write } in open {
             let (since, mut turn) = (Instant::now(), 0);
             let (mut node, mut reply) = (0, None);
             while reply.is_none() && since.elapsed() < RESOLVE {
@@ -291,7 +291,7 @@ impl Shared {
                 node = nodes[turn % nodes.len()];
                 turn += 1;
                 match self.send(&write, node).await {
-                    Answer::Definite(found) => reply = Some(found),
+                    CallResult::Definite(found) => reply = Some(found),
                     _ => tokio::time::sleep(Duration::from_millis(50)).await,
                 }
             }

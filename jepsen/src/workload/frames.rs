@@ -15,7 +15,7 @@ const CONNECT: Duration = Duration::from_secs(2);
 
 /// A client's copy of a map.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Known {
+pub struct MapCopy {
     /// Its revision; 0 = no copy yet.
     pub rev: u64,
     /// The states of all seats.
@@ -24,7 +24,7 @@ pub struct Known {
 
 /// The effect of a message on the copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Took {
+pub enum Effect {
     /// It was applied.
     Up,
     /// The node is behind the copy. The client tries another node.
@@ -37,27 +37,27 @@ pub enum Took {
     Bye,
 }
 
-impl Known {
+impl MapCopy {
     /// Applies a message.
     ///
     /// # Errors
     /// When it is not valid.
-    pub fn take(&mut self, message: &Value) -> anyhow::Result<Took> {
+    pub fn take(&mut self, message: &Value) -> anyhow::Result<Effect> {
         match message["type"].as_str() {
             Some("snapshot") => {
                 let rev = message["rev"].as_u64().context("a snapshot without a revision")?;
                 if rev < self.rev {
-                    return Ok(Took::Behind);
+                    return Ok(Effect::Behind);
                 }
                 let count = message["seats"].as_u64().context("a snapshot without a number of seats")?;
                 let states = unpack(message["state"].as_str().unwrap_or_default(), count).context("a snapshot without valid states")?;
                 *self = Self { rev, states };
-                Ok(Took::Up)
+                Ok(Effect::Up)
             }
             Some("delta") => {
                 let (prev, rev) = (message["prev"].as_u64(), message["rev"].as_u64().context("a delta without a revision")?);
                 if prev != Some(self.rev) || rev < self.rev {
-                    return Ok(Took::Gap);
+                    return Ok(Effect::Gap);
                 }
                 for change in message["set"].as_array().into_iter().flatten() {
                     let seat =
@@ -65,10 +65,10 @@ impl Known {
                     *seat = change[1].as_u64().context("a delta with a seat without a state")?;
                 }
                 self.rev = rev;
-                Ok(Took::Up)
+                Ok(Effect::Up)
             }
-            Some("resync") => Ok(Took::Resync),
-            Some("bye") => Ok(Took::Bye),
+            Some("resync") => Ok(Effect::Resync),
+            Some("bye") => Ok(Effect::Bye),
             other => bail!("a message of type {other:?}"),
         }
     }
@@ -95,9 +95,9 @@ impl Frames {
                 if since > 0 {
                     asked = asked.header("Last-Event-ID", since.to_string());
                 }
-                let answer = asked.send().await?;
-                ensure!(answer.status() == 200, "{}", answer.status());
-                return Ok(Self::Stream(Box::new(answer), String::new()));
+                let response = asked.send().await?;
+                ensure!(response.status() == 200, "{}", response.status());
+                return Ok(Self::Stream(Box::new(response), String::new()));
             }
             let url = format!("{}/event/{event}/seat/live", base.replacen("http", "ws", 1));
             let (mut socket, _) = tokio_tungstenite::connect_async(url).await?;
@@ -114,7 +114,7 @@ impl Frames {
     /// When the connection is closed or a message is not valid.
     pub async fn next(&mut self) -> anyhow::Result<Value> {
         match self {
-            Self::Stream(answer, rest) => loop {
+            Self::Stream(response, rest) => loop {
                 // An event ends with an empty line. Comments keep the connection alive.
                 while let Some((event, after)) = rest.split_once("\n\n") {
                     let data = event.lines().find_map(|line| line.strip_prefix("data:")).map(|text| serde_json::from_str(text.trim()));
@@ -128,7 +128,7 @@ impl Frames {
                         return Ok(data);
                     }
                 }
-                let chunk = answer.chunk().await?.context("the stream ended")?;
+                let chunk = response.chunk().await?.context("the stream ended")?;
                 rest.push_str(std::str::from_utf8(&chunk)?);
             },
             Self::Socket(socket) => loop {
@@ -146,23 +146,23 @@ impl Frames {
 mod tests {
     use super::*;
 
-    fn known() -> Known {
-        Known { rev: 7, states: vec![0, 1, 2, 0] }
+    fn known() -> MapCopy {
+        MapCopy { rev: 7, states: vec![0, 1, 2, 0] }
     }
 
     #[test]
     fn messages_are_applied_in_order_only() {
-        let mut map = Known::default();
+        let mut map = MapCopy::default();
         // Four seats, two bits each, lowest bits first.
         let snapshot = json!({"type": "snapshot", "rev": 7, "seats": 4, "state": "JA=="});
-        assert_eq!((map.take(&snapshot).unwrap(), &map), (Took::Up, &known()));
+        assert_eq!((map.take(&snapshot).unwrap(), &map), (Effect::Up, &known()));
         let delta = |prev: u64, rev: u64| json!({"type": "delta", "prev": prev, "rev": rev, "set": [[0, 2]]});
-        assert_eq!(map.take(&delta(8, 9)).unwrap(), Took::Gap);
+        assert_eq!(map.take(&delta(8, 9)).unwrap(), Effect::Gap);
         assert_eq!(map, known());
-        assert_eq!(map.take(&delta(7, 9)).unwrap(), Took::Up);
-        assert_eq!(map, Known { rev: 9, states: vec![2, 1, 2, 0] });
-        assert_eq!(map.take(&snapshot).unwrap(), Took::Behind);
-        assert_eq!(map.take(&json!({"type": "resync"})).unwrap(), Took::Resync);
+        assert_eq!(map.take(&delta(7, 9)).unwrap(), Effect::Up);
+        assert_eq!(map, MapCopy { rev: 9, states: vec![2, 1, 2, 0] });
+        assert_eq!(map.take(&snapshot).unwrap(), Effect::Behind);
+        assert_eq!(map.take(&json!({"type": "resync"})).unwrap(), Effect::Resync);
         assert!(map.take(&json!({"type": "delta", "prev": 9, "rev": 10, "set": [[4, 1]]})).is_err());
     }
 }

@@ -12,11 +12,11 @@ use serde_json::{Value, json};
 
 use super::Work;
 use super::buyer::{Buyer, Shared};
-use super::frames::{Frames, Known, Took};
+use super::frames::{Effect, Frames, MapCopy};
 use super::sale::read;
-use super::seat::{Habits, Hall, states};
+use super::seat::{Behaviour, Hall, states};
 use crate::check::Verdict;
-use crate::client::{Answer, Request};
+use crate::client::{CallResult, Request};
 use crate::draw::Draw;
 use crate::history::Kind;
 use crate::recorder::Details;
@@ -34,7 +34,7 @@ const COMPARED: usize = 60;
 /// The events, and the copy of each watcher.
 pub struct Maps {
     hall: Arc<Hall>,
-    cursors: Mutex<BTreeMap<(u64, usize), Known>>,
+    cursors: Mutex<BTreeMap<(u64, usize), MapCopy>>,
 }
 
 impl Maps {
@@ -44,7 +44,7 @@ impl Maps {
         Ok(Self { hall, cursors: Mutex::default() })
     }
 
-    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) {
+    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
         let (since, mut turn) = (Instant::now(), 0);
         while !habits.stop.load(Relaxed) {
@@ -53,7 +53,7 @@ impl Maps {
             if number.is_multiple_of(2) {
                 let person = &self.hall.people[number as usize % self.hall.people.len()];
                 self.hall.book(&mut buyer, person, event, format!("{number}-{turn}")).await;
-                habits.rest(&mut buyer.draw).await;
+                habits.wait_for_turn(&mut buyer.draw).await;
             } else {
                 self.watch(&mut buyer, event, number, &habits).await;
             }
@@ -61,11 +61,11 @@ impl Maps {
     }
 
     /// Watches an event at one node for a while, starting with this watcher's copy.
-    async fn watch(&self, buyer: &mut Buyer, event: usize, number: u64, habits: &Habits) {
+    async fn watch(&self, buyer: &mut Buyer, event: usize, number: u64, habits: &Behaviour) {
         let (shared, mut map) = (buyer.shared.clone(), self.cursor(number, event));
-        let node = *buyer.draw.one(&shared.cluster.nodes());
+        let node = *buyer.draw.pick(&shared.cluster.nodes());
         let until = tokio::time::Instant::now() + STAY / 4 + Duration::from_millis(buyer.draw.below(STAY.as_millis() as u64));
-        let by_socket = buyer.draw.percent(50);
+        let by_socket = buyer.draw.chance(50);
         let opened = Frames::open(&shared.cluster.url(node), &self.hall.events[event], map.rev, by_socket).await;
         let Ok(mut frames) = opened else { return tokio::time::sleep(Duration::from_millis(100)).await };
         while !habits.stop.load(Relaxed) {
@@ -79,10 +79,10 @@ impl Maps {
             let Ok(message) = next else { break };
             let before = map.rev;
             let took = map.take(&message);
-            note(&shared, buyer.process, "frame", event, node, &message, before, &took, &map);
-            if !matches!(took, Ok(Took::Up)) {
-                if matches!(took, Ok(Took::Gap | Took::Resync)) {
-                    map = Known::default();
+            record_message(&shared, buyer.process, "frame", event, node, &message, before, &took, &map);
+            if !matches!(took, Ok(Effect::Up)) {
+                if matches!(took, Ok(Effect::Gap | Effect::Resync)) {
+                    map = MapCopy::default();
                 }
                 break;
             }
@@ -90,7 +90,7 @@ impl Maps {
         self.cursors.lock().unwrap_or_else(PoisonError::into_inner).insert((number, event), map);
     }
 
-    fn cursor(&self, number: u64, event: usize) -> Known {
+    fn cursor(&self, number: u64, event: usize) -> MapCopy {
         self.cursors.lock().unwrap_or_else(PoisonError::into_inner).get(&(number, event)).cloned().unwrap_or_default()
     }
 
@@ -119,8 +119,8 @@ impl Maps {
             if let Ok(Ok(message)) = tokio::time::timeout(Duration::from_millis(500), open.next()).await {
                 let before = map.rev;
                 let took = map.take(&message);
-                note(shared, process, "frame", event, node, &message, before, &took, &map);
-                if !matches!(took, Ok(Took::Up)) {
+                record_message(shared, process, "frame", event, node, &message, before, &took, &map);
+                if !matches!(took, Ok(Effect::Up)) {
                     continue;
                 }
             }
@@ -129,7 +129,7 @@ impl Maps {
     }
 
     /// Reads the ledger's state at revisions that watchers have seen.
-    async fn look_back(&self, shared: &Shared) {
+    async fn read_past_states(&self, shared: &Shared) {
         let mut seen: BTreeSet<(u64, u64)> = BTreeSet::new();
         for record in shared.recorder.records().iter().filter(|record| record.f == "frame" && record.kind == Kind::Ok) {
             seen.extend(record.value["event"].as_u64().zip(record.value["rev"].as_u64()));
@@ -142,7 +142,8 @@ impl Maps {
             let path = format!("/event/{id}/seat?as_of={}:{rev}", position.group);
             for node in shared.cluster.nodes() {
                 let base = shared.cluster.url(node);
-                let Answer::Definite(reply) = shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await else {
+                let CallResult::Definite(reply) = shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await
+                else {
                     continue;
                 };
                 // A node that started from a snapshot no longer has old revisions.
@@ -158,7 +159,7 @@ impl Maps {
 
 /// Records a message and its effect.
 #[allow(clippy::too_many_arguments)] // These are all details that the checker needs.
-fn note(
+fn record_message(
     shared: &Shared,
     process: u64,
     f: &str,
@@ -166,14 +167,14 @@ fn note(
     node: u64,
     message: &Value,
     before: u64,
-    took: &anyhow::Result<Took>,
-    map: &Known,
+    took: &anyhow::Result<Effect>,
+    map: &MapCopy,
 ) {
     let details = |error: Option<String>| Details { node: Some(node), error, position: None };
     shared.recorder.note(process, Kind::Invoke, f, json!({"event": event, "from": before}), details(None));
     let kind = &message["type"];
     match took {
-        Ok(Took::Up) => {
+        Ok(Effect::Up) => {
             let value = json!({"event": event, "kind": kind, "prev": before, "rev": map.rev, "states": map.states});
             shared.recorder.note(process, Kind::Ok, f, value, details(None));
         }
@@ -192,7 +193,7 @@ impl Work for Maps {
         self.hall.event()
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()> {
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
@@ -209,7 +210,7 @@ impl Work for Maps {
                     self.catch_up(shared, *node, (u64::MAX, event)).await?;
                 }
             }
-            self.look_back(shared).await;
+            self.read_past_states(shared).await;
             self.hall.end(shared).await
         })
     }

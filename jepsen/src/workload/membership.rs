@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::Work;
 use super::buyer::Shared;
-use super::seat::{Habits, Hall};
+use super::seat::{Behaviour, Hall};
 use crate::check::{Verdict, members};
 use crate::history::Kind;
 use crate::recorder::Details;
@@ -26,7 +26,7 @@ impl Work for Members {
         self.hall.event()
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()> {
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
         Work::client(self.hall.clone(), shared, number, habits)
     }
 
@@ -37,7 +37,7 @@ impl Work for Members {
             let mut seen = Value::Null;
             while since.elapsed() < SETTLE {
                 seen = registry(shared).await;
-                if members::wrong(&seen).is_empty() {
+                if members::violations(&seen).is_empty() {
                     break;
                 }
                 tokio::time::sleep(Duration::from_millis(200)).await;
@@ -54,8 +54,8 @@ async fn registry(shared: &Shared) -> Value {
     let nodes = shared.cluster.nodes();
     let mut told = Vec::new();
     for node in &nodes {
-        let groups = shared.cluster.operators_view(*node, "/status").await.map(|status| status["groups"].as_array().map_or(0, Vec::len));
-        let list = shared.cluster.operators_view(*node, "/cluster/member").await.unwrap_or_default();
+        let groups = shared.cluster.get_as_operator(*node, "/status").await.map(|status| status["groups"].as_array().map_or(0, Vec::len));
+        let list = shared.cluster.get_as_operator(*node, "/cluster/member").await.unwrap_or_default();
         let line = |member: &Value| json!({"node": member["node"], "state": member["state"], "votes": member["votes"]});
         let lines: Vec<Value> = list["data"].as_array().into_iter().flatten().map(line).collect();
         told.push(json!({"by": node, "groups": groups, "members": lines}));

@@ -22,7 +22,7 @@ use crate::client::Reply;
 use crate::history::{Record, operations};
 use crate::run::Plan;
 use buyer::{Shared, Write};
-use seat::{HOLD_TTL_NS, Habits, Hall};
+use seat::{Behaviour, HOLD_TTL_NS, Hall};
 
 /// Seats per event, few enough for conflicts.
 const HOT_SEATS: u64 = 8;
@@ -57,7 +57,7 @@ pub trait Work: Send + Sync {
     fn event(&self) -> &str;
 
     /// Runs one client until it is stopped.
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()>;
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()>;
 
     /// Converts responses that arrive at the end of the run.
     fn value(&self) -> ValueOf {
@@ -104,7 +104,7 @@ impl Workload {
     }
 
     /// Checks a history of this workload.
-    pub fn judge(self, records: &[Record]) -> Verdict {
+    pub fn check_history(self, records: &[Record]) -> Verdict {
         let ops = operations(records);
         let mut verdict = match self {
             Self::Seat | Self::Idempotency => return check::seats(records, HOLD_TTL_NS),

@@ -12,11 +12,11 @@ use serde_json::{Value, json};
 
 use super::buyer::{Buyer, Outcome, Read, Shared, Write};
 use super::sale::read;
-use super::seat::{self, Habits, Hall};
+use super::seat::{self, Behaviour, Hall};
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
 use crate::check::Verdict;
-use crate::client::{Answer, Reply, Request};
+use crate::client::{CallResult, Reply, Request};
 use crate::draw::Draw;
 use crate::history::Kind;
 use crate::queue::{Hash, hash, hex, hmac};
@@ -84,7 +84,7 @@ struct Client {
 }
 
 /// The result of a request to enter.
-enum Turn {
+enum EnterResult {
     /// They can hold seats with this pass.
     Inside(String),
     /// They have entered before, and their session is over.
@@ -113,8 +113,8 @@ impl Client {
     async fn send(&mut self, write: &Write, nodes: &[u64]) -> Vec<Outcome> {
         let sent = self.tabs.iter_mut().zip(nodes).map(|(tab, node)| {
             let timeout = Duration::from_millis(1 + tab.draw.below(80));
-            let within = tab.draw.percent(10).then_some(timeout);
-            tab.once(*node, write, within, value)
+            let within = tab.draw.chance(10).then_some(timeout);
+            tab.write_once(*node, write, within, value)
         });
         join_all(sent).await
     }
@@ -128,7 +128,7 @@ impl Queues {
         // The last account enters at the end.
         let hall = Hall::with_events(shared, SEATS, plan.clients + 1, time_s.div_ceil(period_s)).await?;
         for event in &hall.events {
-            must_be_on_sale(shared, event).await?;
+            wait_until_on_sale(shared, event).await?;
         }
         let (begun, mut queues) = (Instant::now(), Vec::new());
         for (number, event) in (1..).zip(&hall.events) {
@@ -138,7 +138,7 @@ impl Queues {
         Ok(Self { hall, queues, fans: Mutex::default() })
     }
 
-    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) {
+    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut client =
             Client::new(&shared, &self.hall.people[number as usize], |name| Draw::of(habits.seed, name, number), habits.copies);
         let mut turn = 0;
@@ -146,12 +146,12 @@ impl Queues {
             turn += 1;
             let name = format!("{number}-{turn}");
             match client.buyer.draw.below(100) {
-                0..35 => self.come(&mut client, name).await,
-                35..50 => self.come_back(&mut client).await,
-                50..60 => self.look(&mut client.buyer).await,
+                0..35 => self.join_as_new(&mut client, name).await,
+                35..50 => self.rejoin(&mut client).await,
+                50..60 => self.poll(&mut client.buyer).await,
                 _ => self.buy(&mut client, name).await,
             }
-            habits.rest(&mut client.buyer.draw).await;
+            habits.wait_for_turn(&mut client.buyer.draw).await;
         }
     }
 
@@ -161,14 +161,14 @@ impl Queues {
     }
 
     /// Somebody new joins: most of them early, and some late.
-    async fn come(&self, client: &mut Client, name: String) {
+    async fn join_as_new(&self, client: &mut Client, name: String) {
         let (now, draw) = (Instant::now(), &mut client.buyer.draw);
         let early = self.queues.iter().position(|queue| now < queue.closes);
         let late: Vec<usize> = (0..self.queues.len()).filter(|event| self.is_drawn(*event)).collect();
         let event = match early {
-            Some(event) if late.is_empty() || !draw.percent(25) => event,
+            Some(event) if late.is_empty() || !draw.chance(25) => event,
             _ if late.is_empty() => return,
-            _ => *draw.one(&late),
+            _ => *draw.pick(&late),
         };
         let fan = Fan { event, name, position: None };
         let tabs = 1 + draw.below(3);
@@ -180,23 +180,23 @@ impl Queues {
     }
 
     /// Somebody comes back on another device.
-    async fn come_back(&self, client: &mut Client) {
+    async fn rejoin(&self, client: &mut Client) {
         let fan = {
             let fans = self.fans.lock().unwrap_or_else(PoisonError::into_inner);
             if fans.is_empty() {
                 return;
             }
-            client.buyer.draw.one(&fans[..]).clone()
+            client.buyer.draw.pick(&fans[..]).clone()
         };
         let node = client.nodes(1);
         let _ = self.join(client, &fan, &node).await;
     }
 
     /// Reads the seats of an event, or the public state of its queue.
-    async fn look(&self, buyer: &mut Buyer) {
+    async fn poll(&self, buyer: &mut Buyer) {
         let event = buyer.draw.below(self.queues.len() as u64) as usize;
-        if buyer.draw.percent(30) {
-            let _ = self.hall.look(buyer, event).await;
+        if buyer.draw.chance(30) {
+            let _ = self.hall.read_seats(buyer, event).await;
             return;
         }
         let read = Read { f: "queue", asked: json!({"event": event}), path: &self.queues[event].path, token: None, absent: None };
@@ -211,26 +211,26 @@ impl Queues {
     async fn buy(&self, client: &mut Client, name: String) {
         let inside = client.inside.take();
         let was_inside = inside.is_some();
-        let Some(mut fan) = inside.or_else(|| self.next(client)) else { return self.come(client, name).await };
+        let Some(mut fan) = inside.or_else(|| self.next(client)) else { return self.join_as_new(client, name).await };
         let node = client.nodes(1);
         if fan.position.is_none() && !was_inside {
             let known = self.join(client, &fan, &node).await;
             fan = known.unwrap_or(fan);
         }
         match self.enter(client, &fan).await {
-            Turn::Inside(pass) => {
+            EnterResult::Inside(pass) => {
                 client.me.pass = Some(pass);
                 self.hall.book(&mut client.buyer, &client.me, fan.event, name).await;
                 client.inside = Some(fan);
             }
-            Turn::Over if client.buyer.draw.percent(30) => {
+            EnterResult::Over if client.buyer.draw.chance(30) => {
                 // Some people want more tickets.
                 let again = self.join(client, &fan, &node).await;
                 client.waiting.extend(again);
             }
-            Turn::Over => {}
-            Turn::NotYet if !was_inside => client.waiting.push(fan),
-            Turn::NotYet | Turn::Unknown => client.inside = Some(fan),
+            EnterResult::Over => {}
+            EnterResult::NotYet if !was_inside => client.waiting.push(fan),
+            EnterResult::NotYet | EnterResult::Unknown => client.inside = Some(fan),
         }
     }
 
@@ -241,7 +241,7 @@ impl Queues {
         ready.sort_by_key(|at| waiting[*at].position);
         let first = *ready.first()?;
         let draw = &mut client.buyer.draw;
-        let at = if draw.percent(80) { first } else { *draw.one(&ready) };
+        let at = if draw.chance(80) { first } else { *draw.pick(&ready) };
         Some(waiting.swap_remove(at))
     }
 
@@ -255,7 +255,7 @@ impl Queues {
         };
         let proof = json!({"partner": {"name": fan.name, "signature": hex(&hmac(&queue.key, fan.name.as_bytes()))}});
         let proof = write("pass", json!({"event": fan.event, "name": fan.name}), format!("{}/pass", queue.path), proof, None);
-        let Outcome::Reply(reply) = client.tabs[0].once(node, &proof, None, value).await else { return None };
+        let Outcome::Reply(reply) = client.tabs[0].write_once(node, &proof, None, value).await else { return None };
         let pass = reply.body["pass"].as_str()?.to_owned();
         let asked = json!({"event": fan.event, "person": reply.body["person"], "by": client.me.id});
         let path = if f == "enter" { format!("{}/enter", queue.path) } else { queue.path.clone() };
@@ -274,16 +274,18 @@ impl Queues {
     }
 
     /// Asks to enter, at one or all nodes.
-    async fn enter(&self, client: &mut Client, fan: &Fan) -> Turn {
-        let Some(enter) = self.prove(client, "enter", fan).await else { return Turn::NotYet };
-        let count = if client.buyer.draw.percent(25) { 3 } else { 1 };
-        let (nodes, mut turn) = (client.nodes(count), Turn::NotYet);
+    async fn enter(&self, client: &mut Client, fan: &Fan) -> EnterResult {
+        let Some(enter) = self.prove(client, "enter", fan).await else { return EnterResult::NotYet };
+        let count = if client.buyer.draw.chance(25) { 3 } else { 1 };
+        let (nodes, mut turn) = (client.nodes(count), EnterResult::NotYet);
         for outcome in client.send(&enter, &nodes).await {
             match outcome {
-                Outcome::Reply(Reply { status: 200, body, .. }) => return Turn::Inside(body["pass"].as_str().unwrap_or_default().into()),
+                Outcome::Reply(Reply { status: 200, body, .. }) => {
+                    return EnterResult::Inside(body["pass"].as_str().unwrap_or_default().into());
+                }
                 // Or they have a session with another account, which holds seats.
-                Outcome::Reply(reply) if reply.body["reason"] == "join_again" || reply.code() == "wrong_state" => turn = Turn::Over,
-                Outcome::Open if matches!(turn, Turn::NotYet) => turn = Turn::Unknown,
+                Outcome::Reply(reply) if reply.body["reason"] == "join_again" || reply.code() == "wrong_state" => turn = EnterResult::Over,
+                Outcome::Open if matches!(turn, EnterResult::NotYet) => turn = EnterResult::Unknown,
                 _ => {}
             }
         }
@@ -324,9 +326,9 @@ impl Queues {
             && since.elapsed() < SETTLE
         {
             match self.enter(client, fan).await {
-                Turn::Inside(_) => break,
-                Turn::Over => next = others,
-                Turn::NotYet | Turn::Unknown => tokio::time::sleep(PAUSE).await,
+                EnterResult::Inside(_) => break,
+                EnterResult::Over => next = others,
+                EnterResult::NotYet | EnterResult::Unknown => tokio::time::sleep(PAUSE).await,
             }
         }
         Ok(None)
@@ -372,7 +374,7 @@ impl Queue {
             "spread_s": 0,
         });
         let (create, key) = (format!("{path}/create"), format!("queue {event}"));
-        let created = setup::insist(&shared.cluster, &shared.http, by, &create, &key, &terms).await?;
+        let created = setup::post_until_definite(&shared.cluster, &shared.http, by, &create, &key, &terms).await?;
         let status = read(shared, &format!("{path}/status"), by).await?;
         let key = status.body["partner_key"].as_str().and_then(hash).context("the queue has no key for partners")?;
         Ok(Self { path, key, commitment: created.body["commitment"].clone(), closes })
@@ -384,7 +386,7 @@ impl Work for Queues {
         self.hall.event()
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()> {
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
@@ -397,7 +399,7 @@ impl Work for Queues {
             let mut nodes = Vec::new();
             for node in shared.cluster.nodes() {
                 // A node that lost its data is not ready.
-                nodes.extend(shared.cluster.operators_view(node, "/readyz").await.map(|_| node));
+                nodes.extend(shared.cluster.get_as_operator(node, "/readyz").await.map(|_| node));
             }
             let last = self.hall.people.last().context("there are no accounts")?;
             let mut client = Client::new(shared, last, |name| Draw::of(0, name, u64::MAX), 1);
@@ -420,13 +422,13 @@ impl Work for Queues {
 }
 
 /// Waits until an event is on sale.
-async fn must_be_on_sale(shared: &Shared, event: &str) -> anyhow::Result<()> {
+async fn wait_until_on_sale(shared: &Shared, event: &str) -> anyhow::Result<()> {
     let (path, since) = (format!("/event/{event}/seat"), Instant::now());
     loop {
         for node in shared.cluster.nodes() {
             let base = shared.cluster.url(node);
-            let answer = shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await;
-            if matches!(answer, Answer::Definite(reply) if reply.body["sale_round"].is_string()) {
+            let response = shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await;
+            if matches!(response, CallResult::Definite(reply) if reply.body["sale_round"].is_string()) {
                 return Ok(());
             }
         }
@@ -441,11 +443,11 @@ async fn list(shared: &Shared, node: u64, queue: &str, count: u64) -> Option<Vec
     while (tiles.len() as u64) < count.div_ceil(TILE) {
         let path = format!("{queue}/tile/{}?consistency=linearizable", tiles.len());
         match shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await {
-            Answer::Definite(reply) if reply.status == 200 => tiles.push(reply.body),
+            CallResult::Definite(reply) if reply.status == 200 => tiles.push(reply.body),
             // Its list is shorter than that of another node.
-            Answer::Definite(_) => break,
-            Answer::Again(_) | Answer::Unknown(_) if since.elapsed() > SETTLE => return None,
-            Answer::Again(_) | Answer::Unknown(_) => tokio::time::sleep(PAUSE).await,
+            CallResult::Definite(_) => break,
+            CallResult::Again(_) | CallResult::Unknown(_) if since.elapsed() > SETTLE => return None,
+            CallResult::Again(_) | CallResult::Unknown(_) => tokio::time::sleep(PAUSE).await,
         }
     }
     Some(tiles)

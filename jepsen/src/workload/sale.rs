@@ -12,12 +12,12 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::buyer::{Buyer, Outcome, Shared, Write};
-use super::seat::{Habits, value};
+use super::seat::{Behaviour, value};
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
 use crate::check::payments::{self, CARD_WITH_BANK};
 use crate::check::{Anomaly, Verdict};
-use crate::client::{self, Answer, Reply, Request};
+use crate::client::{self, CallResult, Reply, Request};
 use crate::draw::Draw;
 use crate::run::Plan;
 
@@ -33,7 +33,7 @@ impl Work for Shop {
         &self.event
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()> {
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
         Box::pin(self.shop(shared, number, habits))
     }
 
@@ -72,14 +72,14 @@ impl Shop {
     }
 
     /// Runs one client until it is stopped.
-    async fn shop(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) {
+    async fn shop(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
         let person = &self.people[number as usize];
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
             self.buy(&mut buyer, person, format!("{number}-{turn}")).await;
-            habits.rest(&mut buyer.draw).await;
+            habits.wait_for_turn(&mut buyer.draw).await;
         }
     }
 
@@ -103,7 +103,7 @@ impl Shop {
         let id = held["id"].as_str().unwrap_or_default();
         let path = format!("/event/{event}/hold/{id}");
         let asked = json!({"hold": id});
-        if buyer.draw.percent(10) {
+        if buyer.draw.chance(10) {
             let _ = ask(buyer, write("release", asked, Method::DELETE, path, Value::Null)).await;
             return;
         }
@@ -113,14 +113,14 @@ impl Shop {
         let card = cards.get(buyer.draw.below(16) as usize).copied().unwrap_or("pm_test_ok");
         let pay = |card: &str| write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": card}));
         let mut paid = ask(buyer, pay(card)).await;
-        if paid.is_none() && buyer.draw.percent(50) {
+        if paid.is_none() && buyer.draw.chance(50) {
             paid = ask(buyer, Write { key: format!("second-card-{name}"), ..pay("pm_test_ok") }).await;
-        } else if card == CARD_WITH_BANK && buyer.draw.percent(70) {
+        } else if card == CARD_WITH_BANK && buyer.draw.chance(70) {
             visit_bank(buyer, &path, &person.token).await;
         }
         let Some(order) = paid.filter(|paid| paid["object"] == "order") else { return };
         self.acknowledged.lock().unwrap_or_else(PoisonError::into_inner).extend(order["id"].as_str().map(str::to_owned));
-        if buyer.draw.percent(10) {
+        if buyer.draw.chance(10) {
             let path = format!("/order/{}/refund", order["id"].as_str().unwrap_or_default());
             let _ = ask(buyer, write("void", asked, Method::POST, path, json!({"reason": "changed plans"}))).await;
         }
@@ -135,10 +135,10 @@ impl Shop {
             let acknowledged = self.acknowledged.lock().unwrap_or_else(PoisonError::into_inner).clone();
             verdict.add(payments::check_money(&books.orders, &acknowledged, &books.intents));
             // Orders show wall time, which the cluster corrects by hours after some faults of clocks.
-            if !shared.cluster.clocks_can_lie() {
+            if !shared.cluster.can_skew_clocks() {
                 verdict.add(payments::check_pins(&books.orders, &books.intents));
             }
-            if verdict.is_good() || since.elapsed() > SETTLE {
+            if verdict.is_valid() || since.elapsed() > SETTLE {
                 return Ok(verdict);
             }
             tokio::time::sleep(Duration::from_millis(500)).await;
@@ -236,9 +236,9 @@ pub async fn read(shared: &Shared, path: &str, token: Option<&str>) -> anyhow::R
             let base = shared.cluster.url(node);
             let request = Request { base: &base, path, token, ..Request::default() };
             match shared.http.send(&request).await {
-                Answer::Definite(reply) if reply.status == 200 => return Ok(reply),
-                Answer::Definite(reply) => anyhow::bail!("GET {path}: {} {}", reply.status, reply.body),
-                Answer::Again(_) | Answer::Unknown(_) => {}
+                CallResult::Definite(reply) if reply.status == 200 => return Ok(reply),
+                CallResult::Definite(reply) => anyhow::bail!("GET {path}: {} {}", reply.status, reply.body),
+                CallResult::Again(_) | CallResult::Unknown(_) => {}
             }
         }
         anyhow::ensure!(since.elapsed() < SETTLE, "GET {path}: no node responds");
@@ -250,13 +250,13 @@ pub async fn read(shared: &Shared, path: &str, token: Option<&str>) -> anyhow::R
 async fn visit_bank(buyer: &mut Buyer, hold: &str, token: &str) {
     let (looks, pause) = BANK_LOOKS;
     for _ in 0..looks {
-        let base = buyer.shared.cluster.url(*buyer.draw.one(&buyer.shared.cluster.nodes()));
+        let base = buyer.shared.cluster.url(*buyer.draw.pick(&buyer.shared.cluster.nodes()));
         let request = Request { base: &base, path: hold, token: Some(token), ..Request::default() };
-        if let Answer::Definite(reply) = buyer.shared.http.send(&request).await
+        if let CallResult::Definite(reply) = buyer.shared.http.send(&request).await
             && let Some(url) = reply.body["next_action"]["url"].as_str()
             && let Ok(browser) = client::builder().redirect(reqwest::redirect::Policy::none()).timeout(pause * looks).build()
         {
-            let decision = if buyer.draw.percent(50) { "decision=accept" } else { "decision=decline" };
+            let decision = if buyer.draw.chance(50) { "decision=accept" } else { "decision=decline" };
             let _ = browser.post(url).body(decision).send().await;
             return;
         }

@@ -11,10 +11,10 @@ use serde_json::{Value, json};
 
 use super::buyer::{Buyer, Outcome, Read, Shared, Write};
 use super::sale::read;
-use super::seat::{self, Habits};
+use super::seat::{self, Behaviour};
 use super::{ValueOf, Work, setup};
 use crate::check::{Verdict, catalog};
-use crate::client::{Answer, Reply, Request};
+use crate::client::{CallResult, Reply, Request};
 use crate::draw::Draw;
 use crate::history::{Kind, Op, operations};
 use crate::recorder::Details;
@@ -35,7 +35,7 @@ pub struct Catalog {
 }
 
 /// An event of one client in its current state.
-struct Own {
+struct OwnEvent {
     place: usize,
     id: String,
     version: u64,
@@ -50,13 +50,13 @@ impl Catalog {
         let coordinator = cluster.token("coordinator", None)?;
         let venue = setup::venue(cluster, http, &coordinator, "Catalog", 4).await?;
         let body = setup::event_body("Firstling", &venue, 0);
-        let first = setup::id(&setup::insist(cluster, http, Some(&coordinator), "/event", "first", &body).await?)?;
+        let first = setup::id(&setup::post_until_definite(cluster, http, Some(&coordinator), "/event", "first", &body).await?)?;
         Ok(Self { venue, coordinator, first, known: Mutex::default() })
     }
 
-    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) {
+    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
-        let (mut own, mut turn): (Vec<Own>, u64) = (Vec::new(), 0);
+        let (mut own, mut turn): (Vec<OwnEvent>, u64) = (Vec::new(), 0);
         while !habits.stop.load(Relaxed) {
             turn += 1;
             match buyer.draw.below(100) {
@@ -71,12 +71,12 @@ impl Catalog {
                     }
                 }
             }
-            habits.rest(&mut buyer.draw).await;
+            habits.wait_for_turn(&mut buyer.draw).await;
         }
     }
 
-    async fn make(&self, buyer: &mut Buyer, name: &str) -> Option<Own> {
-        let (word, is_draft) = (word(&mut buyer.draw), buyer.draw.percent(60));
+    async fn make(&self, buyer: &mut Buyer, name: &str) -> Option<OwnEvent> {
+        let (word, is_draft) = (word(&mut buyer.draw), buyer.draw.chance(60));
         let mut body = setup::event_body(&word, &self.venue, 0);
         body["draft"] = is_draft.into();
         let asked = json!({"word": word, "draft": is_draft});
@@ -85,11 +85,11 @@ impl Catalog {
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         known.push((id.clone(), vec![word]));
         let place = known.len() - 1;
-        Some(Own { place, id, version: made["version"].as_u64()?, is_draft, is_over: false })
+        Some(OwnEvent { place, id, version: made["version"].as_u64()?, is_draft, is_over: false })
     }
 
     /// Publishes, renames or cancels an event. Returns whether the outcome is known.
-    async fn change(&self, buyer: &mut Buyer, own: &mut Own, name: &str) -> bool {
+    async fn change(&self, buyer: &mut Buyer, own: &mut OwnEvent, name: &str) -> bool {
         let (path, asked) = (format!("/event/{}", own.id), json!({"event": own.id}));
         let changed = match buyer.draw.below(10) {
             _ if own.is_over => return true,
@@ -117,28 +117,28 @@ impl Catalog {
     }
 
     /// A random event, and one of its names.
-    fn some(&self, draw: &mut Draw) -> Option<(String, String)> {
+    fn random_event(&self, draw: &mut Draw) -> Option<(String, String)> {
         let known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         let newest = &known[known.len().saturating_sub(30)..];
         if newest.is_empty() {
             return None;
         }
-        let (event, words) = draw.one(newest);
-        Some((event.clone(), draw.one(words).clone()))
+        let (event, words) = draw.pick(newest);
+        Some((event.clone(), draw.pick(words).clone()))
     }
 
     async fn find(&self, buyer: &mut Buyer) {
-        let Some((event, word)) = self.some(&mut buyer.draw) else { return };
+        let Some((event, word)) = self.random_event(&mut buyer.draw) else { return };
         let (path, asked) = (format!("/event/search/{word}"), json!({"event": event, "word": word}));
         let look = Read { f: "search", asked, path: &path, token: None, absent: None };
-        let _ = buyer.look(look, |reply| found(&reply.body, &event)).await;
+        let _ = buyer.read_from_any(look, |reply| found(&reply.body, &event)).await;
     }
 
     async fn show(&self, buyer: &mut Buyer) {
-        let Some((event, _)) = self.some(&mut buyer.draw) else { return };
+        let Some((event, _)) = self.random_event(&mut buyer.draw) else { return };
         let (path, asked) = (format!("/event/{event}"), json!({"event": event}));
         let look = Read { f: "show", asked, path: &path, token: None, absent: Some(json!({"name": null})) };
-        let _ = buyer.look(look, |reply| Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))).await;
+        let _ = buyer.read_from_any(look, |reply| Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))).await;
     }
 
     #[allow(clippy::too_many_arguments)] // The calls are easier to read on one line each.
@@ -147,7 +147,13 @@ impl Catalog {
     }
 
     /// Reads an event from the catalog and searches every node for its names, until they agree or the time is over.
-    async fn agree(&self, shared: &Shared, ops: &[Op], (event, words): (&str, &[String]), since: Instant) -> anyhow::Result<Value> {
+    async fn compare_with_catalog(
+        &self,
+        shared: &Shared,
+        ops: &[Op],
+        (event, words): (&str, &[String]),
+        since: Instant,
+    ) -> anyhow::Result<Value> {
         let path = format!("/event/{event}?consistency=linearizable");
         loop {
             let catalog = read(shared, &path, Some(&self.coordinator)).await?.body;
@@ -158,14 +164,14 @@ impl Catalog {
                     let (base, path) = (shared.cluster.url(node), format!("/event/search/{word}"));
                     let request = Request { base: &base, path: &path, ..Request::default() };
                     let found = match shared.http.send(&request).await {
-                        Answer::Definite(reply) if reply.status == 200 => found(&reply.body, event),
+                        CallResult::Definite(reply) if reply.status == 200 => found(&reply.body, event),
                         _ => None,
                     };
                     told.push(json!({"node": node, "word": word, "found": found}));
                 }
             }
             let seen = json!({"event": event, "catalog": catalog, "told": told});
-            if catalog::is_as_it_should(ops, &seen) || since.elapsed() > SETTLE {
+            if catalog::matches_history(ops, &seen) || since.elapsed() > SETTLE {
                 return Ok(seen);
             }
             tokio::time::sleep(Duration::from_millis(200)).await;
@@ -178,7 +184,7 @@ impl Work for Catalog {
         &self.first
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()> {
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
@@ -201,7 +207,7 @@ impl Work for Catalog {
             for (event, words) in known {
                 let newest = &words[words.len().saturating_sub(3)..];
                 shared.recorder.note(process, Kind::Invoke, "final", json!({"event": event}), Details::default());
-                let seen = self.agree(shared, &ops, (&event, newest), since).await?;
+                let seen = self.compare_with_catalog(shared, &ops, (&event, newest), since).await?;
                 shared.recorder.note(process, Kind::Ok, "final", seen, Details::default());
             }
             Ok(Verdict::default())
@@ -235,5 +241,5 @@ fn found(list: &Value, event: &str) -> Option<Value> {
 /// A random word that is not similar to any other event's name.
 fn word(draw: &mut Draw) -> String {
     const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz";
-    (0..14).map(|_| char::from(*draw.one(LETTERS))).collect()
+    (0..14).map(|_| char::from(*draw.pick(LETTERS))).collect()
 }

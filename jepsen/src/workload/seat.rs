@@ -42,7 +42,7 @@ impl Work for Hall {
         &self.events[0]
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()> {
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
         Box::pin(self.sell(shared, number, habits))
     }
 
@@ -53,7 +53,7 @@ impl Work for Hall {
             for event in 0..self.events.len() {
                 // A node may be lost permanently, so several attempts are needed.
                 let mut tries = 0;
-                while tries < LAST_LOOKS && self.look(&mut buyer, event).await.is_none_or(|reply| reply.status != 200) {
+                while tries < LAST_LOOKS && self.read_seats(&mut buyer, event).await.is_none_or(|reply| reply.status != 200) {
                     tries += 1;
                 }
                 if tries == LAST_LOOKS {
@@ -70,7 +70,7 @@ const LAST_LOOKS: u32 = 12;
 
 /// The behaviour of a client.
 #[derive(Clone)]
-pub struct Habits {
+pub struct Behaviour {
     /// The seed of its random choices.
     pub seed: u64,
     /// How often it sends every write.
@@ -81,9 +81,9 @@ pub struct Habits {
     pub stop: Arc<AtomicBool>,
 }
 
-impl Habits {
+impl Behaviour {
     /// Waits until the next turn.
-    pub async fn rest(&self, draw: &mut Draw) {
+    pub async fn wait_for_turn(&self, draw: &mut Draw) {
         let jitter = draw.below(self.pause.as_millis() as u64 + 1);
         tokio::time::sleep(Duration::from_millis(jitter) + self.pause / 2).await;
     }
@@ -111,7 +111,7 @@ impl Hall {
     }
 
     /// Runs one client until it is stopped. One in four clients only reads.
-    async fn sell(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) {
+    async fn sell(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
         let person = &self.people[number as usize % self.people.len()];
         let (mut turn, since) = (0, Instant::now());
@@ -119,11 +119,11 @@ impl Hall {
             turn += 1;
             let event = self.on_sale(since.elapsed());
             if number % 4 == 3 {
-                let _ = self.look(&mut buyer, event).await;
+                let _ = self.read_seats(&mut buyer, event).await;
             } else {
                 self.book(&mut buyer, person, event, format!("{number}-{turn}")).await;
             }
-            habits.rest(&mut buyer.draw).await;
+            habits.wait_for_turn(&mut buyer.draw).await;
         }
     }
 
@@ -133,16 +133,16 @@ impl Hall {
     }
 
     /// Reads all seats of an event, linearizably.
-    pub async fn look(&self, buyer: &mut Buyer, event: usize) -> Option<Reply> {
+    pub async fn read_seats(&self, buyer: &mut Buyer, event: usize) -> Option<Reply> {
         let path = format!("/event/{}/seat?consistency=linearizable", self.events[event]);
         let read = Read { f: "read", asked: json!({"event": event}), path: &path, token: None, absent: None };
         let reply = buyer.read(read, |reply| Some(json!({"states": states(&reply.body)?}))).await;
-        self.see_round(event, reply.as_ref());
+        self.remember_round(event, reply.as_ref());
         reply
     }
 
     /// Remembers the sale round that a response shows.
-    fn see_round(&self, event: usize, reply: Option<&Reply>) {
+    fn remember_round(&self, event: usize, reply: Option<&Reply>) {
         if let Some(round) = reply.and_then(|reply| reply.body.get("sale_round")) {
             self.rounds.lock().unwrap_or_else(PoisonError::into_inner).insert(event, round.clone());
         }
@@ -152,7 +152,7 @@ impl Hall {
     pub async fn book(&self, buyer: &mut Buyer, person: &Person, event: usize, name: String) {
         let mut seats = vec![buyer.draw.below(self.seats)];
         let other = buyer.draw.below(self.seats);
-        if buyer.draw.percent(20) && other != seats[0] {
+        if buyer.draw.chance(20) && other != seats[0] {
             seats.push(other);
         }
         let path = format!("/event/{}/hold", self.events[event]);
@@ -173,7 +173,7 @@ impl Hall {
         let held = match buyer.write(hold.clone(), |reply| value(&hold, reply)).await {
             Outcome::Reply(reply) if reply.status < 300 => reply.body,
             Outcome::Reply(reply) => {
-                self.see_round(event, Some(&reply));
+                self.remember_round(event, Some(&reply));
                 return repeat(buyer, hold).await;
             }
             Outcome::Nothing | Outcome::Open => return,
@@ -186,12 +186,12 @@ impl Hall {
             0..3 => {}
             3..600 => {
                 let pay = write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": "pm_test_ok"}));
-                let Some(order) = ask(buyer, pay).await else { return };
+                let Some(order) = execute(buyer, pay).await else { return };
                 let path = format!("/order/{}/cancel", order["id"].as_str().unwrap_or_default());
-                let _ = ask(buyer, write("void", asked, Method::POST, path, json!({"reason": "the seat is needed again"}))).await;
+                let _ = execute(buyer, write("void", asked, Method::POST, path, json!({"reason": "the seat is needed again"}))).await;
             }
             _ => {
-                let _ = ask(buyer, write("release", asked, Method::DELETE, path, Value::Null)).await;
+                let _ = execute(buyer, write("release", asked, Method::DELETE, path, Value::Null)).await;
             }
         }
     }
@@ -199,14 +199,14 @@ impl Hall {
 
 /// Sends one in four refused holds again after a while, with the same key. [`value`] knows no success of a repetition: none may have one.
 async fn repeat(buyer: &mut Buyer, hold: Write) {
-    if buyer.draw.percent(25) {
+    if buyer.draw.chance(25) {
         tokio::time::sleep(Duration::from_millis(buyer.draw.below(500))).await;
-        let _ = ask(buyer, Write { f: "repeat", ..hold }).await;
+        let _ = execute(buyer, Write { f: "repeat", ..hold }).await;
     }
 }
 
 /// Executes a write. Returns the response's body if it is a success.
-async fn ask(buyer: &mut Buyer, write: Write) -> Option<Value> {
+async fn execute(buyer: &mut Buyer, write: Write) -> Option<Value> {
     match buyer.write(write.clone(), |reply| value(&write, reply)).await {
         Outcome::Reply(reply) => (reply.status < 300).then_some(reply.body),
         Outcome::Nothing | Outcome::Open => None,

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use anyhow::{Context, bail};
 use serde_json::{Value, json};
 
-use crate::client::{Answer, Http, Reply, Request};
+use crate::client::{CallResult, Http, Reply, Request};
 use crate::cluster::Cluster;
 use crate::history::Position;
 
@@ -26,7 +26,14 @@ pub struct Person {
 ///
 /// # Errors
 /// When it is not a success.
-pub async fn insist(cluster: &Cluster, http: &Http, token: Option<&str>, path: &str, key: &str, body: &Value) -> anyhow::Result<Reply> {
+pub async fn post_until_definite(
+    cluster: &Cluster,
+    http: &Http,
+    token: Option<&str>,
+    path: &str,
+    key: &str,
+    body: &Value,
+) -> anyhow::Result<Reply> {
     let (since, nodes) = (Instant::now(), cluster.nodes());
     let mut last = String::new();
     let mut turn = 0;
@@ -36,9 +43,9 @@ pub async fn insist(cluster: &Cluster, http: &Http, token: Option<&str>, path: &
         let method = reqwest::Method::POST;
         let request = Request { method, base: &base, path, token, key: Some(key), body: Some(body), ..Request::default() };
         match http.send(&request).await {
-            Answer::Definite(reply) if (200..300).contains(&reply.status) => return Ok(reply),
-            Answer::Definite(reply) => bail!("POST {path}: {} {}", reply.status, reply.body),
-            Answer::Again(why) | Answer::Unknown(why) => last = why,
+            CallResult::Definite(reply) if (200..300).contains(&reply.status) => return Ok(reply),
+            CallResult::Definite(reply) => bail!("POST {path}: {} {}", reply.status, reply.body),
+            CallResult::Again(why) | CallResult::Unknown(why) => last = why,
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
@@ -49,7 +56,7 @@ pub async fn insist(cluster: &Cluster, http: &Http, token: Option<&str>, path: &
 pub async fn person(cluster: &Cluster, http: &Http, name: &str) -> anyhow::Result<Person> {
     let email = format!("{name}@example.com");
     let account = json!({"email": email, "name": name, "password": "correct horse battery"});
-    let id = id(&insist(cluster, http, None, "/user", &format!("open {name}"), &account).await?)?;
+    let id = id(&post_until_definite(cluster, http, None, "/user", &format!("open {name}"), &account).await?)?;
     // Unlike a session's token, this one is valid for the whole run.
     let token = cluster.token("customer", Some(&id))?;
     Ok(Person { id, token, pass: None })
@@ -59,9 +66,9 @@ pub async fn person(cluster: &Cluster, http: &Http, name: &str) -> anyhow::Resul
 pub async fn confirm(cluster: &Cluster, http: &Http, person: &Person, name: &str) -> anyhow::Result<()> {
     let (email, by) = (format!("{name}@example.com"), Some(person.token.as_str()));
     let asked = json!({"email": email, "password": "correct horse battery"});
-    insist(cluster, http, by, "/user/email", &format!("ask {name}"), &asked).await?;
+    post_until_definite(cluster, http, by, "/user/email", &format!("ask {name}"), &asked).await?;
     let link = link(cluster, &email).await.with_context(|| format!("no link was mailed to {email}"))?;
-    insist(cluster, http, by, "/user/email/confirm", &format!("confirm {name}"), &json!({"token": link})).await.map(drop)
+    post_until_definite(cluster, http, by, "/user/email/confirm", &format!("confirm {name}"), &json!({"token": link})).await.map(drop)
 }
 
 /// Waits for the e-mail to this address and returns the token of its link.
@@ -88,15 +95,15 @@ fn mailed_link(cluster: &Cluster, email: &str) -> Option<String> {
 pub async fn event(cluster: &Cluster, http: &Http, coordinator: &str, name: &str, seats: u64, price: u64) -> anyhow::Result<String> {
     let venue = venue(cluster, http, coordinator, name, seats).await?;
     let body = event_body(name, &venue, price);
-    id(&insist(cluster, http, Some(coordinator), "/event", &format!("event {name}"), &body).await?)
+    id(&post_until_definite(cluster, http, Some(coordinator), "/event", &format!("event {name}"), &body).await?)
 }
 
 /// Creates a venue with one row of `seats` seats. Returns its id.
 pub async fn venue(cluster: &Cluster, http: &Http, coordinator: &str, name: &str, seats: u64) -> anyhow::Result<String> {
     let by = Some(coordinator);
     let venue = json!({"name": format!("{name} Hall"), "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
-    let venue = id(&insist(cluster, http, by, "/venue", &format!("venue {name}"), &venue).await?)?;
-    insist(cluster, http, by, &format!("/venue/{venue}/plan"), &format!("plan {name}"), &plan(seats)).await?;
+    let venue = id(&post_until_definite(cluster, http, by, "/venue", &format!("venue {name}"), &venue).await?)?;
+    post_until_definite(cluster, http, by, &format!("/venue/{venue}/plan"), &format!("plan {name}"), &plan(seats)).await?;
     Ok(venue)
 }
 
@@ -114,7 +121,7 @@ pub async fn position_of(cluster: &Cluster, event: &str) -> Option<Position> {
     for node in cluster.nodes() {
         let (base, path) = (cluster.url(node), format!("/event/{event}/seat"));
         let request = Request { base: &base, path: &path, ..Request::default() };
-        if let Answer::Definite(Reply { position: Some(position), .. }) = http.send(&request).await {
+        if let CallResult::Definite(Reply { position: Some(position), .. }) = http.send(&request).await {
             return Some(position);
         }
     }

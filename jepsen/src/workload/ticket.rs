@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::buyer::{Buyer, Outcome, Read, Shared, Write};
 use super::sale::read;
-use super::seat::{self, Habits};
+use super::seat::{self, Behaviour};
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
 use crate::check::{Verdict, tickets};
@@ -35,12 +35,12 @@ pub struct Tickets {
     event: String,
     coordinator: String,
     people: Vec<Person>,
-    about: Mutex<Vec<Known>>,
+    about: Mutex<Vec<KnownTicket>>,
 }
 
 /// A ticket, as far as clients know it.
 #[derive(Clone)]
-struct Known {
+struct KnownTicket {
     id: String,
     /// Codes that were seen, with their epochs.
     codes: Vec<(u64, String)>,
@@ -58,7 +58,7 @@ impl Tickets {
         let venue = setup::venue(cluster, http, &coordinator, "Open Doors", seats).await?;
         let mut body = setup::event_body("Open Doors", &venue, 0);
         body["starts_at"] = setup::time_in(SECONDS_TO_START).into();
-        let event = setup::id(&setup::insist(cluster, http, Some(&coordinator), "/event", "event of tickets", &body).await?)?;
+        let event = setup::id(&setup::post_until_definite(cluster, http, Some(&coordinator), "/event", "event of tickets", &body).await?)?;
         let mut people = Vec::new();
         for number in 0..plan.clients.min(8) {
             let name = format!("guest-{number}");
@@ -69,25 +69,25 @@ impl Tickets {
         Ok(Self { event, coordinator, people, about: Mutex::default() })
     }
 
-    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) {
+    async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
             let (name, me) = (format!("{number}-{turn}"), buyer.draw.below(self.people.len() as u64));
             match self.pick(&mut buyer.draw) {
-                Some(ticket) if !buyer.draw.percent(8) => self.handle(&mut buyer, me, &ticket, &name).await,
+                Some(ticket) if !buyer.draw.chance(8) => self.handle(&mut buyer, me, &ticket, &name).await,
                 _ => drop(self.buy(&mut buyer, me, &name).await),
             }
-            habits.rest(&mut buyer.draw).await;
+            habits.wait_for_turn(&mut buyer.draw).await;
         }
     }
 
     /// A random one of the newest tickets.
-    fn pick(&self, draw: &mut Draw) -> Option<Known> {
+    fn pick(&self, draw: &mut Draw) -> Option<KnownTicket> {
         let about = self.about.lock().unwrap_or_else(PoisonError::into_inner);
         let newest = &about[about.len().saturating_sub(HOT)..];
-        (!newest.is_empty()).then(|| draw.one(newest).clone())
+        (!newest.is_empty()).then(|| draw.pick(newest).clone())
     }
 
     async fn buy(&self, buyer: &mut Buyer, me: u64, name: &str) -> Option<()> {
@@ -107,15 +107,15 @@ impl Tickets {
         recorder.note(buyer.process, Kind::Invoke, "issued", asked, Details::default());
         recorder.note(buyer.process, Kind::Ok, "issued", json!({}), Details::default());
         let codes = shown["code"].as_str().map(|code| (epoch, code.to_owned())).into_iter().collect();
-        self.about.lock().unwrap_or_else(PoisonError::into_inner).push(Known { id: ticket, codes });
+        self.about.lock().unwrap_or_else(PoisonError::into_inner).push(KnownTicket { id: ticket, codes });
         Some(())
     }
 
-    async fn handle(&self, buyer: &mut Buyer, me: u64, ticket: &Known, name: &str) {
+    async fn handle(&self, buyer: &mut Buyer, me: u64, ticket: &KnownTicket, name: &str) {
         let (id, count) = (ticket.id.as_str(), self.people.len() as u64);
         let path = format!("/user/ticket/{id}/transfer");
         match buyer.draw.below(100) {
-            0..35 => self.look(buyer, me, id).await,
+            0..35 => self.read_ticket(buyer, me, id).await,
             35..55 => {
                 let to = (me + 1 + buyer.draw.below(count - 1)) % count;
                 let (asked, body) = (json!({"ticket": id, "by": me, "to": to}), json!({"to": format!("guest-{to}@example.com")}));
@@ -130,7 +130,7 @@ impl Tickets {
                 let _ = ask(buyer, self.write("accept", me, name, asked, Method::POST, path, json!({}))).await;
             }
             _ if !ticket.codes.is_empty() => {
-                let (epoch, code) = buyer.draw.one(&ticket.codes).clone();
+                let (epoch, code) = buyer.draw.pick(&ticket.codes).clone();
                 let gate = format!("Gate {}", buyer.draw.below(3));
                 let body = json!({"code": code, "gate": gate, "nonce": name, "event": self.event});
                 let asked = json!({"ticket": id, "epoch": epoch});
@@ -141,7 +141,7 @@ impl Tickets {
     }
 
     /// Reads a ticket, linearizably, and keeps its code if it has one.
-    async fn look(&self, buyer: &mut Buyer, me: u64, ticket: &str) {
+    async fn read_ticket(&self, buyer: &mut Buyer, me: u64, ticket: &str) {
         let path = format!("/user/ticket/{ticket}");
         let asked = json!({"ticket": ticket, "by": me});
         let absent = Some(json!({"mine": false}));
@@ -186,7 +186,7 @@ impl Tickets {
             let states = seat::states(&map.body).context("the seat map has no states")?;
             let sold: Vec<u64> = (0..).zip(states).filter(|(_, state)| *state == 2).map(|(seat, _)| seat).collect();
             let seen = json!({"tickets": lines, "sold": sold});
-            if (is_whole && tickets::wrong(&seen, &BTreeSet::new()).is_empty()) || since.elapsed() > SETTLE {
+            if (is_whole && tickets::violations(&seen, &BTreeSet::new()).is_empty()) || since.elapsed() > SETTLE {
                 return Ok(seen);
             }
             tokio::time::sleep(Duration::from_millis(300)).await;
@@ -199,7 +199,7 @@ impl Work for Tickets {
         &self.event
     }
 
-    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Habits) -> BoxFuture<'static, ()> {
+    fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()> {
         Box::pin(self.go(shared, number, habits))
     }
 
@@ -210,13 +210,13 @@ impl Work for Tickets {
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
         Box::pin(async move {
             let mut buyer = Buyer::new(shared, Draw::new(0), 1);
-            let known: BTreeMap<String, Known> = {
+            let known: BTreeMap<String, KnownTicket> = {
                 let about = self.about.lock().unwrap_or_else(PoisonError::into_inner);
                 about.iter().map(|known| (known.id.clone(), known.clone())).collect()
             };
             for ticket in known.keys() {
                 for me in 0..self.people.len() as u64 {
-                    self.look(&mut buyer, me, ticket).await;
+                    self.read_ticket(&mut buyer, me, ticket).await;
                 }
             }
             let process = shared.next_process();

@@ -10,7 +10,7 @@ use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::backups::{BackupCommand, Recovery};
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::time::Timestamp;
-use boxoffice_raft::history::{NewLife, Seed, seed};
+use boxoffice_raft::history::{NewIncarnation, Seed, seed};
 
 use super::reading::Stored;
 use super::replay::Replayed;
@@ -89,7 +89,7 @@ impl Plan {
         for config in &self.configs {
             let dir = &config.data_dir;
             let members = config.members.iter().map(|member| member.node).collect();
-            let life = NewLife { cluster: config.cluster.clone(), incarnation: self.incarnation, members };
+            let restored = NewIncarnation { cluster: config.cluster.clone(), incarnation: self.incarnation, members };
             std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
             std::fs::write(
                 dir.join(INCOMPLETE),
@@ -98,7 +98,7 @@ impl Plan {
             .context("cannot start the restore")?;
             for (group, replay) in state.groups() {
                 let (stamp, digest, mut frozen) = (replay.progress().stamp, replay.digest(), replay.freeze());
-                let written = seed(dir, &life, Seed { group, stamp, digest, state: frozen.as_mut() });
+                let written = seed(dir, &restored, Seed { group, stamp, digest, state: frozen.as_mut() });
                 written.with_context(|| format!("cannot write group {group} to {}", dir.display()))?;
             }
             for image in &images {

@@ -186,8 +186,9 @@ fn of_groups(groups: &[GroupStatus]) -> Vec<Measure> {
         })
     });
     all.push(Measure::gauges("group_follower_lag_entries", "Entries that a follower is behind, on the leader", lags.collect()));
-    let together =
-        |durations: fn(&GroupStatus) -> &Durations| groups.iter().fold(Durations::default(), |sum, group| sum.and(durations(group)));
+    let together = |durations: fn(&GroupStatus) -> &Durations| {
+        groups.iter().fold(Durations::default(), |sum, group| sum.merged_with(durations(group)))
+    };
     all.push(durations(
         "commit_seconds",
         "Time from the start of a batch on the leader until it is committed and applied there",

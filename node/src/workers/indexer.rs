@@ -103,8 +103,8 @@ impl Indexer {
             match (document(&self.service, id), self.told.get(&id.0)) {
                 (None, None) => {}
                 (None, Some(_)) => deletes.push(id.0),
-                (Some(now), Some(then)) if now.prints().content == then.content => {
-                    if now.prints() != *then {
+                (Some(now), Some(then)) if now.fingerprints().content == then.content => {
+                    if now.fingerprints() != *then {
                         self.owed.insert(id);
                     }
                 }
@@ -128,17 +128,17 @@ impl Indexer {
         self.owed.clear();
         let index = self.service.search.index.clone();
         let is_stuck = self.failures > 0 && self.failures.is_multiple_of(FAILURES_MAX);
-        if index.is_due() || index.position() > Some(position) || is_stuck {
+        if index.needs_rebuild() || index.position() > Some(position) || is_stuck {
             return self.build(position).await;
         }
         let service = Arc::clone(&self.service);
         let compared = tokio::task::spawn_blocking(move || -> Result<_, SearchError> {
-            let told: Indexed = index.prints()?.into_iter().collect();
+            let told: Indexed = index.fingerprints()?.into_iter().collect();
             let mut gone: BTreeSet<u128> = told.keys().copied().collect();
             let mut upserts = Vec::new();
             for event in documents(&service) {
                 gone.remove(&event.id);
-                if told.get(&event.id) != Some(&event.prints()) {
+                if told.get(&event.id) != Some(&event.fingerprints()) {
                     upserts.push(event);
                 }
                 if upserts.len() > DIFFERENCES_MAX {
@@ -166,7 +166,7 @@ impl Indexer {
         let built = tokio::task::spawn_blocking(move || -> Result<Indexed, SearchError> {
             let mut told = Indexed::new();
             let events = documents(&service).inspect(|event| {
-                told.insert(event.id, event.prints());
+                told.insert(event.id, event.fingerprints());
             });
             service.search.index.replace(events, position)?;
             Ok(told)
@@ -177,7 +177,7 @@ impl Indexer {
 
     async fn write(&mut self, upserts: Vec<EventDoc>, deletes: Vec<u128>, position: u64) -> Result<(), SearchError> {
         let index = self.service.search.index.clone();
-        let prints: Vec<(u128, Fingerprints)> = upserts.iter().map(|event| (event.id, event.prints())).collect();
+        let prints: Vec<(u128, Fingerprints)> = upserts.iter().map(|event| (event.id, event.fingerprints())).collect();
         let gone = deletes.clone();
         let written = tokio::task::spawn_blocking(move || {
             // Until the last part is written, the index keeps its old position.

@@ -10,7 +10,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::members::{MemberCommand, MemberState, Members};
 use boxoffice_raft::group::Group;
-use boxoffice_raft::membership::{Shape, Step};
+use boxoffice_raft::membership::{MembershipStep, TargetMembers};
 
 use super::{PAUSE, leads_catalog, write};
 use crate::members::wanted;
@@ -83,12 +83,12 @@ async fn settle_all(service: &Service, members: &Members) -> (BTreeSet<NodeId>, 
 }
 
 /// Changes the members of a group until they are as wanted. Returns the members whose replica is still behind.
-async fn settle(id: GroupId, group: &Group, shape: &Shape) -> Result<BTreeSet<NodeId>, String> {
+async fn settle(id: GroupId, group: &Group, shape: &TargetMembers) -> Result<BTreeSet<NodeId>, String> {
     for _ in 0..STEPS_MAX {
         match group.change_members(shape).await {
-            Ok(Step::Done { behind }) => return Ok(behind),
-            Ok(Step::Stepped(what)) => tracing::info!(group = %id, what, "group membership changing"),
-            Ok(Step::Waiting(why)) => return Err(why),
+            Ok(MembershipStep::Done { behind }) => return Ok(behind),
+            Ok(MembershipStep::Stepped(what)) => tracing::info!(group = %id, what, "group membership changing"),
+            Ok(MembershipStep::Waiting(why)) => return Err(why),
             Err(error) => return Err(error.to_string()),
         }
     }

@@ -190,7 +190,7 @@ impl SimDisk {
 
     fn change<T>(&self, act: impl FnOnce(&mut State) -> io::Result<T>) -> io::Result<T> {
         let mut state = self.state.lock();
-        state.alive(None)?;
+        state.check_alive(None)?;
         state.operations += 1;
         let result = act(&mut state);
         state.crash_if_due()?;
@@ -205,7 +205,7 @@ impl State {
         self.locks.clear();
     }
 
-    fn alive(&self, epoch: Option<u64>) -> io::Result<()> {
+    fn check_alive(&self, epoch: Option<u64>) -> io::Result<()> {
         if self.down || epoch.is_some_and(|epoch| epoch != self.epoch) {
             return Err(io::Error::other("simulated crash"));
         }
@@ -213,12 +213,12 @@ impl State {
     }
 
     /// Whether the operation just counted is the one to crash at.
-    fn due(&self) -> bool {
+    fn is_crash_due(&self) -> bool {
         self.crash_at == Some(self.operations)
     }
 
     fn crash_if_due(&mut self) -> io::Result<()> {
-        if self.due() {
+        if self.is_crash_due() {
             self.down = true;
             return Err(io::Error::other("simulated crash"));
         }
@@ -253,7 +253,7 @@ impl Disk for SimDisk {
 
     fn open(&self, path: &Path) -> io::Result<Box<dyn DiskFile>> {
         let state = self.state.lock();
-        state.alive(None)?;
+        state.check_alive(None)?;
         Ok(Box::new(SimFile { disk: self.clone(), file: state.lookup(path)?, epoch: state.epoch }))
     }
 
@@ -275,7 +275,7 @@ impl Disk for SimDisk {
 
     fn sync_dir(&self, dir: &Path) -> io::Result<()> {
         self.change(|state| {
-            if state.due() {
+            if state.is_crash_due() {
                 return Ok(());
             }
             let (inside, outside): (Vec<_>, Vec<_>) =
@@ -290,7 +290,7 @@ impl Disk for SimDisk {
 
     fn list(&self, dir: &Path) -> io::Result<Vec<String>> {
         let state = self.state.lock();
-        state.alive(None)?;
+        state.check_alive(None)?;
         let inside = state.names.keys().filter(|path| path.parent() == Some(dir));
         Ok(inside.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
     }
@@ -309,13 +309,13 @@ impl Disk for SimDisk {
 
     fn free_bytes(&self, _dir: &Path) -> io::Result<u64> {
         let state = self.state.lock();
-        state.alive(None)?;
+        state.check_alive(None)?;
         Ok(state.capacity.map_or(u64::MAX / 2, |capacity| capacity.saturating_sub(state.used())))
     }
 
     fn lock(&self, path: &Path) -> io::Result<Box<dyn Any + Send + Sync>> {
         let mut state = self.state.lock();
-        state.alive(None)?;
+        state.check_alive(None)?;
         if !state.locks.insert(path.to_owned()) {
             return Err(io::Error::from(ErrorKind::WouldBlock));
         }
@@ -346,13 +346,13 @@ struct SimFile {
 
 impl SimFile {
     fn change(&self, act: impl FnOnce(&mut State) -> io::Result<()>) -> io::Result<()> {
-        self.disk.state.lock().alive(Some(self.epoch))?;
+        self.disk.state.lock().check_alive(Some(self.epoch))?;
         self.disk.change(act)
     }
 
     fn sync(&self) -> io::Result<()> {
         self.change(|state| {
-            if state.due() {
+            if state.is_crash_due() {
                 return Ok(());
             }
             state.syncs += 1;
@@ -371,7 +371,7 @@ impl SimFile {
 impl DiskFile for SimFile {
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
         let state = self.disk.state.lock();
-        state.alive(Some(self.epoch))?;
+        state.check_alive(Some(self.epoch))?;
         let live = state.files.get(&self.file).map_or(&[][..], |file| &file.live);
         let start = usize::try_from(offset).unwrap_or(usize::MAX).min(live.len());
         let count = buffer.len().min(live.len() - start);
@@ -399,7 +399,7 @@ impl DiskFile for SimFile {
 
     fn size(&self) -> io::Result<u64> {
         let state = self.disk.state.lock();
-        state.alive(Some(self.epoch))?;
+        state.check_alive(Some(self.epoch))?;
         Ok(state.files.get(&self.file).map_or(0, |file| file.live.len() as u64))
     }
 

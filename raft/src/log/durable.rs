@@ -103,7 +103,7 @@ impl Durable {
     }
 
     /// Records that the entries `first..=last` were moved to another segment.
-    pub fn moved(&mut self, segment: u64, first: u64, last: u64) {
+    pub fn record_move(&mut self, segment: u64, first: u64, last: u64) {
         let mut extents = VecDeque::with_capacity(self.extents.len() + 2);
         let mut put = |extent: Extent| match extents.back_mut() {
             Some(Extent { segment, last, bytes, .. }) if *segment == extent.segment => {
@@ -165,9 +165,9 @@ mod tests {
         group.truncate(25);
         assert_eq!(places(&group), [(1, 10, 19), (2, 20, 24)]);
         assert_eq!(group.last(), Some(id(2, 24)));
-        group.moved(3, 10, 14);
+        group.record_move(3, 10, 14);
         assert_eq!(places(&group), [(3, 10, 14), (1, 15, 19), (2, 20, 24)]);
-        group.moved(3, 15, 19);
+        group.record_move(3, 15, 19);
         assert_eq!(places(&group), [(3, 10, 19), (2, 20, 24)]);
         group.truncate(3);
         assert_eq!((places(&group), group.last()), (vec![], Some(id(1, 9))));

@@ -50,7 +50,7 @@ impl Keeper {
 
     /// Does one small step of the work.
     pub fn step(&mut self) -> Next {
-        if self.shared.shut().is_some() {
+        if self.shared.close_reason().is_some() {
             self.making = None;
             return Next::Stop;
         }

@@ -31,7 +31,7 @@ pub(super) struct Slot {
 
 impl Slot {
     /// A location on the disk. Segment numbers and offsets always fit: recovery and rotation refuse larger ones.
-    pub fn located(segment: u64, offset: u64, length: usize) -> Self {
+    pub fn on_disk(segment: u64, offset: u64, length: usize) -> Self {
         let fit = "segments are numbered and sized below 2^32";
         let [offset, length] = [offset, length as u64].map(|value| u32::try_from(value).expect(fit));
         Self { segment: u32::try_from(segment).expect(fit), offset, length }
@@ -63,7 +63,7 @@ impl Slot {
 }
 
 /// What a truncation removed.
-pub(super) struct Cut {
+pub(super) struct Truncated {
     /// The first removed index.
     pub from: u64,
     /// The new committed index, if the truncation lowered it.
@@ -71,7 +71,7 @@ pub(super) struct Cut {
 }
 
 /// The result of a lookup: entries from memory, or their locations on the disk.
-pub(super) enum Found {
+pub(super) enum Lookup {
     Entries(Vec<Entry>),
     Places(Vec<(EntryId, Slot)>),
 }
@@ -92,7 +92,7 @@ pub(super) struct Memory {
     /// Serial number of the last append. It keeps the location of an append from being recorded for a later entry with the same index.
     serial: u64,
     /// Rises when the group is dropped, so that a vote from before has no effect.
-    life: u64,
+    generation: u64,
 }
 
 impl Memory {
@@ -129,8 +129,8 @@ impl Memory {
     }
 
     /// Changes when the group is dropped.
-    pub fn life(&self) -> u64 {
-        self.life
+    pub fn generation(&self) -> u64 {
+        self.generation
     }
 
     /// Index after the last entry; `None` without entries.
@@ -161,7 +161,7 @@ impl Memory {
     }
 
     /// Records the locations of an append's entries, except for those that were removed or replaced in the meantime.
-    pub fn place(&mut self, serial: u64, first: u64, places: impl Iterator<Item = Slot>) {
+    pub fn set_locations(&mut self, serial: u64, first: u64, places: impl Iterator<Item = Slot>) {
         let pending = Slot::pending(serial);
         for (index, place) in (first..).zip(places) {
             if let Some(slot) = self.slot_mut(index).filter(|slot| **slot == pending) {
@@ -200,8 +200,8 @@ impl Memory {
     }
 
     /// Makes a durable vote visible.
-    pub fn set_vote(&mut self, life: u64, vote: Vote) {
-        if life == self.life {
+    pub fn set_vote(&mut self, generation: u64, vote: Vote) {
+        if generation == self.generation {
             self.vote = Some(vote);
         }
     }
@@ -212,7 +212,7 @@ impl Memory {
     }
 
     /// Removes the entries from `from` on. `None` if there are none.
-    pub fn truncate(&mut self, from: u64) -> Option<Cut> {
+    pub fn truncate(&mut self, from: u64) -> Option<Truncated> {
         let from = from.max(self.first);
         let end = self.end().filter(|end| from < *end)?;
         let removed = usize::try_from(end - from).expect("slots are in memory");
@@ -227,7 +227,7 @@ impl Memory {
         if beyond {
             self.committed = self.last();
         }
-        Some(Cut { from, committed: self.committed.filter(|_| beyond) })
+        Some(Truncated { from, committed: self.committed.filter(|_| beyond) })
     }
 
     /// Removes the entries up to `upto` and sets the purge mark. False if the mark is already there or beyond.
@@ -251,15 +251,15 @@ impl Memory {
 
     /// Resets the group after it was dropped.
     pub fn clear(&mut self) {
-        *self = Self { serial: self.serial, life: self.life + 1, ..Self::default() };
+        *self = Self { serial: self.serial, generation: self.generation + 1, ..Self::default() };
     }
 
     /// Looks up the first entries of the range, up to `bytes_max` of payload, but at least one if there is any.
-    pub fn find(&self, range: &Range<u64>, bytes_max: usize) -> Found {
+    pub fn find(&self, range: &Range<u64>, bytes_max: usize) -> Lookup {
         let start = range.start.max(self.first);
         let end = range.end.min(self.end().unwrap_or(0));
         if start >= end {
-            return Found::Entries(Vec::new());
+            return Lookup::Entries(Vec::new());
         }
         let recent_first = self.first + (self.slots.len() - self.recent.len()) as u64;
         let mut bytes = 0;
@@ -270,14 +270,14 @@ impl Memory {
         if start >= recent_first {
             let [skip, count] = [start - recent_first, end - start].map(|value| usize::try_from(value).expect("entries are in memory"));
             let wanted = self.recent.range(skip..skip + count).enumerate();
-            return Found::Entries(
+            return Lookup::Entries(
                 wanted.take_while(|(at, entry)| fits(entry.payload.len(), *at == 0)).map(|(_, entry)| entry.clone()).collect(),
             );
         }
         let indexes = start..end.min(recent_first);
         let places = indexes.map(|index| (index, self.slots[(index - self.first) as usize]));
         let places = places.take_while(|(index, slot)| fits(slot.length(), *index == start));
-        Found::Places(places.map(|(index, slot)| (self.runs.id(index), slot)).collect())
+        Lookup::Places(places.map(|(index, slot)| (self.runs.id(index), slot)).collect())
     }
 
     /// Whether the entry is still at this location.
@@ -286,7 +286,7 @@ impl Memory {
     }
 
     /// The entries of the index range that are in this segment.
-    pub fn places_in(&self, segment: u64, first: u64, last: u64) -> Vec<(EntryId, Slot)> {
+    pub fn locations_in(&self, segment: u64, first: u64, last: u64) -> Vec<(EntryId, Slot)> {
         let Some(end) = self.end() else { return Vec::new() };
         let indexes = first.max(self.first)..last.saturating_add(1).min(end);
         let places = indexes.map(|index| (index, self.slots[(index - self.first) as usize]));

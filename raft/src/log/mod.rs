@@ -71,7 +71,7 @@ use shared::{Op, OpKind, Shared};
 pub use spawn::{Spawn, Threads};
 pub use types::{Done, Entry, EntryId, FREE_BYTES_MIN, GroupState, LogError, LogOptions, LogStats, OnFatal, Vote};
 pub use view::LogView;
-use writer::{Active, Writer};
+use writer::{ActiveSegment, Writer};
 
 /// Minimum size of a segment, in bytes.
 const SEGMENT_BYTES_MIN: u64 = 4 << 10;
@@ -96,7 +96,7 @@ struct Handle {
 
 impl Drop for Handle {
     fn drop(&mut self) {
-        self.shared.shut_with(LogError::Closed, false);
+        self.shared.close_with(LogError::Closed, false);
     }
 }
 
@@ -142,7 +142,7 @@ impl Log {
         let options = &shared.options;
         let segment = shared.segments.start(1, format::ALIGN * 4, options.short_segment_bytes)?;
         shared.segments.sync_names()?;
-        let active = Active { number: 1, segment, offset: 0, frames: 0, sealed: false };
+        let active = ActiveSegment { number: 1, segment, offset: 0, frames: 0, sealed: false };
         let mut writer = Writer::new(Arc::clone(shared), BTreeMap::new(), active, 1);
         writer.ensure_room(format::ALIGN)?;
         writer.mark()?;
@@ -170,7 +170,8 @@ impl Log {
             cells.insert(*group, memory::cell(*group, Memory::recovered(&known, state.first, slots, runs)));
         }
         shared.set_groups(cells);
-        let active = Active { number: tail.number, segment: tail.segment, offset: tail.end, frames: tail.frames, sealed: tail.sealed };
+        let active =
+            ActiveSegment { number: tail.number, segment: tail.segment, offset: tail.end, frames: tail.frames, sealed: tail.sealed };
         let mut writer = Writer::new(Arc::clone(shared), recovery::durable_groups(&groups), active, sequence + 1);
         writer.next = unused;
         writer.mark()?;
@@ -220,7 +221,7 @@ impl Log {
     /// # Errors
     /// `Failed` if the log had stopped before, or could not write everything because the disk is full.
     pub fn close(self) -> Result<(), LogError> {
-        self.handle.shared.shut_with(LogError::Closed, false);
+        self.handle.shared.close_with(LogError::Closed, false);
         self.handle.shared.wait_ended();
         self.outcome()
     }
@@ -230,13 +231,13 @@ impl Log {
     /// # Errors
     /// See `close`.
     pub async fn shutdown(&self) -> Result<(), LogError> {
-        self.handle.shared.shut_with(LogError::Closed, false);
+        self.handle.shared.close_with(LogError::Closed, false);
         self.handle.shared.ended().await;
         self.outcome()
     }
 
     fn outcome(&self) -> Result<(), LogError> {
-        match self.handle.shared.shut() {
+        match self.handle.shared.close_reason() {
             Some(error @ LogError::Failed { .. }) => Err(error),
             _ => Ok(()),
         }
@@ -268,7 +269,7 @@ impl GroupLog {
     pub fn append(&self, entries: Vec<Entry>, done: Done) {
         let shared = &self.handle.shared;
         let mut memory = self.cell.memory.lock();
-        let checked = self.check(&entries, memory.next()).and_then(|()| shared.shut().map_or(Ok(()), Err));
+        let checked = self.check(&entries, memory.next()).and_then(|()| shared.close_reason().map_or(Ok(()), Err));
         if let Err(error) = checked {
             drop(memory);
             return done(Err(error));
@@ -287,7 +288,7 @@ impl GroupLog {
         }
         drop(memory);
         if let Some(refused) = refused {
-            refused.tell();
+            refused.complete();
         }
     }
 
@@ -306,11 +307,11 @@ impl GroupLog {
     /// Saves the vote, in order with the appends. `state` returns it once it is durable.
     pub fn save_vote(&self, vote: Vote, done: Done) {
         let memory = self.cell.memory.lock();
-        let op = self.op(OpKind::Vote { vote, life: memory.life(), done });
+        let op = self.op(OpKind::Vote { vote, generation: memory.generation(), done });
         let refused = self.handle.shared.push(op).err();
         drop(memory);
         if let Some(refused) = refused {
-            refused.tell();
+            refused.complete();
         }
     }
 
@@ -368,7 +369,7 @@ impl GroupLog {
     /// callback.
     fn push(&self, kind: OpKind) {
         if let Err(refused) = self.handle.shared.push(self.op(kind)) {
-            refused.tell();
+            refused.complete();
         }
     }
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 use bytes::Bytes;
 
 use super::format::{ENTRY_HEADER, entry_crc};
-use super::memory::{Cell, Found, Slot};
+use super::memory::{Cell, Lookup, Slot};
 use super::shared::Shared;
 use super::types::{Entry, EntryId, LogError};
 
@@ -19,10 +19,10 @@ pub(super) fn read(shared: &Shared, cell: &Cell, range: &Range<u64>, bytes_max: 
     loop {
         let found = cell.memory.lock().find(range, bytes_max);
         let places = match found {
-            Found::Entries(entries) => return Ok(entries),
-            Found::Places(places) => places,
+            Lookup::Entries(entries) => return Ok(entries),
+            Lookup::Places(places) => places,
         };
-        match read_places(shared, cell.group, &places) {
+        match read_locations(shared, cell.group, &places) {
             Ok(entries) => return Ok(entries),
             Err((index, place, error)) => {
                 // The segment may have been recycled, or the entry moved, after the lookup. Then look it up again.
@@ -35,7 +35,7 @@ pub(super) fn read(shared: &Shared, cell: &Cell, range: &Range<u64>, bytes_max: 
 }
 
 /// Reads entries at their locations, in order. An error names the entry that failed.
-pub(super) fn read_places(shared: &Shared, group: u32, places: &[(EntryId, Slot)]) -> Result<Vec<Entry>, (u64, Slot, LogError)> {
+pub(super) fn read_locations(shared: &Shared, group: u32, places: &[(EntryId, Slot)]) -> Result<Vec<Entry>, (u64, Slot, LogError)> {
     let mut entries = Vec::with_capacity(places.len());
     let mut rest = places;
     while let Some((first, place)) = rest.first() {

@@ -5,7 +5,7 @@
 
 use super::format::{self, ENTRIES_HEADER, ENTRY_HEADER, FrameKind};
 use super::memory::Slot;
-use super::reader::read_places;
+use super::reader::read_locations;
 use super::stats::add;
 use super::types::{Entry, EntryId, LogError};
 use super::writer::Writer;
@@ -86,14 +86,14 @@ impl Writer {
         for (group, durable) in &self.groups {
             let cell = self.shared.cell(*group);
             for extent in durable.extents().filter(|extent| extent.segment == segment) {
-                let mut places = cell.memory.lock().places_in(segment, extent.first, extent.last);
+                let mut places = cell.memory.lock().locations_in(segment, extent.first, extent.last);
                 let fits = places.iter().take_while(|(_, place)| {
                     bytes += place.length() + ENTRY_HEADER;
                     bytes <= bytes_max || (moves.is_empty() && bytes == place.length() + ENTRY_HEADER)
                 });
                 let count = fits.count();
                 places.truncate(count);
-                let entries = match read_places(&self.shared, *group, &places) {
+                let entries = match read_locations(&self.shared, *group, &places) {
                     Ok(entries) => entries,
                     Err((index, _, error)) => {
                         tracing::error!(%error, group, index, "failed to move an old log entry, keeping its segment");
@@ -125,11 +125,11 @@ impl Writer {
         for Move { group, entries, places } in moves {
             at += ENTRIES_HEADER as u64;
             let durable = self.groups.get_mut(group).expect("its entries were just moved");
-            durable.moved(segment, entries[0].id.index, entries[entries.len() - 1].id.index);
+            durable.record_move(segment, entries[0].id.index, entries[entries.len() - 1].id.index);
             let cell = self.shared.cell(*group);
             let mut memory = cell.memory.lock();
             for (entry, (_, old)) in entries.iter().zip(places) {
-                memory.replace(entry.id.index, *old, Slot::located(segment, at, entry.payload.len()));
+                memory.replace(entry.id.index, *old, Slot::on_disk(segment, at, entry.payload.len()));
                 at += (ENTRY_HEADER + entry.payload.len()) as u64;
             }
             add(&self.shared.stats.moved_entries, entries.len() as u64);

@@ -53,12 +53,12 @@ pub(super) struct RecoveredGroup {
     /// Index of the first slot.
     pub first: u64,
     /// Live entries. `None`: the entry was in a segment that no longer exists, so a later record must purge or move it.
-    slots: VecDeque<Option<Place>>,
+    slots: VecDeque<Option<EntryLocation>>,
 }
 
 /// The location of an entry, and the leader that created it.
 #[derive(Clone, Copy)]
-pub(super) struct Place {
+pub(super) struct EntryLocation {
     pub slot: Slot,
     pub term: u64,
     pub node: u64,
@@ -194,7 +194,7 @@ impl Replay {
         let state = self.groups.entry(group).or_default();
         match *record {
             Record::Entries { moved, first, count, start, .. } => {
-                let places = places(body, start, count, segment, frame, first).ok_or("malformed entries")?;
+                let places = locations(body, start, count, segment, frame, first).ok_or("malformed entries")?;
                 let result = if moved { state.moved(first.index, &places) } else { state.append(first.index, &places) };
                 return result.map_err(|detail| format!("group {group}: {detail}"));
             }
@@ -223,13 +223,13 @@ impl Replay {
 }
 
 /// The locations of a record's entries. `None` if the record is malformed.
-pub(super) fn places(body: &[u8], start: usize, count: u32, segment: u64, frame: u64, first: EntryId) -> Option<Vec<Place>> {
+pub(super) fn locations(body: &[u8], start: usize, count: u32, segment: u64, frame: u64, first: EntryId) -> Option<Vec<EntryLocation>> {
     let mut places = Vec::with_capacity(count as usize);
     let mut at = start;
     for _ in 0..count {
         let length = format::entry_length(body, at)? as usize;
-        let slot = Slot::located(segment, frame + (HEADER + at) as u64, length);
-        places.push(Place { slot, term: first.term, node: first.node });
+        let slot = Slot::on_disk(segment, frame + (HEADER + at) as u64, length);
+        places.push(EntryLocation { slot, term: first.term, node: first.node });
         at += format::ENTRY_HEADER + length;
     }
     Some(places)
@@ -265,7 +265,7 @@ impl RecoveredGroup {
         }
     }
 
-    fn append(&mut self, first: u64, places: &[Place]) -> Result<(), String> {
+    fn append(&mut self, first: u64, places: &[EntryLocation]) -> Result<(), String> {
         let expected = self.end().or(self.purged.map(|purged| purged.index + 1));
         if let Some(expected) = expected.filter(|expected| *expected != first) {
             return Err(format!("entry {expected} is missing, but entry {first} follows"));
@@ -277,7 +277,7 @@ impl RecoveredGroup {
         Ok(())
     }
 
-    fn moved(&mut self, first: u64, places: &[Place]) -> Result<(), String> {
+    fn moved(&mut self, first: u64, places: &[EntryLocation]) -> Result<(), String> {
         for (index, place) in (first..).zip(places) {
             let slot = index.checked_sub(self.first).and_then(|at| self.slots.get_mut(usize::try_from(at).ok()?));
             *slot.ok_or_else(|| format!("entry {index} was moved, but does not exist"))? = Some(*place);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::format::{self, ALIGN, Record};
 use super::reader;
-use super::recovery::{Place, Window, places};
+use super::recovery::{EntryLocation, Window, locations};
 use super::segments::Segment;
 use super::shared::Shared;
 use super::types::{Entry, EntryId, LogError, LogOptions};
@@ -17,7 +17,7 @@ use crate::disk::Disk;
 /// is valid, and entries of earlier leaders that follow it are not.
 pub struct Salvage {
     shared: Shared,
-    groups: BTreeMap<u32, BTreeMap<u64, Place>>,
+    groups: BTreeMap<u32, BTreeMap<u64, EntryLocation>>,
     bad_frames: u64,
 }
 
@@ -28,7 +28,7 @@ impl Salvage {
     /// `InUse` while the node is running, `Io` if the files cannot be read at all.
     pub fn open(disk: Arc<dyn Disk>, dir: &Path) -> Result<Self, LogError> {
         let shared = Shared::new(disk, LogOptions::new(dir))?;
-        let segments = shared.segments.look()?;
+        let segments = shared.segments.list_read_only()?;
         let mut salvage = Self { shared, groups: BTreeMap::new(), bad_frames: 0 };
         for (number, segment) in &segments {
             salvage.take(*number, segment)?;
@@ -43,7 +43,7 @@ impl Salvage {
             if let Some((header, body)) = window.frame(at)? {
                 for record in format::records(body).unwrap_or_default() {
                     if let Record::Entries { group, first, count, start, .. } = record {
-                        let found = places(body, start, count, number, at, first).unwrap_or_default();
+                        let found = locations(body, start, count, number, at, first).unwrap_or_default();
                         self.keep(group, first.index, &found);
                     }
                 }
@@ -56,10 +56,10 @@ impl Salvage {
         Ok(())
     }
 
-    fn keep(&mut self, group: u32, first: u64, found: &[Place]) {
+    fn keep(&mut self, group: u32, first: u64, found: &[EntryLocation]) {
         let known = self.groups.entry(group).or_default();
         for (index, place) in (first..).zip(found) {
-            let is_older = |known: &Place| (place.term, place.node) < (known.term, known.node);
+            let is_older = |known: &EntryLocation| (place.term, place.node) < (known.term, known.node);
             if !known.get(&index).is_some_and(is_older) {
                 known.insert(index, *place);
             }
@@ -96,6 +96,6 @@ impl Salvage {
             wanted.push((EntryId { term: place.term, node: place.node, index }, place.slot));
             next += 1;
         }
-        reader::read_places(&self.shared, group, &wanted).map_err(|(_, _, error)| error)
+        reader::read_locations(&self.shared, group, &wanted).map_err(|(_, _, error)| error)
     }
 }

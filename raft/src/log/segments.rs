@@ -80,7 +80,7 @@ impl Segments {
     }
 
     /// The live segments, for read-only access: nothing is deleted.
-    pub fn look(&self) -> Result<BTreeMap<u64, Segment>, LogError> {
+    pub fn list_read_only(&self) -> Result<BTreeMap<u64, Segment>, LogError> {
         let names = self.disk.list(&self.dir).map_err(|error| LogError::io("list", &self.dir, error))?;
         let live: Result<BTreeMap<u64, Segment>, LogError> =
             names.iter().filter_map(|name| number(name, "")).map(|number| Ok((number, self.open(&self.path(number))?))).collect();

@@ -36,7 +36,7 @@ pub(super) enum OpKind {
     },
     Vote {
         vote: Vote,
-        life: u64,
+        generation: u64,
         done: Done,
     },
     /// Writes nothing. Its callback runs after all earlier writes.
@@ -86,7 +86,7 @@ pub(super) struct Refused {
 
 impl Refused {
     /// Calls the callback of the operation. The caller must not hold the group's lock.
-    pub fn tell(self) {
+    pub fn complete(self) {
         let Self { op, why } = self;
         if let Some(done) = op.into_done() {
             done(Err(why));
@@ -200,7 +200,7 @@ impl Shared {
     }
 
     /// Why the log accepts no more operations, if that is so.
-    pub fn shut(&self) -> Option<LogError> {
+    pub fn close_reason(&self) -> Option<LogError> {
         self.queue.lock().shut.clone()
     }
 
@@ -228,7 +228,7 @@ impl Shared {
 
     /// Refuses all further operations. With `drain`, this replaces an earlier reason, and the queued operations are returned. Otherwise the
     /// writer still writes them.
-    pub fn shut_with(&self, why: LogError, drain: bool) -> VecDeque<Op> {
+    pub fn close_with(&self, why: LogError, drain: bool) -> VecDeque<Op> {
         let mut queue = self.queue.lock();
         if queue.shut.is_none() || drain {
             queue.shut = Some(why);
@@ -270,7 +270,7 @@ impl Shared {
     /// Whether the log accepts new proposals, see [`Log::writable`](super::Log::writable).
     pub fn writable(&self) -> bool {
         let is_long = self.queued_bytes.load(Relaxed) > self.options.queue_bytes as u64;
-        !self.is_full() && !is_long && !self.is_stalled() && self.shut().is_none()
+        !self.is_full() && !is_long && !self.is_stalled() && self.close_reason().is_none()
     }
 
     /// Counters and sizes.

@@ -72,7 +72,7 @@ impl Rig {
 
     /// Closes and reopens the log.
     fn reopen(mut self, options: LogOptions) -> Self {
-        self.log.handle.shared.shut_with(LogError::Closed, false);
+        self.log.handle.shared.close_with(LogError::Closed, false);
         while self.writer.step(false) != Step::Stopped {}
         let disk = self.disk.clone();
         drop(self);

@@ -24,7 +24,7 @@ impl LogView {
     /// `InUse` while the node is running, `Damaged` as at a start, or `Io`.
     pub fn open(disk: Arc<dyn Disk>, dir: &Path) -> Result<Self, LogError> {
         let shared = Shared::new(disk, LogOptions::new(dir))?;
-        let groups = recovery::recover(&shared.segments.look()?)?.map(|recovered| recovered.groups).unwrap_or_default();
+        let groups = recovery::recover(&shared.segments.list_read_only()?)?.map(|recovered| recovered.groups).unwrap_or_default();
         Ok(Self { shared, groups })
     }
 
@@ -53,6 +53,6 @@ impl LogView {
             first || bytes <= bytes_max
         };
         let places: Vec<_> = known.entries_from(from).take(count).take_while(fits).collect();
-        reader::read_places(&self.shared, group, &places).map_err(|(_, _, error)| error)
+        reader::read_locations(&self.shared, group, &places).map_err(|(_, _, error)| error)
     }
 }

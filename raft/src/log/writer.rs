@@ -21,14 +21,14 @@ pub(super) struct Writer {
     pub(super) shared: Arc<Shared>,
     /// The state of all groups according to the synced frames.
     pub(super) groups: DurableGroups,
-    pub(super) active: Active,
+    pub(super) active: ActiveSegment,
     /// The segment after the active one, while that is about to be sealed.
     pub(super) next: Option<Segment>,
     /// Sequence number of the next frame.
     sequence: u64,
     /// Operations taken from the queue that are not durable yet.
     batch: VecDeque<Op>,
-    held: BTreeMap<u32, Held>,
+    held: BTreeMap<u32, HeldChanges>,
     pub(super) builder: FrameBuilder,
     /// Whether old entries may have to be moved, see `relocate`.
     pub(super) relocation: bool,
@@ -37,7 +37,7 @@ pub(super) struct Writer {
 }
 
 /// The segment that is written to.
-pub(super) struct Active {
+pub(super) struct ActiveSegment {
     pub number: u64,
     pub segment: Segment,
     /// Offset of the next frame.
@@ -49,7 +49,7 @@ pub(super) struct Active {
 }
 
 /// Changes of a group that are held back. They took effect in this order.
-struct Held {
+struct HeldChanges {
     cell: Arc<Cell>,
     /// The committed entry before the truncation, which may lower it.
     committed_before: Option<EntryId>,
@@ -72,7 +72,7 @@ pub(super) enum Step {
 
 impl Writer {
     /// A writer that continues at the end of `active`.
-    pub fn new(shared: Arc<Shared>, groups: DurableGroups, active: Active, sequence: u64) -> Self {
+    pub fn new(shared: Arc<Shared>, groups: DurableGroups, active: ActiveSegment, sequence: u64) -> Self {
         let (batch, held, builder, running) = (VecDeque::new(), BTreeMap::new(), FrameBuilder::default(), shared.loop_guard());
         Self { shared, groups, active, next: None, sequence, batch, held, builder, relocation: true, stopped: false, _running: running }
     }
@@ -99,7 +99,7 @@ impl Writer {
         if self.stopped {
             return Step::Stopped;
         }
-        let closing = self.shared.shut().is_some();
+        let closing = self.shared.close_reason().is_some();
         self.hold();
         while self.batch.is_empty() {
             self.batch = self.shared.take(self.frame_bytes());
@@ -113,12 +113,12 @@ impl Writer {
         }
         match self.write() {
             Ok(()) => self.commit(),
-            Err(error) => return self.refused(error, closing),
+            Err(error) => return self.handle_write_error(error, closing),
         }
         // Also here, because a busy log is never idle.
         match self.relocate() {
             Ok(_) => Step::Worked,
-            Err(error) => self.refused(error, closing),
+            Err(error) => self.handle_write_error(error, closing),
         }
     }
 
@@ -131,11 +131,11 @@ impl Writer {
         match self.relocate() {
             Ok(true) => return Step::Worked,
             Ok(false) => {}
-            Err(error) => return self.refused(error, closing),
+            Err(error) => return self.handle_write_error(error, closing),
         }
         if closing {
             if let Err(error) = self.mark() {
-                return self.refused(error, closing);
+                return self.handle_write_error(error, closing);
             }
             self.stopped = true;
             return Step::Stopped;
@@ -144,7 +144,7 @@ impl Writer {
     }
 
     /// Handles a failed write: retries later if the disk is full, otherwise stops the log.
-    fn refused(&mut self, error: LogError, closing: bool) -> Step {
+    fn handle_write_error(&mut self, error: LogError, closing: bool) -> Step {
         if error.is_full() && !closing {
             self.shared.set_full(true);
             self.shared.keep.notify_one();
@@ -153,7 +153,7 @@ impl Writer {
         self.stopped = true;
         let cause = std::error::Error::source(&error).map(|source| format!(": {source}")).unwrap_or_default();
         let failed = LogError::Failed { reason: format!("{error}{cause}") };
-        let queued = self.shared.shut_with(failed.clone(), true);
+        let queued = self.shared.close_with(failed.clone(), true);
         if !error.is_full() {
             (self.shared.options.on_fatal)(&failed);
         }
@@ -169,7 +169,7 @@ impl Writer {
             return;
         }
         for Op { cell, kind } in self.batch.drain(..) {
-            let new = || Held { cell: Arc::clone(&cell), committed_before: None, truncate: None, purge: None, committed: None };
+            let new = || HeldChanges { cell: Arc::clone(&cell), committed_before: None, truncate: None, purge: None, committed: None };
             let held = self.held.entry(cell.group).or_insert_with(new);
             match kind {
                 OpKind::Truncate { from } => {
@@ -187,7 +187,7 @@ impl Writer {
     fn write(&mut self) -> Result<(), LogError> {
         // The held changes come before the batch, so both become one list of operations. After a failure, the whole list is tried again.
         let held = std::mem::take(&mut self.held);
-        let mut ops: VecDeque<Op> = held.into_values().flat_map(Held::into_ops).collect();
+        let mut ops: VecDeque<Op> = held.into_values().flat_map(HeldChanges::into_ops).collect();
         ops.append(&mut self.batch);
         self.batch = ops;
         let body = self.batch.iter().map(op_bytes).sum();
@@ -232,7 +232,7 @@ impl Writer {
         }
         crash_point!("log.sealed");
         if let Some(segment) = self.next.take() {
-            self.active = Active { number, segment, offset: 0, frames: 0, sealed: false };
+            self.active = ActiveSegment { number, segment, offset: 0, frames: 0, sealed: false };
         }
         self.shared.keep.notify_one();
         Ok(())
@@ -272,7 +272,7 @@ impl Writer {
         active.segment.file.write_at(active.offset, frame).map_err(|error| LogError::io("write", &path(), error))?;
         crash_point!("log.after_write");
         let start = tokio::time::Instant::now();
-        active.segment.file.sync_data().map_err(|error| LogError::io("sync", &path(), not_full(error)))?;
+        active.segment.file.sync_data().map_err(|error| LogError::io("sync", &path(), as_fatal(error)))?;
         stats.fsync.count(start.elapsed());
         crash_point!("log.after_sync");
         add(&stats.frames, 1);
@@ -291,7 +291,7 @@ impl Writer {
         let mut freed = false;
         for op in batch {
             let bytes = op_bytes(&op) as u64;
-            freed |= self.note(&op, offset);
+            freed |= self.record_op(&op, offset);
             offset += bytes;
             dones.extend(op.into_done());
         }
@@ -309,7 +309,7 @@ impl Writer {
     }
 
     /// Records one operation whose record starts at `offset` in the active segment. True if this may have freed a segment.
-    fn note(&mut self, op: &Op, offset: u64) -> bool {
+    fn record_op(&mut self, op: &Op, offset: u64) -> bool {
         let segment = self.active.number;
         let cell = &op.cell;
         if let OpKind::Barrier { .. } = op.kind {
@@ -329,17 +329,17 @@ impl Writer {
                 add(&self.shared.stats.entry_bytes, bytes as u64);
                 let mut at = offset + format::ENTRIES_HEADER as u64;
                 let places = entries.iter().map(|entry| {
-                    let place = Slot::located(segment, at, entry.payload.len());
+                    let place = Slot::on_disk(segment, at, entry.payload.len());
                     at += (format::ENTRY_HEADER + entry.payload.len()) as u64;
                     place
                 });
                 let mut memory = cell.memory.lock();
-                memory.place(*serial, first.index, places);
+                memory.set_locations(*serial, first.index, places);
                 memory.trim(self.shared.options.memory_bytes);
             }
-            OpKind::Vote { vote, life, .. } => {
+            OpKind::Vote { vote, generation, .. } => {
                 durable.vote = Some(*vote);
-                cell.memory.lock().set_vote(*life, *vote);
+                cell.memory.lock().set_vote(*generation, *vote);
             }
             OpKind::Truncate { from } => durable.truncate(*from),
             OpKind::Purge { upto } => durable.purge(*upto),
@@ -350,7 +350,7 @@ impl Writer {
     }
 }
 
-impl Held {
+impl HeldChanges {
     fn into_ops(self) -> Vec<Op> {
         let truncate = self.truncate.map(|from| OpKind::Truncate { from });
         let purge = self.purge.map(|upto| OpKind::Purge { upto });
@@ -386,6 +386,6 @@ fn encode(builder: &mut FrameBuilder, op: &Op) {
 }
 
 /// A failed sync is never retried, not even on a full disk: the kernel may have dropped the bytes.
-fn not_full(error: std::io::Error) -> std::io::Error {
+fn as_fatal(error: std::io::Error) -> std::io::Error {
     if crate::disk::is_full(&error) { std::io::Error::other(error) } else { error }
 }

@@ -1,11 +1,11 @@
-//! Peers that are said to have answered what they did not answer.
+//! Forged responses of peers.
 //!
 //! | bug | what is wrong |
 //! |---|---|
 //! | `stale-reads` | a follower reads without asking the leader how far the group is |
 //! | `read-without-quorum` | a leader takes a follower's silence for its support, and serves reads after it was replaced |
 //! | `refused-vote-counts` | a candidate counts refused votes, and leads although its log lacks committed entries |
-//! | `unknown-is-refused` | a command counts as refused if the leader does not answer soon, although it may be committed |
+//! | `unknown-is-refused` | a command counts as refused if the leader does not respond soon, although it may be committed |
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +18,7 @@ use crate::address_book::AddressBook;
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
 use crate::proto::{self, forward_outcome, reply, request::Body};
 
-/// How long a leader waits for the answer to a heartbeat. Less than the interval between two heartbeats.
+/// How long a leader waits for the response to a heartbeat. Less than the interval between two heartbeats.
 const HEARTBEAT_MAX: Duration = Duration::from_millis(50);
 /// How long a node waits for the outcome of commands that it forwarded.
 const FORWARD_MAX: Duration = Duration::from_millis(300);
@@ -29,15 +29,17 @@ pub struct PlantedPeers(pub Arc<dyn Peers>);
 impl Peers for PlantedPeers {
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
         match &request.0.body {
-            Some(Body::ReadIndex(_)) if has("stale-reads") => Ok(made_up(&request, reply::Body::ReadPoint(proto::ReadPoint { index: 0 }))),
+            Some(Body::ReadIndex(_)) if has("stale-reads") => {
+                Ok(forged_response(&request, reply::Body::ReadPoint(proto::ReadPoint { index: 0 })))
+            }
             Some(Body::Append(_)) if has("read-without-quorum") && lane == Lane::Heartbeat => {
-                let success = made_up(&request, reply::Body::Appended(proto::Appended::default()));
+                let success = forged_response(&request, reply::Body::Appended(proto::Appended::default()));
                 Ok(self.call_or(success, HEARTBEAT_MAX, lane, request).await)
             }
             Some(Body::Forward(forward)) if has("unknown-is-refused") => {
                 let refused = proto::ForwardOutcome { result: forward_outcome::Result::Overloaded.into(), ..Default::default() };
                 let outcomes = vec![refused; forward.commands.len()];
-                let refused = made_up(&request, reply::Body::Forwarded(proto::Forwarded { outcomes }));
+                let refused = forged_response(&request, reply::Body::Forwarded(proto::Forwarded { outcomes }));
                 Ok(self.call_or(refused, FORWARD_MAX, lane, request).await)
             }
             Some(Body::Vote(ask) | Body::PreVote(ask)) if has("refused-vote-counts") => {
@@ -52,8 +54,8 @@ impl Peers for PlantedPeers {
         }
     }
 
-    fn meet(&self, book: &AddressBook) {
-        self.0.meet(book);
+    fn update_members(&self, book: &AddressBook) {
+        self.0.update_members(book);
     }
 }
 
@@ -67,8 +69,8 @@ impl PlantedPeers {
     }
 }
 
-/// An answer that looks as if the receiver of the request had sent it.
-fn made_up(request: &PeerRequest, body: reply::Body) -> PeerReply {
-    let proto::Request { to, life, level, .. } = request.0;
-    PeerReply(proto::Reply { from: to, synced: None, life, level, body: Some(body) })
+/// A response that looks as if the receiver of the request had sent it.
+fn forged_response(request: &PeerRequest, body: reply::Body) -> PeerReply {
+    let proto::Request { to, incarnation, level, .. } = request.0;
+    PeerReply(proto::Reply { from: to, synced: None, incarnation, level, body: Some(body) })
 }

@@ -70,7 +70,7 @@ impl Snapshot {
 }
 
 /// A snapshot that is being received.
-pub struct Arriving {
+pub struct IncomingSnapshot {
     last: EntryId,
     bytes: u64,
     received: u64,
@@ -78,7 +78,7 @@ pub struct Arriving {
     file: Arc<dyn DiskFile>,
 }
 
-impl Arriving {
+impl IncomingSnapshot {
     /// Number of bytes received, and the offset of the next chunk.
     pub fn received(&self) -> u64 {
         self.received
@@ -105,7 +105,7 @@ impl Arriving {
 }
 
 /// The intact snapshots of a group, the oldest first, for read-only access. Damaged ones are skipped.
-pub fn look(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, group: GroupId) -> io::Result<Vec<Snapshot>> {
+pub fn list_read_only(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, group: GroupId) -> io::Result<Vec<Snapshot>> {
     if !disk.exists(dir) {
         return Ok(Vec::new());
     }
@@ -190,7 +190,7 @@ impl Store {
     }
 
     /// Records that a snapshot is offered to a follower. An offer alone does not keep it for long.
-    pub fn offered(&self, snapshot: &Snapshot) {
+    pub fn mark_offered(&self, snapshot: &Snapshot) {
         let mut sending = self.sending.lock();
         if sending.as_ref().is_none_or(|(sent, _)| sent.last != snapshot.last) {
             *sending = Some((snapshot.clone(), Instant::now()));
@@ -209,14 +209,14 @@ impl Store {
     }
 
     /// Records that a follower has the snapshot and reads the log after it.
-    pub fn followed_up(&self) {
+    pub fn mark_installed(&self) {
         if let Some((_, read_at)) = self.sending.lock().as_mut() {
             *read_at = Instant::now();
         }
     }
 
     /// Records that all followers have caught up.
-    pub fn sent(&self) {
+    pub fn mark_caught_up(&self) {
         *self.sending.lock() = None;
     }
 
@@ -240,7 +240,7 @@ impl Store {
 
     /// Whether the disk has room for the next snapshot, as far as its size is known.
     pub fn has_room(&self) -> bool {
-        self.lacking(self.next_bytes()).is_ok_and(|lacking| lacking <= self.spare_bytes())
+        self.missing_bytes(self.next_bytes()).is_ok_and(|lacking| lacking <= self.spare_bytes())
     }
 
     /// The next snapshot is slightly larger than the newest one.
@@ -255,13 +255,13 @@ impl Store {
     }
 
     /// How much free space is missing if this many bytes are written, and the log must still accept entries.
-    fn lacking(&self, bytes: u64) -> io::Result<u64> {
+    fn missing_bytes(&self, bytes: u64) -> io::Result<u64> {
         Ok(bytes.saturating_add(FREE_BYTES_MIN).saturating_sub(self.disk.free_bytes(&self.dir)?))
     }
 
     /// Makes room for a snapshot of this size. If that helps, the older of the two files is deleted early.
     fn make_room(&self, bytes: u64) -> io::Result<()> {
-        let lacking = self.lacking(bytes)?;
+        let lacking = self.missing_bytes(bytes)?;
         if lacking == 0 {
             return Ok(());
         }
@@ -313,34 +313,34 @@ impl Store {
     ///
     /// # Errors
     /// `StorageFull` if the disk has no room for it, or any other I/O error.
-    pub fn arrive(&self, offer: &SnapshotOffer) -> io::Result<Arriving> {
+    pub fn begin_receive(&self, offer: &SnapshotOffer) -> io::Result<IncomingSnapshot> {
         let last: EntryId = offer.last.ok_or_else(|| io::Error::new(ErrorKind::InvalidInput, "the offer has no snapshot"))?.into();
         self.make_room(offer.bytes)?;
         let path = self.temporary(last, "arrive");
         let file: Arc<dyn DiskFile> = self.disk.create(&path)?.into();
-        Ok(Arriving { last, bytes: offer.bytes, received: 0, path, file })
+        Ok(IncomingSnapshot { last, bytes: offer.bytes, received: 0, path, file })
     }
 
     /// Adds the next chunk to a snapshot.
     ///
     /// # Errors
     /// `StorageFull` if the disk has no more room, or any other I/O error.
-    pub fn add(&self, arriving: &mut Arriving, chunk: &[u8]) -> io::Result<()> {
-        match self.lacking(chunk.len() as u64)? {
+    pub fn add(&self, arriving: &mut IncomingSnapshot, chunk: &[u8]) -> io::Result<()> {
+        match self.missing_bytes(chunk.len() as u64)? {
             0 => arriving.add(chunk),
             lacking => Err(self.no_room(lacking)),
         }
     }
 
     /// Deletes an incomplete snapshot.
-    pub fn discard(&self, arriving: Arriving) {
+    pub fn discard(&self, arriving: IncomingSnapshot) {
         if let Err(error) = self.disk.remove(&arriving.path) {
             tracing::warn!(group = %self.group, %error, "failed to remove an incomplete snapshot");
         }
     }
 
     /// Verifies a received snapshot and adds it to the store. It is durable when this returns.
-    pub fn take_over(&self, arriving: Arriving) -> io::Result<Snapshot> {
+    pub fn finish_receive(&self, arriving: IncomingSnapshot) -> io::Result<Snapshot> {
         let checked = verify(arriving.file.clone()).and_then(|head| self.check_head(&head, arriving.last));
         if let Err(error) = checked {
             let _ = self.disk.remove(&arriving.path);

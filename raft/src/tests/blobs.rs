@@ -10,7 +10,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use super::cluster::{Cluster, SOON, quick};
-use crate::blobs::{BlobHash, BlobPeers, Blobs, PIECE_BYTES_MAX, Piece, Unanswered};
+use crate::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
 
 const HASH: BlobHash = [7; 32];
 
@@ -73,7 +73,7 @@ async fn a_file_is_stored_on_other_nodes_and_fetched_from_them() {
     assert!(!peers.keep(NodeId(2), [8; 32], SOON).await, "there is no such file");
     assert_eq!(stores[2].fetch(NodeId(2), HASH).await, Some(file));
     assert_eq!(peers.read(NodeId(2), [8; 32], 0, SOON).await, Ok(None));
-    assert_eq!(peers.read(NodeId(3), [8; 32], 0, SOON).await, Err(Unanswered));
+    assert_eq!(peers.read(NodeId(3), [8; 32], 0, SOON).await, Err(NoResponse));
     cluster.wires.isolate(2);
-    assert_eq!(stores[2].peers.read(NodeId(2), HASH, 0, Duration::from_secs(1)).await, Err(Unanswered));
+    assert_eq!(stores[2].peers.read(NodeId(2), HASH, 0, Duration::from_secs(1)).await, Err(NoResponse));
 }

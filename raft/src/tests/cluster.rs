@@ -36,7 +36,7 @@ struct WireState {
     services: BTreeMap<u64, Arc<dyn PeerService>>,
     /// Connections that are cut, as (from, to).
     cut: BTreeSet<(u64, u64)>,
-    /// Connections on which calls arrive but answers are lost, as (from, to).
+    /// Connections on which calls arrive but responses are lost, as (from, to).
     deaf: BTreeSet<(u64, u64)>,
     /// Calls that match are never sent.
     refuse: Option<fn(&proto::Request) -> bool>,
@@ -64,7 +64,7 @@ impl Wires {
         }
     }
 
-    /// Calls from `from` reach `to`, but the answers are lost.
+    /// Calls from `from` reach `to`, but the responses are lost.
     pub fn deafen(&self, from: u64, to: u64) {
         self.0.lock().deaf.insert((from, to));
     }
@@ -110,13 +110,13 @@ impl Peers for Wires {
         };
         let Some(service) = service else { return Err(PeerError::NotSent("nobody there".to_owned())) };
         let decoded = proto::Request::decode(request.0.encode_to_vec().as_slice()).expect("it was just encoded");
-        let reply = service.answer(PeerRequest(decoded)).await;
+        let reply = service.handle(PeerRequest(decoded)).await;
         let (deaf, back) = {
             let state = self.0.lock();
             (state.deaf.contains(&way), state.cut.contains(&(way.1, way.0)))
         };
         if deaf || back {
-            return Err(PeerError::Lost("the answer was lost".to_owned()));
+            return Err(PeerError::Lost("the response was lost".to_owned()));
         }
         let decoded = proto::Reply::decode(reply.0.encode_to_vec().as_slice()).expect("it was just encoded");
         Ok(PeerReply(decoded))

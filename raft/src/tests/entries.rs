@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::cluster::{Cluster, DATA_DIR, cluster_id, eventually, quick};
-use crate::data_dir::{DataDir, DataDirError, Step, Until};
+use crate::data_dir::{DataDir, DataDirError, ReplayedEntry, Until};
 use crate::entries::Content;
 use crate::options::Tuning;
 
@@ -12,7 +12,7 @@ fn open(cluster: &Cluster, node: u64) -> Result<DataDir, DataDirError> {
     DataDir::open_on(Arc::new(cluster.disks[&node].clone()), Path::new(DATA_DIR))
 }
 
-fn steps(dir: &DataDir, until: Until) -> Vec<Step> {
+fn steps(dir: &DataDir, until: Until) -> Vec<ReplayedEntry> {
     let mut replay = dir.replay(boxoffice_cluster_config::ids::GroupId(0), until).expect("it can be replayed");
     std::iter::from_fn(|| replay.step().expect("a whole log")).collect()
 }

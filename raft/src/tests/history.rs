@@ -14,7 +14,7 @@ use super::cluster::{Cluster, DATA_DIR, cluster_id, eventually, quick, sum};
 use super::counter::{Counter, State};
 use crate::disk::SimDisk;
 use crate::env::Env;
-use crate::history::{NewLife, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
+use crate::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
 use crate::node::RaftNode;
 use crate::options::{Listen, RaftOptions, Tuning};
 use crate::proto::request::Body;
@@ -72,7 +72,7 @@ fn replayed(dir: &Path) -> (Counter, Stamp) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_group_continues_from_a_restored_state_in_a_new_life() {
+async fn a_group_continues_from_a_restored_state_in_a_new_incarnation() {
     let (old, new) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let shown = Arc::default();
     let node = start(old.path(), &shown);
@@ -91,16 +91,16 @@ async fn a_group_continues_from_a_restored_state_in_a_new_life() {
     drop((group, history));
 
     let (counter, stamp) = replayed(old.path());
-    let life = NewLife { cluster: cluster_id(), incarnation: 1_700_000_000, members: vec![NodeId(1)] };
+    let restored = NewIncarnation { cluster: cluster_id(), incarnation: 1_700_000_000, members: vec![NodeId(1)] };
     let mut frozen: Box<dyn Frozen> = counter.freeze();
-    seed(new.path(), &life, Seed { group: GROUP, stamp, digest: counter.digest(), state: frozen.as_mut() }).expect("seeded");
+    seed(new.path(), &restored, Seed { group: GROUP, stamp, digest: counter.digest(), state: frozen.as_mut() }).expect("seeded");
     let view: Arc<Mutex<State>> = Arc::default();
     for number in 61..=62 {
         // Start it twice, the first time without a log.
         let node = start(new.path(), &view);
         let (incarnation, index) = add(&node, number).await;
-        assert_eq!(incarnation, life.incarnation);
-        assert!(index > first_index(life.incarnation) && index < first_index(life.incarnation + 1), "{index}");
+        assert_eq!(incarnation, restored.incarnation);
+        assert!(index > first_index(restored.incarnation) && index < first_index(restored.incarnation + 1), "{index}");
         node.shutdown().await;
     }
     let state = view.lock();
@@ -110,14 +110,14 @@ async fn a_group_continues_from_a_restored_state_in_a_new_life() {
 /// Gives a stopped node a new disk, on which each group has the restored sum 100.
 fn restore(cluster: &mut Cluster, node: u64) {
     let disk = SimDisk::new();
-    let life = NewLife { cluster: cluster_id(), incarnation: 1_700_000_000, members: [1, 2, 3].map(NodeId).to_vec() };
+    let restored = NewIncarnation { cluster: cluster_id(), incarnation: 1_700_000_000, members: [1, 2, 3].map(NodeId).to_vec() };
     for group in &cluster.groups {
         let (mut counter, stamp) = (Counter(Arc::default()), Stamp { at_us: 5, steady_us: 5, ..Stamp::default() });
         let position = crate::state_machine::Position { incarnation: 0, group: *group, index: 1 };
         counter.apply(position, stamp, &[Bytes::from_static(b"+100")], None).expect("a number");
         let (digest, mut frozen) = (counter.digest(), counter.freeze());
         let seed = Seed { group: *group, stamp, digest, state: frozen.as_mut() };
-        seed_on(Arc::new(disk.clone()), Path::new(DATA_DIR), &life, seed).expect("seeded");
+        seed_on(Arc::new(disk.clone()), Path::new(DATA_DIR), &restored, seed).expect("seeded");
     }
     cluster.disks.insert(node, disk);
 }

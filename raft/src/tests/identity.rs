@@ -21,8 +21,8 @@ fn ping(cluster: &str, from: u64, to: u64) -> proto::Request {
     proto::Request { cluster: cluster.to_owned().into(), from, to, from_start: 9, body, ..Default::default() }
 }
 
-async fn answer(cluster: &Cluster, request: proto::Request) -> Option<Reason> {
-    match cluster.nodes[&1].peer_service().answer(PeerRequest(request)).await.0.body {
+async fn refusal_of(cluster: &Cluster, request: proto::Request) -> Option<Reason> {
+    match cluster.nodes[&1].peer_service().handle(PeerRequest(request)).await.0.body {
         Some(reply::Body::Refused(refused)) => Some(refused.reason()),
         _ => None,
     }
@@ -31,19 +31,19 @@ async fn answer(cluster: &Cluster, request: proto::Request) -> Option<Reason> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_from_foreign_nodes_and_for_other_nodes_are_refused() {
     let cluster = Cluster::new(1, quick()).await;
-    assert_eq!(answer(&cluster, ping("other", 2, 1)).await, Some(Reason::WrongCluster));
-    assert_eq!(answer(&cluster, ping(&cluster_id().0, 2, 3)).await, Some(Reason::WrongNode));
-    assert_eq!(answer(&cluster, ping(&cluster_id().0, 7, 1)).await, Some(Reason::WrongNode));
+    assert_eq!(refusal_of(&cluster, ping("other", 2, 1)).await, Some(Reason::WrongCluster));
+    assert_eq!(refusal_of(&cluster, ping(&cluster_id().0, 2, 3)).await, Some(Reason::WrongNode));
+    assert_eq!(refusal_of(&cluster, ping(&cluster_id().0, 7, 1)).await, Some(Reason::WrongNode));
     eventually("node 1 to hear node 2", || !cluster.nodes[&1].status().reachable.is_empty()).await;
     let starts = [1, 2].map(|node: u64| cluster.nodes[&node].boot().1);
     let call = |from_start, to_start, group| {
         let body = Some(request::Body::ReadIndex(proto::ReadIndex::default()));
         proto::Request { from_start, to_start, group, body, ..ping(&cluster_id().0, 2, 1) }
     };
-    assert_eq!(answer(&cluster, call(starts[1], starts[0], 99)).await, Some(Reason::UnknownGroup));
-    assert_eq!(answer(&cluster, call(9, starts[0], 99)).await, Some(Reason::UnknownStart), "of the caller");
-    assert_eq!(answer(&cluster, call(starts[1], 9, 99)).await, Some(Reason::UnknownStart), "of the receiver");
-    assert_eq!(answer(&cluster, ping(&cluster_id().0, 2, 1)).await, None, "this is how nodes learn of a start");
+    assert_eq!(refusal_of(&cluster, call(starts[1], starts[0], 99)).await, Some(Reason::UnknownGroup));
+    assert_eq!(refusal_of(&cluster, call(9, starts[0], 99)).await, Some(Reason::UnknownStart), "of the caller");
+    assert_eq!(refusal_of(&cluster, call(starts[1], 9, 99)).await, Some(Reason::UnknownStart), "of the receiver");
+    assert_eq!(refusal_of(&cluster, ping(&cluster_id().0, 2, 1)).await, None, "this is how nodes learn of a start");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -8,7 +8,7 @@ use openraft::impls::EmptyNode;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, Writers, eventually, quick};
-use crate::membership::{MembershipError, Shape, Step};
+use crate::membership::{MembershipError, MembershipStep, TargetMembers};
 use crate::options::Tuning;
 use crate::types::Membership;
 
@@ -21,18 +21,18 @@ fn ids(nodes: &[u64]) -> BTreeSet<NodeId> {
     nodes.iter().copied().map(NodeId).collect()
 }
 
-fn shape(voters: &[u64], members: &[u64]) -> Shape {
-    Shape { voters: ids(voters), members: ids(members) }
+fn shape(voters: &[u64], members: &[u64]) -> TargetMembers {
+    TargetMembers { voters: ids(voters), members: ids(members) }
 }
 
 /// Repeats steps on a node until a group has the target members. Returns the steps.
-async fn change_members(cluster: &Cluster, via: u64, group: u32, shape: &Shape) -> Vec<String> {
+async fn change_members(cluster: &Cluster, via: u64, group: u32, shape: &TargetMembers) -> Vec<String> {
     let (begun, mut done) = (Instant::now(), Vec::new());
     loop {
         match cluster.group(via, group).change_members(shape).await {
-            Ok(Step::Done { .. }) => return done,
-            Ok(Step::Stepped(what)) => done.push(what),
-            Ok(Step::Waiting(_)) | Err(_) => tokio::time::sleep(std::time::Duration::from_millis(20)).await,
+            Ok(MembershipStep::Done { .. }) => return done,
+            Ok(MembershipStep::Stepped(what)) => done.push(what),
+            Ok(MembershipStep::Waiting(_)) | Err(_) => tokio::time::sleep(std::time::Duration::from_millis(20)).await,
         }
         assert!(begun.elapsed() < SOON, "waited too long for {shape:?}, after {done:?}");
     }
@@ -117,11 +117,11 @@ async fn leaders_and_dead_nodes_are_removed() {
     cluster.leader(0).await;
     let missing = shape(&[stays, dead, 9], &[stays, dead, 9]);
     let refused = cluster.group(stays, 0).change_members(&missing).await;
-    assert!(!matches!(refused, Ok(Step::Done { .. })), "{refused:?}");
+    assert!(!matches!(refused, Ok(MembershipStep::Done { .. })), "{refused:?}");
     let nobody = cluster.group(stays, 0).change_members(&shape(&[], &[stays])).await;
     assert!(matches!(nobody, Err(MembershipError::Failed(_) | MembershipError::NoLeader)), "{nobody:?}");
     let strange = cluster.group(stays, 0).change_members(&shape(&[dead], &[stays, dead])).await;
-    assert!(!matches!(strange, Ok(Step::Done { .. })), "a dead node alone: {strange:?}");
+    assert!(!matches!(strange, Ok(MembershipStep::Done { .. })), "a dead node alone: {strange:?}");
     cluster.add(stays, 0, 4).await.expect("the others decide on");
 }
 

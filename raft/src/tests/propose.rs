@@ -119,7 +119,7 @@ async fn without_a_leader_the_deadline_gives_a_definite_refusal() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_forward_whose_answer_is_lost_is_unknown_and_executed_once() {
+async fn a_forward_whose_response_is_lost_is_unknown_and_executed_once() {
     const TRIES: usize = 10;
     for _ in 0..TRIES {
         let (outcome, committed) = undisturbed(1, async |cluster| {

@@ -66,7 +66,7 @@ async fn a_leader_that_is_cut_off_gives_no_read_point() {
     let other = old % 3 + 1;
     let written = cluster.add(other, 0, 2).await.expect("the majority goes on").position.index;
     let read = cluster.group(old, 0).read_barrier(Instant::now() + Duration::from_millis(300)).await;
-    assert!(read.is_err(), "the old leader must not answer: {read:?}");
+    assert!(read.is_err(), "the old leader must not respond: {read:?}");
     cluster.wires.heal();
     let read = cluster.group(old, 0).read_barrier(Instant::now() + SOON).await.expect("healed");
     assert!(read >= written);

@@ -55,13 +55,13 @@ impl Certificates {
     }
 }
 
-/// Answers every call with a pong of node 1, and records the callers.
+/// Responds to every call with a pong of node 1, and records the callers.
 #[derive(Default)]
 struct Parrot(Mutex<Vec<u64>>);
 
 #[async_trait]
 impl PeerService for Parrot {
-    async fn answer(&self, request: PeerRequest) -> PeerReply {
+    async fn handle(&self, request: PeerRequest) -> PeerReply {
         self.0.lock().push(request.from().0);
         let body = Some(reply::Body::Pong(proto::Pong { wall_us: 1, writable: true, ..Default::default() }));
         PeerReply(proto::Reply { from: 1, body, ..Default::default() })
@@ -81,7 +81,7 @@ impl Node1 {
         let tls = certificates.open(1, &certificates.name(1));
         let (refusals, parrot) = (Arc::new(Refusals::default()), Arc::new(Parrot::default()));
         let security = Security::new(tls.clone(), &cluster_id());
-        security.meet((1..=3).map(NodeId));
+        security.update_members((1..=3).map(NodeId));
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("bound").to_string();
         let acceptor = PeerAcceptor { security: Some(security), refusals: refusals.clone() };
@@ -99,7 +99,7 @@ impl Node1 {
 fn way(tls: Arc<TlsPeers>, to: u64, address: &str, refusals: &Arc<Refusals>) -> GrpcPeers {
     let acceptor = PeerAcceptor { security: Some(Security::new(tls, &cluster_id())), refusals: refusals.clone() };
     let peers = GrpcPeers::new(NodeId(0), acceptor, Handle::current());
-    peers.meet(&AddressBook { members: BTreeMap::from([(NodeId(to), address.to_owned())]), ..AddressBook::default() });
+    peers.update_members(&AddressBook { members: BTreeMap::from([(NodeId(to), address.to_owned())]), ..AddressBook::default() });
     peers
 }
 
@@ -111,7 +111,7 @@ async fn ping(peers: &GrpcPeers, from: u64) -> Result<PeerReply, PeerError> {
 async fn ping_node(peers: &GrpcPeers, from: u64, to: u64) -> Result<PeerReply, PeerError> {
     let body = Some(request::Body::Ping(proto::Ping::default()));
     let request = proto::Request { cluster: cluster_id().0.into(), from, to, from_start: 9, body, ..Default::default() };
-    timeout(SOON, peers.call(Lane::Data, PeerRequest(request))).await.expect("an answer or an error")
+    timeout(SOON, peers.call(Lane::Data, PeerRequest(request))).await.expect("a response or an error")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -132,7 +132,7 @@ async fn a_node_speaks_for_itself_only() {
         assert!(ping(&node.caller(certificates.open(number, &name)), 2).await.is_err(), "{name}");
         eventually("it to be counted", || node.refusals.counts().identities > before.identities).await;
     }
-    // A client does not send anything if another node than the expected one answers.
+    // A client does not send anything if another node than the expected one responds.
     let refusals = Arc::new(Refusals::default());
     let tls = certificates.open(2, &certificates.name(2));
     let lost = way(tls, 3, &node.address, &refusals);
@@ -149,9 +149,9 @@ async fn strangers_do_not_get_past_the_handshake() {
     // Unencrypted HTTP/2, as gRPC starts it. A connection that sends nothing is closed too, only later.
     let mut plain = TcpStream::connect(&node.address).await.expect("the port is open");
     plain.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0").await.expect("sent");
-    let mut answer = Vec::new();
-    let _ = timeout(SOON, plain.read_to_end(&mut answer)).await.expect("it is closed");
-    assert!(answer.len() < 20, "a TLS alert at most: {answer:?}");
+    let mut response = Vec::new();
+    let _ = timeout(SOON, plain.read_to_end(&mut response)).await.expect("it is closed");
+    assert!(response.len() < 20, "a TLS alert at most: {response:?}");
     eventually("it to be counted", || node.refusals.counts().handshakes == 1).await;
     // A foreign CA with the right names. The client accepts both CAs, so it trusts the server, but the server refuses it.
     let own = Certificates::of(&dir.path().join("theirs"), &cluster_id(), 1..=2);
@@ -190,15 +190,15 @@ async fn certificates_and_cas_are_replaced_while_nodes_talk() {
     let before = node.refusals.counts().identities;
     eventually("both to take them up", || [&node.tls, &tls_2].iter().all(|tls| tls.certificate().has_name("next.example.net"))).await;
     // Node 2 reconnects with its new certificate. The open stream of node 3 is closed.
-    let mut answered = false;
+    let mut responded = false;
     for _ in 0..200 {
-        answered = ping(&two, 2).await.is_ok();
-        if answered {
+        responded = ping(&two, 2).await.is_ok();
+        if responded {
             break;
         }
         tokio::time::sleep(std::time::Duration::from_millis(20)).await;
     }
-    assert!(answered, "node 2 is welcome");
+    assert!(responded, "node 2 is welcome");
     assert!(ping(&three, 3).await.is_err(), "node 3 is not trusted any more");
     assert!(node.refusals.counts().identities > before || node.refusals.counts().handshakes > 0);
 }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, eventually, quick, undisturbed};
-use crate::balance::burdened;
+use crate::balance::group_to_hand_over;
 use crate::error::{ProposeError, ReadError};
 
 /// The leader that a node reports for a group.
@@ -38,7 +38,7 @@ async fn a_survivor_without_a_quorum_reports_no_leader() {
     // Its disk still has the vote for the old leader. That must not count as a working leader.
     let begun = Instant::now();
     let refused = loop {
-        assert_eq!(reported(&cluster, leader, 0), None, "nobody answers");
+        assert_eq!(reported(&cluster, leader, 0), None, "nobody responds");
         match cluster.group(leader, 0).propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_millis(100)).await {
             Err(ProposeError::NoLeader) if begun.elapsed() > Duration::from_secs(3) => break Instant::now(),
             outcome => assert!(outcome.is_err(), "{outcome:?}"),
@@ -53,7 +53,7 @@ async fn a_survivor_without_a_quorum_reports_no_leader() {
 async fn followers_of_a_leader_without_a_quorum_report_no_leader() {
     let cluster = Cluster::new(1, quick()).await;
     cluster.leader(0).await;
-    // Heartbeats arrive, so no node campaigns. All answers are lost, so nothing commits, and no node can win an election after a stall.
+    // Heartbeats arrive, so no node campaigns. All responses are lost, so nothing commits, and no node can win an election after a stall.
     (1..=3).for_each(|from| (1..=3).for_each(|to| cluster.wires.deafen(from, to)));
     eventually("no node to report a leader", || (1..=3).all(|node| reported(&cluster, node, 0).is_none())).await;
     cluster.wires.heal();
@@ -100,7 +100,7 @@ async fn a_leader_with_a_full_disk_keeps_a_group_that_nobody_else_can_lead() {
         let disk = &cluster.disks[&leader];
         disk.set_capacity(Some(disk.used()));
         eventually("the disk to be full", || !core.log.writable()).await;
-        burdened(std::slice::from_ref(&core), &core.peers).map(|(_, to)| to)
+        group_to_hand_over(std::slice::from_ref(&core), &core.peers).map(|(_, to)| to)
     })
     .await;
     assert_eq!(heir, None);

@@ -57,7 +57,7 @@ impl StoreBuilder<Config, LogStore, Adapter> for Builder {
         let around = GroupContext {
             cluster,
             group,
-            life: Arc::default(),
+            incarnation: Arc::default(),
             progress: progress.clone(),
             time: Arc::new(ClusterTime::new(Arc::new(SystemClock), 1)),
             snapshots: Arc::new(snapshots),
@@ -103,7 +103,7 @@ async fn openrafts_suite_passes_while_other_groups_write() {
                         index -= 2;
                         group.purge(id(index - 50));
                     }
-                    written.recv_timeout(SOON).expect("an answer").expect("written");
+                    written.recv_timeout(SOON).expect("a response").expect("written");
                 }
                 index
             })
@@ -147,9 +147,9 @@ fn snapshots_leave_room_for_the_log() {
     assert!(free() >= FREE_BYTES_MIN);
 
     let offer = |bytes| SnapshotOffer { last: last(9), bytes, ..Default::default() };
-    assert!(store.arrive(&offer(5 * MIB)).is_err_and(|error| is_full(&error)));
+    assert!(store.begin_receive(&offer(5 * MIB)).is_err_and(|error| is_full(&error)));
     assert!(create(4, 5 * MIB).is_err_and(|error| is_full(&error)), "it is larger than expected");
-    let mut arriving = store.arrive(&offer(MIB / 4)).expect("it fits");
+    let mut arriving = store.begin_receive(&offer(MIB / 4)).expect("it fits");
     leave(0);
     assert!(!store.has_room() && store.add(&mut arriving, &[7; 100]).is_err_and(|error| is_full(&error)));
     assert!(free() >= FREE_BYTES_MIN, "nothing else was written");

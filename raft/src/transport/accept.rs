@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
-use boxoffice_tls::peers::{Peers as TlsPeers, Shown};
+use boxoffice_tls::peers::{PeerChain, Peers as TlsPeers};
 use boxoffice_tls::stream::Stream;
 use futures::StreamExt;
 use parking_lot::RwLock;
@@ -37,13 +37,13 @@ pub struct Security {
 }
 
 impl Security {
-    /// Accepts no node before [`Self::meet`] is called.
+    /// Accepts no node before [`Self::update_members`] is called.
     pub fn new(tls: Arc<TlsPeers>, cluster: &ClusterId) -> Self {
         Self { tls, cluster: cluster.clone(), names: Arc::default() }
     }
 
     /// Sets the nodes that may connect. They include removed nodes, so that these learn of their removal.
-    pub fn meet(&self, nodes: impl IntoIterator<Item = NodeId>) {
+    pub fn update_members(&self, nodes: impl IntoIterator<Item = NodeId>) {
         *self.names.write() = nodes.into_iter().map(|node| (node.0, peer_name(&self.cluster, node))).collect();
     }
 
@@ -66,12 +66,12 @@ pub enum Caller {
     /// Unknown: there is no TLS.
     Anyone,
     /// The node has a certificate with the names of these members.
-    Members { nodes: Arc<BTreeSet<u64>>, shown: Shown, from: SocketAddr },
+    Members { nodes: Arc<BTreeSet<u64>>, shown: PeerChain, from: SocketAddr },
 }
 
 impl Caller {
     /// Whether the caller may act as this node.
-    pub fn may_be(&self, node: u64) -> bool {
+    pub fn may_act_as(&self, node: u64) -> bool {
         match self {
             Self::Anyone => true,
             Self::Members { nodes, .. } => nodes.contains(&node),
@@ -103,11 +103,11 @@ impl PeerAcceptor {
         let (stream, shown) = match tokio::time::timeout(HANDSHAKE_MAX, security.tls.accept(stream)).await {
             Ok(Ok(accepted)) => accepted,
             Ok(Err(error)) => {
-                self.refusals.handshake(&from, &error);
+                self.refusals.count_handshake(&from, &error);
                 return None;
             }
             Err(_) => {
-                self.refusals.handshake(&from, &"the handshake timed out");
+                self.refusals.count_handshake(&from, &"the handshake timed out");
                 return None;
             }
         };
@@ -115,7 +115,7 @@ impl PeerAcceptor {
         let nodes: BTreeSet<u64> = security.names.read().iter().filter(is_shown).map(|(node, _)| *node).collect();
         if nodes.is_empty() {
             let names = shown.certificate.names.join(", ");
-            self.refusals.identity(&from, &format!("its certificate is for {names}, which is not a member of this cluster"));
+            self.refusals.count_identity(&from, &format!("its certificate is for {names}, which is not a member of this cluster"));
             return None;
         }
         Some(Inbound { stream, caller: Caller::Members { nodes: Arc::new(nodes), shown, from } })

@@ -22,8 +22,8 @@ use crate::proto::{self, peer_client::PeerClient as Stub};
 const CONNECT_MAX: Duration = Duration::from_secs(1);
 /// Pause after a connection failed or broke.
 const RECONNECT: Duration = Duration::from_millis(100);
-/// How long a stream is still read for answers after the certificates were renewed.
-const LAST_ANSWERS: Duration = Duration::from_secs(5);
+/// How long a stream is still read for responses after the certificates were renewed.
+const LAST_RESPONSES: Duration = Duration::from_secs(5);
 
 /// Calls peers over gRPC.
 pub struct GrpcPeers {
@@ -50,7 +50,7 @@ enum State {
     Up(Arc<Session>),
 }
 
-/// An open stream: its outgoing frames, and the calls that wait for answers.
+/// An open stream: its outgoing frames, and the calls that wait for responses.
 struct Session {
     frames: mpsc::Sender<proto::Frame>,
     waiting: Mutex<HashMap<u64, oneshot::Sender<proto::Reply>>>,
@@ -77,20 +77,20 @@ impl Peers for GrpcPeers {
         };
         let session = link.session(&self.runtime).await?;
         let call = link.next_call.fetch_add(1, Ordering::Relaxed);
-        let (answer, answered) = oneshot::channel();
-        session.waiting.lock().insert(call, answer);
-        let waiting = Waiting { session: session.clone(), call };
+        let (sender, receiver) = oneshot::channel();
+        session.waiting.lock().insert(call, sender);
+        let waiting = CallGuard { session: session.clone(), call };
         let frame = proto::Frame { call, request: Some(request.0), reply: None };
         session.frames.try_send(frame).map_err(|_| PeerError::NotSent("the stream is full or closed".to_owned()))?;
-        let reply = answered.await.map_err(|_| PeerError::Lost("the stream broke".to_owned()))?;
+        let reply = receiver.await.map_err(|_| PeerError::Lost("the stream broke".to_owned()))?;
         drop(waiting);
         Ok(PeerReply(reply))
     }
 
     /// Keeps the links to nodes whose address is unchanged. Replaces or closes the others.
-    fn meet(&self, book: &AddressBook) {
+    fn update_members(&self, book: &AddressBook) {
         if let Some(security) = &self.acceptor.security {
-            security.meet(book.members.keys().chain(&book.removed).copied());
+            security.update_members(book.members.keys().chain(&book.removed).copied());
         }
         let mut links = self.links.write();
         let mut old = std::mem::take(&mut *links);
@@ -105,12 +105,12 @@ impl Peers for GrpcPeers {
 }
 
 /// Removes a call from the session when its caller gives up.
-struct Waiting {
+struct CallGuard {
     session: Arc<Session>,
     call: u64,
 }
 
-impl Drop for Waiting {
+impl Drop for CallGuard {
     fn drop(&mut self) {
         self.session.waiting.lock().remove(&self.call);
     }
@@ -150,8 +150,8 @@ impl Link {
         }
     }
 
-    /// Runs one connection: connects, reads answers until the stream breaks, and pauses. After the certificates are renewed, the next
-    /// connection can start at once, while this one still reads the answers to earlier calls.
+    /// Runs one connection: connects, reads responses until the stream breaks, and pauses. After the certificates are renewed, the next
+    /// connection can start at once, while this one still reads the responses to earlier calls.
     async fn run(self: Arc<Self>) {
         let renewals = self.connector.security.as_ref().map(|security| security.tls.renewals());
         let renewed = async move {
@@ -161,17 +161,17 @@ impl Link {
             }
         };
         let reason = match self.open().await {
-            Ok((session, mut answers)) => {
+            Ok((session, mut responses)) => {
                 self.state.send_replace(State::Up(session.clone()));
                 let broken = tokio::select! {
-                    reason = session.read(&mut answers) => Some(reason),
+                    reason = session.read(&mut responses) => Some(reason),
                     () = self.over.notified() => Some("the peer was removed, or its address changed".to_owned()),
                     () = renewed => None,
                 };
                 let Some(reason) = broken else {
                     self.connecting.store(false, Ordering::SeqCst);
                     self.state.send_replace(State::Down("the certificates were renewed".to_owned()));
-                    let _ = tokio::time::timeout(LAST_ANSWERS, session.read(&mut answers)).await;
+                    let _ = tokio::time::timeout(LAST_RESPONSES, session.read(&mut responses)).await;
                     session.waiting.lock().clear();
                     return;
                 };
@@ -195,22 +195,22 @@ impl Link {
             .keep_alive_timeout(Duration::from_secs(3))
             .keep_alive_while_idle(true);
         let channel = endpoint.connect_with_connector(self.connector.clone()).await;
-        let channel = channel.map_err(|error| format!("cannot connect to {}: {}", self.connector.address, whole(&error)))?;
+        let channel = channel.map_err(|error| format!("cannot connect to {}: {}", self.connector.address, error_chain(&error)))?;
         let mut stub = Stub::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX).max_encoding_message_size(MESSAGE_BYTES_MAX);
         let (frames, mut outgoing) = mpsc::channel(CALLS_MAX);
         let outgoing = futures::stream::poll_fn(move |context| outgoing.poll_recv(context));
         let opened = tokio::time::timeout(CONNECT_MAX, stub.exchange(outgoing)).await;
-        let answers = opened.map_err(|_| "the peer does not respond".to_owned())?.map_err(|status| status.to_string())?;
+        let responses = opened.map_err(|_| "the peer does not respond".to_owned())?.map_err(|status| status.to_string())?;
         let session = Session { frames, waiting: Mutex::new(HashMap::new()) };
-        Ok((Arc::new(session), answers.into_inner()))
+        Ok((Arc::new(session), responses.into_inner()))
     }
 }
 
 impl Session {
-    /// Passes answers to their callers until the stream breaks. Returns the reason.
-    async fn read(&self, answers: &mut tonic::Streaming<proto::Frame>) -> String {
+    /// Passes responses to their callers until the stream breaks. Returns the reason.
+    async fn read(&self, responses: &mut tonic::Streaming<proto::Frame>) -> String {
         loop {
-            match answers.message().await {
+            match responses.message().await {
                 Ok(Some(frame)) => {
                     let waiting = self.waiting.lock().remove(&frame.call);
                     if let (Some(waiting), Some(reply)) = (waiting, frame.reply) {
@@ -226,7 +226,7 @@ impl Session {
 }
 
 /// The text of an error and its causes.
-fn whole(error: &dyn std::error::Error) -> String {
+fn error_chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut cause = error.source();
     while let Some(error) = cause {

@@ -1,4 +1,4 @@
-//! The server side: reads calls from each stream and answers them as they complete, in any order.
+//! The server side: reads calls from each stream and responds to them as they complete, in any order.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -49,8 +49,8 @@ impl Peer for Exchange {
 
     async fn exchange(&self, request: Request<Streaming<proto::Frame>>) -> Result<Response<Self::ExchangeStream>, Status> {
         let caller = request.extensions().get::<Caller>().cloned().ok_or_else(|| Status::unauthenticated("the caller is unknown"))?;
-        let (answers, mut outgoing) = mpsc::channel(CALLS_MAX);
-        let line = CallStream { caller, acceptor: self.acceptor.clone(), service: self.service.clone(), answers };
+        let (responses, mut outgoing) = mpsc::channel(CALLS_MAX);
+        let line = CallStream { caller, acceptor: self.acceptor.clone(), service: self.service.clone(), responses };
         line.check_trust()?;
         tokio::spawn(line.read(request.into_inner()));
         Ok(Response::new(Box::pin(futures::stream::poll_fn(move |context| outgoing.poll_recv(context)))))
@@ -62,7 +62,7 @@ struct CallStream {
     caller: Caller,
     acceptor: PeerAcceptor,
     service: Arc<dyn PeerService>,
-    answers: mpsc::Sender<Result<proto::Frame, Status>>,
+    responses: mpsc::Sender<Result<proto::Frame, Status>>,
 }
 
 impl CallStream {
@@ -71,7 +71,7 @@ impl CallStream {
         let room = Arc::new(Semaphore::new(CALLS_MAX));
         let mut renewals = self.acceptor.security.as_ref().map(|security| security.tls.renewals());
         while let Ok(Some(frame)) = calls.message().await {
-            if renewals.as_mut().is_some_and(Renewals::happened)
+            if renewals.as_mut().is_some_and(Renewals::take_renewal)
                 && let Err(status) = self.check_trust()
             {
                 return self.end(status).await;
@@ -81,12 +81,12 @@ impl CallStream {
                 return self.end(status).await;
             }
             let Ok(permit) = room.clone().acquire_owned().await else { return };
-            let (service, answers) = (self.service.clone(), self.answers.clone());
+            let (service, responses) = (self.service.clone(), self.responses.clone());
             tokio::spawn(async move {
-                let reply = service.answer(PeerRequest(request)).await;
+                let reply = service.handle(PeerRequest(request)).await;
                 let frame = proto::Frame { call: frame.call, request: None, reply: Some(reply.0) };
                 // The peer may have closed the stream.
-                let _ = answers.send(Ok(frame)).await;
+                let _ = responses.send(Ok(frame)).await;
                 drop(permit);
             });
         }
@@ -94,17 +94,17 @@ impl CallStream {
 
     async fn end(self, status: Status) {
         // The peer may have closed the stream.
-        let _ = self.answers.send(Err(status)).await;
+        let _ = self.responses.send(Err(status)).await;
     }
 
     /// Checks whether the caller may act as this node.
     fn check_name(&self, node: u64) -> Result<(), Status> {
-        if self.caller.may_be(node) {
+        if self.caller.may_act_as(node) {
             return Ok(());
         }
         let Caller::Members { shown, from, .. } = &self.caller else { return Ok(()) };
         let names = shown.certificate.names.join(", ");
-        self.acceptor.refusals.identity(from, &format!("it claims to be n{node}, but its certificate is for {names}"));
+        self.acceptor.refusals.count_identity(from, &format!("it claims to be n{node}, but its certificate is for {names}"));
         Err(Status::permission_denied(format!("this connection does not belong to n{node}")))
     }
 
@@ -114,7 +114,7 @@ impl CallStream {
         if security.tls.still_trusts(shown) {
             return Ok(());
         }
-        self.acceptor.refusals.identity(from, &"its certificate is no longer trusted");
+        self.acceptor.refusals.count_identity(from, &"its certificate is no longer trusted");
         Err(Status::unauthenticated("the certificate of this connection is no longer trusted"))
     }
 }

@@ -23,7 +23,7 @@ const LEDGER: &str = "
 ";
 
 const RAFT: &str = "
-    blocking builds crash freshness histogram life options peer_log refusals runtime settings stamp
+    blocking builds crash freshness histogram incarnation options peer_log refusals runtime settings stamp
     disk state_machine progress files log error synced types address_book
     codec env planted queue readers entries identity log_store snapshot time transport adapter
     data_dir merged_log peer_records history peers

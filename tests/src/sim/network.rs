@@ -124,10 +124,10 @@ impl Peers for Port {
         net.0.trace.note(&[from, to, u64::from(request.group().0), lane as u64]);
         if rng.per_mille(net.0.state.lock().repeat) {
             let (service, request) = (Arc::clone(&service), request.clone());
-            tokio::spawn(async move { service.answer(request).await });
+            tokio::spawn(async move { service.handle(request).await });
         }
         // The receiver continues even if the caller has given up.
-        let answering = tokio::spawn(async move { service.answer(request).await });
+        let answering = tokio::spawn(async move { service.handle(request).await });
         let Ok(reply) = answering.await else { return lost(rng, true).await };
         if !net.lives(to, life) || net.loses(to, from) {
             return lost(rng, true).await;

@@ -9,7 +9,7 @@ use boxoffice_ledger::merkle::TILE;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::queue::{CLOSE_DELAY, QueueReason, unpack};
 use boxoffice_ledger::seats::QueueState;
-use jepsen::check::queue::{Enter, Entry, Join, Look, Place, Record, Seen};
+use jepsen::check::queue::{Enter, Entry, Join, Poll, QueueObservations, QueuePlace, Record};
 use jepsen::queue::{Draw, Published};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
@@ -29,7 +29,7 @@ const ENTRIES_MAX: usize = 10_000;
 /// The queue of an event, and what people saw of it.
 pub struct Queue {
     pub event: EventId,
-    seen: Mutex<Seen>,
+    seen: Mutex<QueueObservations>,
 }
 
 /// The people of one client. Its account has one session at a time.
@@ -84,7 +84,7 @@ impl Queue {
     pub async fn open(world: &World) -> Option<Self> {
         let event = stage::set(world, "queue").await.first().copied()?;
         let promised = stage::queue(world, event).await.0;
-        Some(Self { event, seen: Mutex::new(Seen { promised, ..Seen::default() }) })
+        Some(Self { event, seen: Mutex::new(QueueObservations { promised, ..QueueObservations::default() }) })
     }
 
     async fn join(&self, world: &World, rng: &Rng, person: PersonId) {
@@ -94,7 +94,7 @@ impl Queue {
         // The response may be lost.
         let place = answer.filter(|_| !rng.per_mille(20)).and_then(Result::ok);
         world.trace.note(&[12, node, place.map_or(u64::MAX, |place| place.number)]);
-        let place = place.map(|place| Place { number: place.number, is_early: place.early, position: place.position });
+        let place = place.map(|place| QueuePlace { number: place.number, is_early: place.early, position: place.position });
         let mut seen = self.seen.lock();
         let op = seen.joins.len() as u64;
         seen.joins.push(Join { person: person.0, from, to: world.trace.now_us(), place, op });
@@ -120,7 +120,7 @@ impl Queue {
         let Some(Ok(read)) = world.ask(node, |backend| async move { backend.queue(cx, event).await }).await else { return };
         let (queue, mut seen) = (read.value, self.seen.lock());
         let op = seen.looks.len() as u64;
-        seen.looks.push(Look { count: queue.count, root: queue.root.0, threshold: queue.threshold, to: world.trace.now_us(), op });
+        seen.looks.push(Poll { count: queue.count, root: queue.root.0, threshold: queue.threshold, to: world.trace.now_us(), op });
     }
 
     /// Waits until the queue is open, lets people come back and enter, and compares what everyone saw with the public record.
@@ -144,8 +144,8 @@ impl Queue {
         let Some(record) = self.record(world, &rng).await else {
             return world.trace.wrong("stuck", "a node does not have the join list, although there are no faults".to_owned());
         };
-        let seen = Seen { record, ..self.seen.lock().clone() };
-        for (name, detail, _) in seen.wrong() {
+        let seen = QueueObservations { record, ..self.seen.lock().clone() };
+        for (name, detail, _) in seen.violations() {
             if name != "queue_did_not_open" || self.should_be_closed(world, &rng).await {
                 world.trace.wrong(name, detail);
             }

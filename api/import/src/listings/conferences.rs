@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use jiff::civil::{Date, Time};
 use serde_json::Value;
 
-use super::{Listing, Listings, Place, SkipCode, moment, places, slug, text};
+use super::{Listing, ListingVenue, Listings, SkipCode, local_to_us, places, slug, text};
 
 /// Start on the first day, in local time.
 const OPENS: Time = Time::constant(9, 0, 0, 0);
@@ -18,7 +18,7 @@ pub fn read(root: &Value, found: &mut Listings) {
     for (number, item) in root.as_array().into_iter().flatten().enumerate() {
         let pointer = format!("/{number}");
         match conference(item) {
-            Ok(listing) => found.take(&mut seen, pointer, listing),
+            Ok(listing) => found.add_unique(&mut seen, pointer, listing),
             Err((code, detail)) => found.skip(pointer, code, detail),
         }
     }
@@ -32,7 +32,7 @@ fn conference(item: &Value) -> Result<Listing, (SkipCode, String)> {
     let country = text(item, "country").unwrap_or_default();
     let city = places::city(&written, &country);
     let city = city.ok_or_else(|| (SkipCode::UnknownPlace, format!("{name}: unknown time zone for {written}, {country}")))?;
-    let starts_at_us = moment(day, OPENS, city.time_zone).ok_or_else(|| (SkipCode::NoTime, format!("{name}: invalid date")))?;
+    let starts_at_us = local_to_us(day, OPENS, city.time_zone).ok_or_else(|| (SkipCode::NoTime, format!("{name}: invalid date")))?;
     let mut description = format!("Conference in {written}, {country}, from {day}");
     if let Some(last) = text(item, "endDate").filter(|last| *last != day.to_string()) {
         description.push_str(&format!(" to {last}"));
@@ -48,7 +48,7 @@ fn conference(item: &Value) -> Result<Listing, (SkipCode, String)> {
         name,
         description,
         category: "conference".into(),
-        place: Place {
+        place: ListingVenue {
             name: format!("To be announced, {}", city.name),
             city: city.name,
             country: city.country.into(),

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use jiff::civil::{Date, Time};
 use serde_json::Value;
 
-use super::{Artist, Listing, Listings, Place, SkipCode, moment, one_line, places, text};
+use super::{Artist, Listing, ListingVenue, Listings, SkipCode, local_to_us, one_line, places, text};
 
 /// Known halls, with their capacity.
 const HALLS: [(&str, u32); 7] = [
@@ -36,7 +36,7 @@ pub fn read(root: &Value, found: &mut Listings) {
         for (which, concert) in program["concerts"].as_array().into_iter().flatten().enumerate() {
             let pointer = format!("/programs/{number}/concerts/{which}");
             match one_concert(program, &works, concert) {
-                Ok(listing) => found.take(&mut seen, pointer, listing),
+                Ok(listing) => found.add_unique(&mut seen, pointer, listing),
                 Err((code, detail)) => found.skip(pointer, code, detail),
             }
         }
@@ -63,7 +63,7 @@ impl Works {
     }
 
     fn add(&mut self, work: &Value) {
-        let composer = text(work, "composerName").and_then(|name| person(&name));
+        let composer = text(work, "composerName").and_then(|name| parse_person(&name));
         if let Some(title) = title(&work["workTitle"]) {
             let line = composer.as_ref().map_or_else(|| title.clone(), |composer| format!("{}: {title}", composer.full));
             if !self.lines.contains(&line) {
@@ -75,11 +75,11 @@ impl Works {
         {
             self.composers.push(composer.last);
         }
-        if let Some(conductor) = text(work, "conductorName").and_then(|name| person(&name)) {
+        if let Some(conductor) = text(work, "conductorName").and_then(|name| parse_person(&name)) {
             self.artists.push(Artist { name: conductor.full, genre: "conductor".into() });
         }
         for soloist in work["soloists"].as_array().into_iter().flatten() {
-            let Some(name) = text(soloist, "soloistName").and_then(|name| person(&name)) else { continue };
+            let Some(name) = text(soloist, "soloistName").and_then(|name| parse_person(&name)) else { continue };
             let genre = text(soloist, "soloistInstrument").unwrap_or_default().to_lowercase();
             self.artists.push(Artist { name: name.full, genre });
         }
@@ -96,11 +96,11 @@ fn one_concert(program: &Value, works: &Works, concert: &Value) -> Result<Listin
     let day = text(concert, "Date").and_then(|at| at.get(..10)?.parse::<Date>().ok());
     let day = day.ok_or_else(|| (SkipCode::NoTime, format!("{kind}: the date is missing")))?;
     let written = text(concert, "Time").unwrap_or_default();
-    let time = clock(&written).ok_or_else(|| (SkipCode::NoTime, format!("{kind} on {day}: {written:?} is not a time of day")))?;
+    let time = parse_time(&written).ok_or_else(|| (SkipCode::NoTime, format!("{kind} on {day}: {written:?} is not a time of day")))?;
     let location = text(concert, "Location").unwrap_or_default();
     let city = places::location(&location).filter(|_| !venue.is_empty());
     let city = city.ok_or_else(|| (SkipCode::UnknownPlace, format!("{kind} on {day}: unknown place {venue:?} in {location:?}")))?;
-    let starts_at_us = moment(day, time, city.time_zone).ok_or_else(|| (SkipCode::NoTime, format!("{day}: invalid date")))?;
+    let starts_at_us = local_to_us(day, time, city.time_zone).ok_or_else(|| (SkipCode::NoTime, format!("{day}: invalid date")))?;
 
     let composers = works.composers.iter().take(NAMED_MAX).map(String::as_str).collect::<Vec<_>>().join(", ");
     let host = if kind.is_empty() || USUAL.contains(&kind.as_str()) { orchestra.clone() } else { format!("{orchestra}, {kind}") };
@@ -112,7 +112,7 @@ fn one_concert(program: &Value, works: &Works, concert: &Value) -> Result<Listin
         name,
         description: [works.lines.join("\n"), location].join("\n").trim().to_owned(),
         category: if kind == "Lecture" { "lecture" } else { "concert" }.into(),
-        place: Place {
+        place: ListingVenue {
             capacity: HALLS.iter().find(|(hall, _)| *hall == venue).map_or(CAPACITY, |(_, people)| *people),
             name: article_first(&venue),
             city: city.name,
@@ -125,7 +125,7 @@ fn one_concert(program: &Value, works: &Works, concert: &Value) -> Result<Listin
 }
 
 /// Parses a time such as "7:30PM".
-fn clock(text: &str) -> Option<Time> {
+fn parse_time(text: &str) -> Option<Time> {
     let (time, half) = text.split_at_checked(text.len().checked_sub(2)?)?;
     let (hour, minute) = time.split_once(':')?;
     let (hour, minute): (i8, i8) = (hour.trim().parse().ok()?, minute.trim().parse().ok()?);
@@ -145,7 +145,7 @@ struct Person {
 }
 
 /// Converts a name: "Clinton, Tyrone, Jr." becomes "Tyrone Clinton Jr.". A spelling in brackets replaces the word before it.
-fn person(written: &str) -> Option<Person> {
+fn parse_person(written: &str) -> Option<Person> {
     let mut words: Vec<String> = Vec::new();
     let mut parts: Vec<String> = Vec::new();
     for part in written.split(',') {
@@ -188,12 +188,12 @@ fn title(value: &Value) -> Option<String> {
         }
         _ => return None,
     };
-    let words: Vec<String> = whole.split_whitespace().map(quiet).collect();
+    let words: Vec<String> = whole.split_whitespace().map(to_title_case).collect();
     (!words.is_empty()).then(|| words.join(" "))
 }
 
 /// Converts a word in capitals to lower case after its first letter. Roman numerals stay as they are.
-fn quiet(word: &str) -> String {
+fn to_title_case(word: &str) -> String {
     let letters: String = word.chars().filter(|letter| letter.is_alphabetic()).collect();
     let roman = !letters.is_empty() && letters.chars().all(|letter| "IVX".contains(letter));
     if roman || letters.chars().any(char::is_lowercase) {

@@ -102,7 +102,7 @@ fn drawn(early: &[u128]) -> Value {
 fn a_good_history_is_good() {
     let tale = Tale::new().joined(1, 1, Some(0x203b_bf5c_d8f9_4449)).joined(5, 5, Some(FIRST_LATE));
     let verdict = tale.verdict();
-    assert!(verdict.is_good(), "{verdict:?}");
+    assert!(verdict.is_valid(), "{verdict:?}");
     assert_eq!((verdict.counts["people who joined queues"], verdict.counts["people who entered from queues"]), (6, 1));
 }
 

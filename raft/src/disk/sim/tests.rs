@@ -6,7 +6,7 @@ use super::{Disk, SimDisk};
 
 fn reopen(disk: &SimDisk, seed: u64) {
     disk.crash(seed);
-    assert!(disk.list(Path::new("/d")).is_err(), "a crashed disk answers nothing");
+    assert!(disk.list(Path::new("/d")).is_err(), "every call to a crashed disk fails");
     disk.restart();
 }
 
@@ -20,7 +20,7 @@ fn synced_bytes_and_names_survive_every_crash() {
         disk.sync_dir(Path::new("/d")).unwrap();
         file.write_at(1000, &[2; 2000]).unwrap();
         reopen(&disk, seed);
-        assert!(file.sync_data().is_err(), "handles of the life before are dead");
+        assert!(file.sync_data().is_err(), "handles from before the crash are dead");
         let content = disk.content(Path::new("/d/a")).unwrap();
         assert!(content.len() >= 2000);
         assert_eq!(content[..1000], [1; 1000]);

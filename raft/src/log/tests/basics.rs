@@ -250,7 +250,7 @@ fn a_closed_log_refuses_writes_but_completes_accepted_ones() {
     let mut rig = Rig::new();
     let (group, acks) = (rig.group(1), Acks::default());
     group.append(entries(1, 1, 1..4, 10), acks.done("before"));
-    rig.log.handle.shared.shut_with(LogError::Closed, false);
+    rig.log.handle.shared.close_with(LogError::Closed, false);
     group.append(entries(1, 1, 4..5, 10), acks.done("after"));
     group.save_vote(Vote::default(), acks.done("vote"));
     while rig.writer.step(false) != Step::Stopped {}

@@ -100,7 +100,7 @@ fn closing_on_a_full_disk_reports_what_was_not_written() {
     let acks = Acks::default();
     disk.set_capacity(Some(disk.used()));
     while queue(&mut rig, &acks, acks.ok().len() as u64 + 1..acks.ok().len() as u64 + 3) != Step::Blocked {}
-    rig.log.handle.shared.shut_with(LogError::Closed, false);
+    rig.log.handle.shared.close_with(LogError::Closed, false);
     assert_eq!(rig.writer.step(false), Step::Stopped);
     assert!(matches!(acks.errors()[..], [LogError::Failed { .. }, ..]));
     assert!(rig.fatal.lock().is_empty(), "nothing is unknown here, so nobody needs to die");

@@ -1,0 +1,61 @@
+//! The incarnation of the cluster that a node's data belongs to. A restore starts the next incarnation. Nodes of different incarnations
+//! refuse each other's calls, so that nodes with old data cannot outvote the restored ones.
+
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+/// The incarnation of this node's data, once there is any. A snapshot contains it; a log without a snapshot belongs to the first
+/// incarnation.
+#[derive(Debug, Default)]
+pub struct Incarnation {
+    /// The incarnation plus one, as it is sent to peers. 0: there is no data yet.
+    wire: AtomicU64,
+}
+
+impl Incarnation {
+    /// Sets the incarnation, unless it is already known.
+    pub fn set_once(&self, incarnation: u64) {
+        let _ = self.wire.compare_exchange(0, incarnation.saturating_add(1), Relaxed, Relaxed);
+    }
+
+    /// Adopts the incarnation that a peer sent if it is that of a restored cluster, unless this node has data. So a node with an empty
+    /// directory does not found groups that exist.
+    pub fn adopt(&self, wire: u64) {
+        if wire > 1 {
+            self.set_once(wire - 1);
+        }
+    }
+
+    /// The number of the incarnation, as it is part of every position.
+    pub fn number(&self) -> u64 {
+        self.to_wire().saturating_sub(1)
+    }
+
+    /// The number that is sent to peers.
+    pub fn to_wire(&self) -> u64 {
+        self.wire.load(Relaxed)
+    }
+
+    /// Whether a peer that sent this number may belong to the same incarnation.
+    pub fn is_compatible(&self, wire: u64) -> bool {
+        let own = self.to_wire();
+        own == 0 || wire == 0 || own == wire
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_different_incarnation_is_refused() {
+        let (blank, first, second) = (Incarnation::default(), Incarnation::default(), Incarnation::default());
+        first.set_once(0);
+        second.set_once(1_700_000_000);
+        second.set_once(5);
+        assert_eq!([&blank, &first, &second].map(Incarnation::number), [0, 0, 1_700_000_000]);
+        assert!(!first.is_compatible(second.to_wire()) && !second.is_compatible(first.to_wire()));
+        for own in [&blank, &first, &second] {
+            assert!(own.is_compatible(blank.to_wire()) && blank.is_compatible(own.to_wire()) && own.is_compatible(own.to_wire()));
+        }
+    }
+}
