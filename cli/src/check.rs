@@ -20,7 +20,7 @@ use boxoffice_node::inspect::machines::{Machines, counts_of};
 
 /// Attempts to find an index of a group whose digest all nodes still have. They keep only recent ones.
 const TRIES: usize = 5;
-/// The timeout for a node's answer about one group.
+/// The timeout for a node's response about one group.
 const GROUP_MAX: Duration = Duration::from_secs(60);
 
 /// Checks invariants.
@@ -111,7 +111,7 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     }
     let groups: Vec<u32> = nodes.first().map_or_else(Vec::new, |(_, node)| node.groups.iter().map(|group| group.group).collect());
     for group in &groups {
-        match replicas(&nodes, *group).await {
+        match compare_replicas(&nodes, *group).await {
             Ok(looked) => report.add(looked),
             Err(why) => report.unchecked.push(format!("the replicas of group {group}: {why}")),
         }
@@ -119,7 +119,7 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     for (client, node) in &nodes {
         for group in &groups {
             eprintln!("node {}: group {group} of {}", node.node, groups.len());
-            match within(GROUP_MAX, client.check_group(*group)).await {
+            match with_timeout(GROUP_MAX, client.check_group(*group)).await {
                 Ok(found) => report.take(found),
                 Err(ClientError::Unavailable(why)) => {
                     report.unchecked.push(format!("group {group} and later on node {}: {why}", node.node));
@@ -133,12 +133,12 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
 }
 
 /// The result of a call. A node that takes longer than `max` counts as unavailable.
-async fn within<T>(max: Duration, call: impl Future<Output = Result<T, ClientError>>) -> Result<T, ClientError> {
+async fn with_timeout<T>(max: Duration, call: impl Future<Output = Result<T, ClientError>>) -> Result<T, ClientError> {
     timeout(max, call).await.unwrap_or_else(|_| Err(ClientError::Unavailable(format!("no response within {} s", max.as_secs()))))
 }
 
 /// Compares the digests of a group on all nodes, at the last index that all have applied. Returns the reason when that is not possible.
-async fn replicas(nodes: &[(Client, NodeView)], group: u32) -> Result<Finding, String> {
+async fn compare_replicas(nodes: &[(Client, NodeView)], group: u32) -> Result<Finding, String> {
     let mut looked = Finding::new("replicas", "all replicas of a group have the same digest at the same index");
     for number in 1..=TRIES {
         let mut index = u64::MAX;
@@ -148,7 +148,7 @@ async fn replicas(nodes: &[(Client, NodeView)], group: u32) -> Result<Finding, S
         }
         let mut digests = BTreeMap::new();
         for (client, node) in nodes {
-            match within(GROUP_MAX, client.digest(group, Some(index))).await {
+            match with_timeout(GROUP_MAX, client.digest(group, Some(index))).await {
                 Ok(digest) => drop(digests.insert(node.node, digest.digest)),
                 Err(ClientError::Refused { status: 404, .. }) if number < TRIES => {}
                 Err(error) => return Err(format!("node {}: {error}", node.node)),

@@ -42,7 +42,7 @@ pub async fn seed(data: &Path, urls: &[String], coordinator: &str, crowd: &Crowd
             .with_context(|| format!("{} is damaged: start with --fresh", list.display()));
     }
     let client = Client::new(urls.to_vec(), Some(coordinator.to_owned()))?;
-    let now_us = begun(data)?;
+    let now_us = first_start_us(data)?;
     let mut events = Vec::new();
     for show in shows::all(now_us)? {
         let event = create(&client, &show, now_us).await.with_context(|| show.listing.name.clone())?;
@@ -58,7 +58,7 @@ pub async fn seed(data: &Path, urls: &[String], coordinator: &str, crowd: &Crowd
 
 /// The time of the first start, in microseconds since the Unix epoch. It is stored, so that a start after an interrupted one repeats the
 /// same requests.
-fn begun(data: &Path) -> anyhow::Result<u64> {
+fn first_start_us(data: &Path) -> anyhow::Result<u64> {
     let file = data.join("demo-begun");
     if let Some(begun) = std::fs::read_to_string(&file).ok().and_then(|text| text.parse().ok()) {
         return Ok(begun);

@@ -68,7 +68,7 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }.print(begun.elapsed());
         let live = async {
             if let Some(event) = events.first() {
-                crowd.go_on(event).await;
+                crowd.keep_buying(event).await;
             }
             std::future::pending().await
         };

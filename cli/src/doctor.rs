@@ -89,9 +89,9 @@ impl Verdict {
 /// # Errors
 /// When no client can be created. Any other failure is a finding.
 pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
-    let mut findings = args.config.as_ref().map_or_else(Vec::new, |path| machine::look(path));
+    let mut findings = args.config.as_ref().map_or_else(Vec::new, |path| machine::check_machine(path));
     let payments_max = args.config.as_ref().and_then(|path| read_config(path).ok()?.payment.requests_per_second);
-    findings.extend(super::runtime(1)?.block_on(cluster::look(&args.connection, payments_max))?);
+    findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(&args.connection, payments_max))?);
     match args.output {
         Output::Table => {
             let row = |found: &Finding| {

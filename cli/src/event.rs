@@ -118,7 +118,7 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
         for skip in &found.skipped {
             report.skip(&name, &skip.pointer, skip.code.into_str(), &skip.detail);
         }
-        let ahead = in_time(&mut found.listings, args.move_dates);
+        let ahead = shift_or_drop_past(&mut found.listings, args.move_dates);
         for listing in ahead.over {
             report.skip(&name, &listing.key, SkipCode::Over.into_str(), &listing.name);
         }
@@ -132,8 +132,8 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     let mut done = 0;
     for batch in wanted.chunks(IMPORT_BATCH) {
         let events: Vec<&Listing> = batch.iter().map(|(_, listing)| listing).collect();
-        let answer = client.import_listings(&events, &terms).await?;
-        report.take(batch, &answer);
+        let response = client.import_listings(&events, &terms).await?;
+        report.take(batch, &response);
         done += batch.len();
         if told.elapsed() >= TELL || done == wanted.len() {
             told = Instant::now();
@@ -155,7 +155,7 @@ struct MovedDates {
 }
 
 /// Moves the dates of all listings into the future, or removes past ones.
-fn in_time(listings: &mut Vec<Listing>, move_dates: bool) -> MovedDates {
+fn shift_or_drop_past(listings: &mut Vec<Listing>, move_dates: bool) -> MovedDates {
     let now_us = new_id::now_ms() * 1000;
     let earliest = listings.iter().map(|listing| listing.starts_at_us).min();
     let mut ahead = MovedDates { shift: Shift::default(), over: Vec::new() };
@@ -185,15 +185,15 @@ impl Report {
         self.skipped.push(json!({"file": file, "pointer": pointer, "code": code, "detail": detail}));
     }
 
-    fn take(&mut self, batch: &[(String, Listing)], answer: &Value) {
+    fn take(&mut self, batch: &[(String, Listing)], response: &Value) {
         let number = |value: &Value| value.as_u64().unwrap_or(0);
-        self.created += number(&answer["created"]);
-        self.existing += number(&answer["existing"]);
+        self.created += number(&response["created"]);
+        self.existing += number(&response["existing"]);
         for (counts, name) in [(&mut self.venues, "venues"), (&mut self.performers, "performers")] {
-            counts[0] += number(&answer[name]["created"]);
-            counts[1] += number(&answer[name]["reused"]);
+            counts[0] += number(&response[name]["created"]);
+            counts[1] += number(&response[name]["reused"]);
         }
-        for ((file, listing), line) in batch.iter().zip(answer["data"].as_array().into_iter().flatten()) {
+        for ((file, listing), line) in batch.iter().zip(response["data"].as_array().into_iter().flatten()) {
             for error in line["errors"].as_array().into_iter().flatten() {
                 let text = |name: &str| error[name].as_str().unwrap_or_default().to_owned();
                 self.skip(file, &format!("{}#{}", listing.key, text("pointer")), &text("code"), &text("detail"));

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::connection::Connection;
 use super::list::{percent, print_object};
 use super::output::{Output, cell};
-use super::write::{Attempt, settled};
+use super::write::{Attempt, definite_result};
 
 /// Works with holds.
 #[derive(Subcommand)]
@@ -111,7 +111,7 @@ pub fn run(command: HoldCommand) -> anyhow::Result<ExitCode> {
             HoldCommand::Release(args) => {
                 let key = args.attempt.key();
                 let client = args.one.common.connection.client()?;
-                settled(&key, client.release(&args.one.event, &args.one.hold, &key).await)?;
+                definite_result(&key, client.release(&args.one.event, &args.one.hold, &key).await)?;
                 eprintln!("released");
             }
             HoldCommand::Pay(args) => pay(args).await?,
@@ -143,7 +143,7 @@ async fn create(args: CreateArgs) -> anyhow::Result<()> {
             eprintln!("hint: available instead: {} for {}", cell(&other["seats"]), cell(&other["total"]));
         }
     }
-    let held = settled(&key, held)?;
+    let held = definite_result(&key, held)?;
     print_object(args.common.output, &held);
     eprintln!("next: boxoffice hold pay {} {}", args.event, cell(&held["id"]));
     Ok(())
@@ -157,7 +157,7 @@ async fn pay(args: PayArgs) -> anyhow::Result<()> {
     let body = args.method.as_ref().map_or_else(|| json!({}), |method| json!({"payment_method": method}));
     let key = args.attempt.key();
     let client = args.one.common.connection.client()?;
-    let paid = settled(&key, client.post(&format!("{}/pay", path(&args.one)), &body, &key).await)?;
+    let paid = definite_result(&key, client.post(&format!("{}/pay", path(&args.one)), &body, &key).await)?;
     print_object(args.one.common.output, &paid);
     if paid["object"] == "hold" {
         match paid["next_action"]["url"].as_str() {

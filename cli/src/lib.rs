@@ -160,8 +160,8 @@ pub fn main() -> ExitCode {
         Command::Context(command) => context::run(command),
         Command::Completions(args) => completions::completions(&args),
         Command::Man(args) => completions::man(&args),
-        Command::ExitCodes => said(exit::EXIT_CODES),
-        Command::Version => said(concat!("boxoffice ", env!("CARGO_PKG_VERSION"))),
+        Command::ExitCodes => print_line(exit::EXIT_CODES),
+        Command::Version => print_line(concat!("boxoffice ", env!("CARGO_PKG_VERSION"))),
     };
     result.unwrap_or_else(|error| {
         eprintln!("error: {error}");
@@ -172,7 +172,7 @@ pub fn main() -> ExitCode {
     })
 }
 
-fn said(text: &str) -> anyhow::Result<ExitCode> {
+fn print_line(text: &str) -> anyhow::Result<ExitCode> {
     println!("{text}");
     Ok(ExitCode::SUCCESS)
 }

@@ -101,7 +101,7 @@ pub fn money(amount: u64, currency: &str) -> String {
 }
 
 /// A time in the format of the API (RFC 3339).
-pub fn moment(at: Timestamp) -> String {
+pub fn format_time(at: Timestamp) -> String {
     let at = i64::try_from(at.0).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok());
     at.map_or_else(|| "-".to_owned(), |at| at.to_string())
 }

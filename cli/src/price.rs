@@ -131,7 +131,7 @@ async fn history(args: &HistoryArgs) -> anyhow::Result<ExitCode> {
         let number = |name: &str| change[name].to_string();
         let price = |name: &str| money(change[name].as_u64().unwrap_or_default(), change["currency"].as_str().unwrap_or_default());
         let at = change["at"].as_str().unwrap_or_default().to_owned();
-        vec![number("level"), number("version"), at, price("from"), price("to"), why(change)]
+        vec![number("level"), number("version"), at, price("from"), price("to"), describe_cause(change)]
     };
     let rows: Vec<_> = lines.iter().map(row).collect();
     print!("{}", table(&["level", "version", "at", "from", "to", "reason"], &rows));
@@ -139,7 +139,7 @@ async fn history(args: &HistoryArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// Why a price changed, for people.
-fn why(change: &Value) -> String {
+fn describe_cause(change: &Value) -> String {
     let inputs = &change["inputs"];
     match change["cause"].as_str().unwrap_or_default() {
         "demand" => {

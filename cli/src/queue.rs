@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use super::connection::Connection;
 use super::list::{percent, print_object};
-use super::output::{Output, moment};
-use super::write::{Attempt, Consent, settled};
+use super::output::{Output, format_time};
+use super::write::{Attempt, Consent, definite_result};
 
 /// Works with queues.
 #[derive(Subcommand)]
@@ -171,7 +171,7 @@ pub fn run(command: QueueCommand) -> anyhow::Result<ExitCode> {
             QueueCommand::Pause(args) => control(&args, "pause", json!({"reason": args.reason})).await?,
             QueueCommand::Resume(args) => control(&args, "resume", json!({"reason": args.reason})).await?,
             QueueCommand::Drain(DrainArgs { control: args, consent }) => {
-                if consent.given(&format!("let everyone in the queue of {} enter, permanently", args.event))? {
+                if consent.confirm(&format!("let everyone in the queue of {} enter, permanently", args.event))? {
                     control(&args, "drain", json!({"reason": args.reason})).await?;
                 }
             }
@@ -205,7 +205,7 @@ async fn create(args: CreateArgs) -> anyhow::Result<()> {
     }
     let Common { connection, output, event } = args.common;
     let key = args.attempt.key();
-    let made = settled(&key, connection.client()?.post(&format!("{}/create", path(&event)), &body, &key).await)?;
+    let made = definite_result(&key, connection.client()?.post(&format!("{}/create", path(&event)), &body, &key).await)?;
     print_object(output, &made);
     eprintln!("next: boxoffice queue show {event}");
     Ok(())
@@ -226,16 +226,16 @@ async fn show(args: &ShowArgs) -> anyhow::Result<()> {
 /// Sends a command that has no result.
 async fn control(args: &ControlArgs, verb: &str, body: Value) -> anyhow::Result<()> {
     let key = args.attempt.key();
-    settled(&key, args.connection.client()?.post(&format!("{}/{verb}", path(&args.event)), &body, &key).await)?;
+    definite_result(&key, args.connection.client()?.post(&format!("{}/{verb}", path(&args.event)), &body, &key).await)?;
     eprintln!("next: boxoffice queue show {}", args.event);
     Ok(())
 }
 
 /// Which value of a beacon goes into the draw of a list that was closed at this time.
-fn wanted(beacon: &str, closed: Timestamp) -> String {
+fn beacon_round(beacon: &str, closed: Timestamp) -> String {
     match drand::round(beacon, closed) {
         Some(round) => format!("the randomness of round {round} of {beacon}, see {}", drand::url(round)),
-        None => format!("the first value of {beacon} after {}", moment(closed.plus(BEACON_DELAY))),
+        None => format!("the first value of {beacon} after {}", format_time(closed.plus(BEACON_DELAY))),
     }
 }
 
@@ -244,16 +244,16 @@ async fn beacon(args: &BeaconArgs) -> anyhow::Result<()> {
     let draw: QueueDraw = serde_json::from_value(client.get(&format!("{path}/draw")).await?).context("cannot read the draw")?;
     let name = draw.beacon.context("the draw of this queue has no beacon")?;
     let closing = draw.closing.context("early joining has not ended yet")?;
-    let wanted = wanted(&name, closing.at);
+    let wanted = beacon_round(&name, closing.at);
     let Some(value) = &args.value else {
         println!("{wanted}");
         return Ok(());
     };
-    if !args.consent.given(&format!("perform the draw permanently, with {value} as {wanted}"))? {
+    if !args.consent.confirm(&format!("perform the draw permanently, with {value} as {wanted}"))? {
         return Ok(());
     }
     let key = args.attempt.key();
-    settled(&key, client.post(&format!("{path}/beacon"), &json!({"value": value}), &key).await)?;
+    definite_result(&key, client.post(&format!("{path}/beacon"), &json!({"value": value}), &key).await)?;
     eprintln!("next: boxoffice queue verify {}", args.event);
     Ok(())
 }

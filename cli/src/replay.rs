@@ -17,7 +17,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::exit;
-use super::output::{Output, moment, print_fields};
+use super::output::{Output, format_time, print_fields};
 use boxoffice_node::inspect::machines::{LedgerAt, counts_of, replay};
 
 /// Arguments.
@@ -100,7 +100,7 @@ fn told<M: Machine>(
         "group": group.0,
         "kind": kind.into_str(),
         "index": stood.index,
-        "at": moment(at(&stood.machine)),
+        "at": format_time(at(&stood.machine)),
         "digest": format!("{:032x}", stood.machine.digest().0),
         "entries_applied": stood.applied,
         "holds": holds(&stood.machine),

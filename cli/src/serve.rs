@@ -36,7 +36,7 @@ pub fn read_config(path: &std::path::Path) -> anyhow::Result<Config> {
 pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::telemetry::start();
     let config = read_config(&args.config)?;
-    boxoffice_node::backup::restore::must_be_complete(&config.data_dir)?;
+    boxoffice_node::backup::restore::check_complete(&config.data_dir)?;
     boxoffice_node::scheduling::favour_throughput();
     boxoffice_node::files::raise_limit();
     let until_stdin_closes = args.until_stdin_closes;

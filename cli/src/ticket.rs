@@ -8,7 +8,7 @@ use serde_json::json;
 use super::connection::Connection;
 use super::list::{Columns, Page, percent, print_list, print_object, read};
 use super::output::Output;
-use super::write::{Attempt, Consent, settled};
+use super::write::{Attempt, Consent, definite_result};
 
 const TICKETS: Columns =
     &[("id", "/id"), ("state", "/state"), ("event", "/event"), ("seat", "/seat"), ("price", "/price"), ("issued_at", "/issued_at")];
@@ -105,7 +105,8 @@ pub fn run(command: TicketCommand) -> anyhow::Result<ExitCode> {
             TicketCommand::Transfer(args) => {
                 let key = args.attempt.key();
                 let client = args.one.common.connection.client()?;
-                let made = settled(&key, client.post(&format!("{}/transfer", path(&args.one)), &json!({"to": args.to}), &key).await)?;
+                let made =
+                    definite_result(&key, client.post(&format!("{}/transfer", path(&args.one)), &json!({"to": args.to}), &key).await)?;
                 print_object(args.one.common.output, &made);
             }
             TicketCommand::Refund(args) => refund(args).await?,
@@ -119,13 +120,13 @@ fn path(args: &OneArgs) -> String {
 }
 
 async fn refund(args: RefundArgs) -> anyhow::Result<()> {
-    if !args.consent.given(&format!("refund {} permanently", args.one.ticket))? {
+    if !args.consent.confirm(&format!("refund {} permanently", args.one.ticket))? {
         return Ok(());
     }
     let body = args.reason.as_ref().map_or_else(|| json!({}), |reason| json!({"reason": reason}));
     let key = args.attempt.key();
     let client = args.one.common.connection.client()?;
-    let made = settled(&key, client.post(&format!("{}/refund", path(&args.one)), &body, &key).await)?;
+    let made = definite_result(&key, client.post(&format!("{}/refund", path(&args.one)), &body, &key).await)?;
     print_object(args.one.common.output, &made);
     Ok(())
 }

@@ -61,14 +61,14 @@ pub fn run(args: &TokenArgs) -> anyhow::Result<ExitCode> {
 ///
 /// # Errors
 /// When the secret cannot be read.
-pub fn sign(config: &Config, role: Role, user: Option<UserId>, life: Duration) -> anyhow::Result<String> {
+pub fn sign(config: &Config, role: Role, user: Option<UserId>, ttl: Duration) -> anyhow::Result<String> {
     let secret = boxoffice_node::secret::read(&config.secret_file)?;
-    let user = user.unwrap_or_else(|| stand_in(role));
-    Ok(Tokens::new(&config.cluster.0, &secret)?.issue(Caller { user, role }, life, new_id::now_ms() * 1000)?)
+    let user = user.unwrap_or_else(|| default_account(role));
+    Ok(Tokens::new(&config.cluster.0, &secret)?.issue(Caller { user, role }, ttl, new_id::now_ms() * 1000)?)
 }
 
 /// The default account of a role. It is the same each time, so that it keeps access to what it has created.
-fn stand_in(role: Role) -> UserId {
+fn default_account(role: Role) -> UserId {
     let name = format!("{role:?}@cluster");
     let hash = blake3::hash(name.as_bytes());
     let mut bytes = [0; 16];

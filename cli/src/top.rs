@@ -50,9 +50,9 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
         if args.output.is_none() && std::io::stdout().is_terminal() && std::io::stdin().is_terminal() {
             return draw(&clients, every).await;
         }
-        let (before, _) = look(&clients).await?;
+        let (before, _) = sample_nodes(&clients).await?;
         tokio::time::sleep(every).await;
-        let (now, silent) = look(&clients).await?;
+        let (now, silent) = sample_nodes(&clients).await?;
         let frame = Frame::between(&before, &now).without(silent);
         match args.output {
             Some(Output::Table) => frame.lines("").iter().for_each(|line| println!("{line}")),
@@ -63,13 +63,13 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// Samples of all nodes that respond, and the addresses of the others. An error when none responds.
-async fn look(clients: &[(String, Client)]) -> anyhow::Result<(Vec<Sample>, Vec<String>)> {
+async fn sample_nodes(clients: &[(String, Client)]) -> anyhow::Result<(Vec<Sample>, Vec<String>)> {
     let (mut samples, mut silent) = (Vec::new(), Vec::new());
     let mut last = None;
     // All at once, so that a node that hangs does not delay the others.
-    let answers = join_all(clients.iter().map(|(_, client)| Sample::of(client))).await;
-    for ((endpoint, _), answer) in clients.iter().zip(answers) {
-        match answer {
+    let responses = join_all(clients.iter().map(|(_, client)| Sample::of(client))).await;
+    for ((endpoint, _), response) in clients.iter().zip(responses) {
+        match response {
             Ok(sample) => samples.push(sample),
             Err(error) => {
                 silent.push(endpoint.clone());
@@ -84,7 +84,7 @@ async fn look(clients: &[(String, Client)]) -> anyhow::Result<(Vec<Sample>, Vec<
 }
 
 async fn draw(clients: &[(String, Client)], every: Duration) -> anyhow::Result<ExitCode> {
-    let (mut before, silent) = look(clients).await?;
+    let (mut before, silent) = sample_nodes(clients).await?;
     let mut terminal = Terminal::open()?;
     let mut view = View::default();
     let mut frame = Frame::between(&before, &before).without(silent);
@@ -95,7 +95,7 @@ async fn draw(clients: &[(String, Client)], every: Duration) -> anyhow::Result<E
         tokio::select! {
             _ = ticks.tick() => {
                 // While no node responds, the last frame stays, with the error below it.
-                match look(clients).await {
+                match sample_nodes(clients).await {
                     Ok((now, silent)) => {
                         frame = Frame::between(&before, &now).without(silent);
                         before = now;
@@ -105,7 +105,7 @@ async fn draw(clients: &[(String, Client)], every: Duration) -> anyhow::Result<E
                 }
             }
             key = terminal.key() => {
-                if view.press(key) {
+                if view.handle_key(key) {
                     return Ok(ExitCode::SUCCESS);
                 }
             }

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::connection::Connection;
 use super::list::{percent, print_object};
 use super::output::{Output, cell};
-use super::write::{Attempt, settled};
+use super::write::{Attempt, definite_result};
 
 /// Works with accounts.
 #[derive(Subcommand)]
@@ -99,7 +99,7 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
                 let password = super::input::secret(&args.person.password_file)?;
                 let body = json!({"email": args.person.email, "name": args.name, "password": password});
                 let key = args.attempt.key();
-                let made = settled(&key, args.common.connection.client_without_token()?.post("/user", &body, &key).await)?;
+                let made = definite_result(&key, args.common.connection.client_without_token()?.post("/user", &body, &key).await)?;
                 print_object(args.common.output, &made);
                 eprintln!("next: boxoffice user login --email {} --password-file FILE", args.person.email);
             }
@@ -113,7 +113,7 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
             UserCommand::Role(args) => {
                 let key = args.attempt.key();
                 let path = format!("/user/{}/role", percent(&args.user));
-                let done = settled(&key, args.common.connection.client()?.post(&path, &json!({"role": args.role}), &key).await)?;
+                let done = definite_result(&key, args.common.connection.client()?.post(&path, &json!({"role": args.role}), &key).await)?;
                 print_object(args.common.output, &done);
                 eprintln!("{} now has the role {}; access tokens issued earlier can no longer write", args.user, cell(&done["role"]));
             }

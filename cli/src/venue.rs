@@ -8,7 +8,7 @@ use serde_json::json;
 use super::connection::Connection;
 use super::list::{Columns, Page, percent, print_list, print_object, read};
 use super::output::{Output, cell};
-use super::write::{Attempt, settled};
+use super::write::{Attempt, definite_result};
 
 const VENUES: Columns = &[("id", "/id"), ("name", "/name"), ("city", "/city"), ("country", "/country"), ("capacity", "/capacity")];
 
@@ -88,7 +88,7 @@ pub fn run(command: VenueCommand) -> anyhow::Result<ExitCode> {
             VenueCommand::Create(args) => {
                 let body = json!({"name": args.name, "city": args.city, "country": args.country, "time_zone": args.time_zone});
                 let key = args.attempt.key();
-                let made = settled(&key, args.common.connection.client()?.post("/venue", &body, &key).await)?;
+                let made = definite_result(&key, args.common.connection.client()?.post("/venue", &body, &key).await)?;
                 print_object(args.common.output, &made);
                 eprintln!("next: boxoffice import plan --venue {} plan.json", cell(&made["id"]));
             }

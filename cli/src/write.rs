@@ -27,7 +27,7 @@ impl Attempt {
 ///
 /// # Errors
 /// The error of the write.
-pub fn settled<T>(key: &str, written: Result<T, ClientError>) -> anyhow::Result<T> {
+pub fn definite_result<T>(key: &str, written: Result<T, ClientError>) -> anyhow::Result<T> {
     if matches!(written, Err(ClientError::Unknown)) {
         eprintln!("hint: to retry safely, repeat the command with --key {key}");
     }
@@ -50,7 +50,7 @@ impl Consent {
     ///
     /// # Errors
     /// When confirmation is needed, but standard input is not a terminal.
-    pub fn given(self, what: &str) -> anyhow::Result<bool> {
+    pub fn confirm(self, what: &str) -> anyhow::Result<bool> {
         if self.dry_run {
             eprintln!("dry run: would {what}");
             return Ok(false);
@@ -63,9 +63,9 @@ impl Consent {
         }
         eprint!("{what}? [y/N] ");
         std::io::stderr().flush()?;
-        let mut answer = String::new();
-        std::io::stdin().read_line(&mut answer)?;
-        let agreed = matches!(answer.trim(), "y" | "Y" | "yes");
+        let mut response = String::new();
+        std::io::stdin().read_line(&mut response)?;
+        let agreed = matches!(response.trim(), "y" | "Y" | "yes");
         if !agreed {
             eprintln!("cancelled");
         }

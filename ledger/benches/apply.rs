@@ -109,9 +109,9 @@ fn apply_all(ledger: &mut SeatLedger, clock: &mut Clock, commands: &[SeatCommand
         let at = clock.tick();
         changes.clear();
         for command in batch {
-            let answer = ledger.apply(at, command, &mut changes);
-            assert!(expected(&answer.outcome), "{:?}", answer.outcome);
-            black_box(&answer);
+            let reply = ledger.apply(at, command, &mut changes);
+            assert!(expected(&reply.outcome), "{:?}", reply.outcome);
+            black_box(&reply);
         }
         black_box(&changes);
     }
@@ -158,8 +158,8 @@ fn pairs_with_codec() -> f64 {
         changes.clear();
         for bytes in batch {
             let command = SeatLedger::decode_command(bytes).unwrap();
-            let answer = ledger.apply(at, &command, &mut changes);
-            black_box(SeatLedger::encode_answer(&answer));
+            let reply = ledger.apply(at, &command, &mut changes);
+            black_box(SeatLedger::encode_reply(&reply));
         }
     }
     per_second(encoded.len() / 2, begun.elapsed())
@@ -219,9 +219,9 @@ fn best_available() {
             let at: Timestamp = clock.tick();
             changes.clear();
             let begun = Instant::now();
-            let answer = ledger.apply(at, &command, &mut changes);
+            let reply = ledger.apply(at, &command, &mut changes);
             nanos.push(begun.elapsed().as_nanos());
-            held += usize::from(is_hold(&answer.outcome));
+            held += usize::from(is_hold(&reply.outcome));
         }
         nanos.sort_unstable();
         let (middle, high) = (nanos[nanos.len() / 2], nanos[nanos.len() * 99 / 100]);

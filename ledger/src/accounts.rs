@@ -29,7 +29,7 @@ use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{Request, TicketId, UserId, text};
 use crate::level::Level;
 use crate::machine::Machine;
-use crate::outcome::{AccountOutcome, Answer, Rejection};
+use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::requests::{Requests, Write};
 use crate::snapshot::{FrameReader, FrameWriter, Header};
 use crate::tickets::TicketRecord;
@@ -38,14 +38,14 @@ use crate::time::{Now, Steady, Timestamp};
 pub use account::{Account, EmailChange, EmailStep, Key, Reset, Session};
 pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_BYTES_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
 pub use cluster::{ClusterIdentity, KEY_EPOCHS_MAX, KeyEpoch};
-pub use emails::EMAIL_LINK_LIFE;
-pub use guests::{GUEST_LIFE, GUEST_LINK_LIFE};
+pub use emails::EMAIL_LINK_TTL;
+pub use guests::{GUEST_LINK_TTL, GUEST_TTL};
 use holdings::Holdings;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
 pub use notices::{AccessEnded, News, Notice, Notices};
-pub use passwords::{RESET_LIFE, RESETS_MAX};
-pub use sessions::{ROTATION_REPEAT, SESSION_LIFE, SESSIONS_MAX};
+pub use passwords::{RESET_TTL, RESETS_MAX};
+pub use sessions::{ROTATION_REPEAT, SESSION_TTL, SESSIONS_MAX};
 pub use wrong_passwords::{FREE_GUESSES, GuessLog};
 
 const MACHINE: &str = "accounts";
@@ -152,12 +152,12 @@ impl AccountLedger {
     }
 
     /// Accounts with an e-mail change in progress.
-    pub fn moving(&self) -> impl Iterator<Item = UserId> {
+    pub fn pending_email_changes(&self) -> impl Iterator<Item = UserId> {
         self.moving.iter().copied()
     }
 
     /// Guests with orders that no e-mail covers yet, each with its number of orders and its `email_changes`.
-    pub fn uninvited(&self) -> impl Iterator<Item = (UserId, u32, u32)> {
+    pub fn unmailed_guests(&self) -> impl Iterator<Item = (UserId, u32, u32)> {
         let changes = |user| self.user(user).map_or(0, |account| account.email_changes);
         self.uninvited.iter().map(move |&user| (user, self.order_count(user), changes(user)))
     }
@@ -184,41 +184,41 @@ impl AccountLedger {
         &self.requests
     }
 
-    /// The remembered answer to a request: its first answer, or the refusal of another fingerprint.
-    pub fn first_answer(&self, request: Request) -> Option<Answer<AccountOutcome>> {
-        self.requests.first_answer(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
+    /// The remembered reply to a request: its first reply, or the refusal of another fingerprint.
+    pub fn first_reply(&self, request: Request) -> Option<Reply<AccountOutcome>> {
+        self.requests.first_reply(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
     }
 }
 
-fn no(what: &str) -> Rejection {
+fn not_found(what: &str) -> Rejection {
     Rejection::NotFound { what: what.into() }
 }
 
-fn rejected(rejection: Rejection) -> Answer<AccountOutcome> {
-    Answer { outcome: AccountOutcome::Rejected(rejection), replayed: false }
+fn rejected(rejection: Rejection) -> Reply<AccountOutcome> {
+    Reply { outcome: AccountOutcome::Rejected(rejection), replayed: false }
 }
 
-fn answer(outcome: Result<AccountOutcome, Rejection>) -> Answer<AccountOutcome> {
-    outcome.map_or_else(rejected, |outcome| Answer { outcome, replayed: false })
+fn reply_of(outcome: Result<AccountOutcome, Rejection>) -> Reply<AccountOutcome> {
+    outcome.map_or_else(rejected, |outcome| Reply { outcome, replayed: false })
 }
 
 impl AccountLedger {
-    /// Runs `act` once per request; a repeat gets the first answer.
-    fn once(
+    /// Runs `act` once per request; a repeat gets the first reply.
+    fn run_once(
         &mut self,
         write: Write,
         well_formed: Result<(), Rejection>,
         act: impl FnOnce(&mut Self) -> Result<AccountOutcome, Rejection>,
-    ) -> Answer<AccountOutcome> {
+    ) -> Reply<AccountOutcome> {
         match well_formed.and_then(|()| self.requests.admit(write, self.now.steady, codec::decode)) {
             Err(rejection) => return rejected(rejection),
             Ok(Some(first)) => return first,
             Ok(None) => {}
         }
-        let answer = answer(act(self));
-        let was_refused = matches!(answer.outcome, AccountOutcome::Rejected(_));
-        self.requests.remember(write, self.now.steady, was_refused, |bytes| codec::write(&answer, bytes));
-        answer
+        let reply = reply_of(act(self));
+        let was_refused = matches!(reply.outcome, AccountOutcome::Rejected(_));
+        self.requests.remember(write, self.now.steady, was_refused, |bytes| codec::write(&reply, bytes));
+        reply
     }
 
     fn register(&mut self, account: Account, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
@@ -235,7 +235,7 @@ impl AccountLedger {
     }
 
     fn set_role(&mut self, user: UserId, role: Role, actor: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
-        let old = self.user(user).ok_or_else(|| no("user"))?.role;
+        let old = self.user(user).ok_or_else(|| not_found("user"))?.role;
         if old == role {
             return Ok(AccountOutcome::Done);
         }
@@ -249,54 +249,56 @@ impl AccountLedger {
             account.version = account.version.saturating_add(1);
             Ok(AccountOutcome::Done)
         })?;
-        self.note(Some(actor), AuditAction::RoleChanged, text(user), &format!("{old:?} -> {role:?}"));
+        self.add_audit_entry(Some(actor), AuditAction::RoleChanged, text(user), &format!("{old:?} -> {role:?}"));
         Ok(done)
     }
 }
 
 impl AccountLedger {
-    fn carry_out(&mut self, command: &AccountCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
+    fn execute(&mut self, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
             AccountCommand::Register { request, user, email, name, password_hash, role } => {
                 let well_formed = check::register(email, name, password_hash).and_then(|()| check::not_guest(*role));
-                self.once(request.changes(user.slot()), well_formed, |ledger| {
+                self.run_once(request.changes(user.slot()), well_formed, |ledger| {
                     let (email, name) = (Arc::from(email.as_str()), name.clone());
                     let (password_hash, opened_at) = (password_hash.clone(), ledger.now.at);
                     ledger.register(Account::new(*user, email, name, password_hash, *role, opened_at), changes)
                 })
             }
             AccountCommand::SetRole { request, user, role, actor } => {
-                self.once(request.changes(user.slot()), Ok(()), |ledger| ledger.set_role(*user, *role, *actor, changes))
+                self.run_once(request.changes(user.slot()), Ok(()), |ledger| ledger.set_role(*user, *role, *actor, changes))
             }
-            AccountCommand::Deliver { records } => answer(check::deliver(records).map(|()| {
+            AccountCommand::Deliver { records } => reply_of(check::deliver(records).map(|()| {
                 self.deliver(records, changes);
                 AccountOutcome::Done
             })),
-            AccountCommand::Pulse => answer(Ok(AccountOutcome::Done)),
+            AccountCommand::Pulse => reply_of(Ok(AccountOutcome::Done)),
             AccountCommand::Raise(level) => {
                 self.level = self.level.max(*level);
-                answer(Ok(AccountOutcome::Done))
+                reply_of(Ok(AccountOutcome::Done))
             }
             // Guests have no password and no API keys.
-            AccountCommand::Password { user, .. } | AccountCommand::Key { user, .. } if self.is_guest(*user) => rejected(no("user")),
-            AccountCommand::Email { user, command } if self.is_guest(*user) && !command.is_about_an_address() => rejected(no("user")),
-            AccountCommand::WrongPassword { email } => answer(check::email(email).map(|()| {
+            AccountCommand::Password { user, .. } | AccountCommand::Key { user, .. } if self.is_guest(*user) => rejected(not_found("user")),
+            AccountCommand::Email { user, command } if self.is_guest(*user) && !command.is_about_an_address() => {
+                rejected(not_found("user"))
+            }
+            AccountCommand::WrongPassword { email } => reply_of(check::email(email).map(|()| {
                 self.guesses.add(email, self.now.steady);
                 AccountOutcome::Done
             })),
             AccountCommand::EventChanged { request, event, known_start, starts_at } => {
-                self.once(request.changes(event.slot()), Ok(()), |ledger| {
-                    ledger.event_changed(*event, News::Changed { known_start: *known_start, starts_at: *starts_at });
+                self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
+                    ledger.queue_event_notices(*event, News::Changed { known_start: *known_start, starts_at: *starts_at });
                     Ok(AccountOutcome::Done)
                 })
             }
-            AccountCommand::WebhookDisabled { request, user, webhook } => self.once(request.changes(user.slot()), Ok(()), |ledger| {
-                ledger.notice_to_owner(*user, News::WebhookDisabled(*webhook));
+            AccountCommand::WebhookDisabled { request, user, webhook } => self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
+                ledger.queue_access_notice(*user, News::WebhookDisabled(*webhook));
                 Ok(AccountOutcome::Done)
             }),
             AccountCommand::Mailed { mail, last } => {
-                self.notices.done(*mail, *last);
-                answer(Ok(AccountOutcome::Done))
+                self.notices.remove_upto(*mail, *last);
+                reply_of(Ok(AccountOutcome::Done))
             }
             AccountCommand::Session { user, command } => self.session(*user, command, changes),
             AccountCommand::Password { user, command } => self.password(*user, command, changes),
@@ -308,7 +310,7 @@ impl AccountLedger {
             AccountCommand::Denied { actor, address, what, times } => {
                 let detail = format!("{times} times");
                 self.denied.push(self.now.at, Some(*actor), AuditAction::RequestDenied, what, &detail, address);
-                answer(Ok(AccountOutcome::Done))
+                reply_of(Ok(AccountOutcome::Done))
             }
         }
     }
@@ -318,7 +320,7 @@ impl Machine for AccountLedger {
     type Command = AccountCommand;
     type Outcome = AccountOutcome;
 
-    fn apply(&mut self, now: impl Into<Now>, command: &AccountCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
+    fn apply(&mut self, now: impl Into<Now>, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         self.advance(now.into());
         self.requests.prune(self.now.steady);
         match command {
@@ -328,11 +330,11 @@ impl Machine for AccountLedger {
                     return rejected(Rejection::VersionMismatch { current: account.version.into() });
                 }
                 self.asked_from.clone_from(&asked.address);
-                let answer = self.carry_out(&asked.command, changes);
+                let reply = self.execute(&asked.command, changes);
                 self.asked_from.clear();
-                answer
+                reply
             }
-            plain => self.carry_out(plain, changes),
+            plain => self.execute(plain, changes),
         }
     }
 
@@ -414,20 +416,20 @@ impl Machine for AccountLedger {
     fn decode_command(bytes: &[u8]) -> Result<AccountCommand, CodecError> {
         let command = codec::decode(bytes)?;
         if let AccountCommand::Raise(level) = &command {
-            level.known()?;
+            level.check_supported()?;
         }
         Ok(command)
     }
 
-    fn encode_answer(answer: &Answer<AccountOutcome>) -> Vec<u8> {
-        codec::encode(answer)
+    fn encode_reply(reply: &Reply<AccountOutcome>) -> Vec<u8> {
+        codec::encode(reply)
     }
 
-    fn decode_answer(bytes: &[u8]) -> Result<Answer<AccountOutcome>, CodecError> {
+    fn decode_reply(bytes: &[u8]) -> Result<Reply<AccountOutcome>, CodecError> {
         codec::decode(bytes)
     }
 
-    fn malformed(detail: &str) -> Answer<AccountOutcome> {
+    fn malformed(detail: &str) -> Reply<AccountOutcome> {
         rejected(check::malformed("", detail))
     }
 

@@ -151,9 +151,9 @@ pub struct Audit {
 impl Audit {
     pub fn push(&mut self, at: Timestamp, actor: Option<UserId>, action: AuditAction, object: &str, detail: &str, address: &str) {
         let number = self.entries.next_number();
-        let (object, detail, address) = (cut(object), cut(detail), cut(address));
+        let (object, detail, address) = (truncate_text(object), truncate_text(detail), truncate_text(address));
         let mut entry = AuditEntry { number, at, actor, action, object, detail, address, hash: [0; 32] };
-        entry.hash = chained(&self.head, &entry);
+        entry.hash = chain_hash(&self.head, &entry);
         self.store(entry);
         if self.entries.len() > ENTRIES_MAX
             && let Some(oldest) = self.entries.pop()
@@ -194,7 +194,7 @@ impl Audit {
         let mut last = self.root;
         let mut digest = Accumulator::default();
         for (number, entry) in (self.entries.first_number()..).zip(self.entries.iter()) {
-            if entry.number != number || entry.hash != chained(&last, entry) {
+            if entry.number != number || entry.hash != chain_hash(&last, entry) {
                 return Err(format!("audit entry {number} breaks the chain"));
             }
             last = entry.hash;
@@ -233,7 +233,7 @@ impl Audit {
     /// Restores an entry.
     pub(crate) fn read_entry(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
         let mut entry: AuditEntry = codec::read_record(bytes)?;
-        entry.hash = chained(&self.head, &entry);
+        entry.hash = chain_hash(&self.head, &entry);
         if entry.number != self.entries.next_number() {
             return Err(CodecError::broken("an audit entry out of order"));
         }
@@ -252,7 +252,7 @@ const ENTRY_TAG: u32 = 40;
 const ROOT_TAG: u32 = 41;
 
 /// The hash of an entry that follows one with the hash `before`.
-pub fn chained(before: &[u8; 32], entry: &AuditEntry) -> [u8; 32] {
+pub fn chain_hash(before: &[u8; 32], entry: &AuditEntry) -> [u8; 32] {
     let mut hasher = blake3::Hasher::new();
     hasher.update(before);
     hasher.update(&codec::record(entry));
@@ -263,7 +263,7 @@ fn hash_entry(entry: &AuditEntry) -> u128 {
     RecordHasher::new(ENTRY_TAG).u64(entry.number).bytes(&entry.hash).finish()
 }
 
-fn cut(text: &str) -> String {
+fn truncate_text(text: &str) -> String {
     let end = (0..=TEXT_BYTES_MAX.min(text.len())).rev().find(|&end| text.is_char_boundary(end));
     text[..end.unwrap_or(0)].into()
 }

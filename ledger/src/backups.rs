@@ -44,7 +44,7 @@ pub struct BackupNote {
 pub struct Recovery {
     #[n(0)]
     pub backup: BackupId,
-    /// The life of the cluster that started with the restore.
+    /// The incarnation of the cluster that started with the restore.
     #[n(1)]
     pub incarnation: u64,
     /// The state contains nothing that is later than this time.
@@ -75,7 +75,7 @@ pub enum BackupCommand {
     /// A full backup has ended.
     #[n(1)]
     Note(#[n(0)] BackupNote),
-    /// The state was restored. Deletes the status of backups and the members of the previous life.
+    /// The state was restored. Deletes the status of backups and the members of the previous incarnation.
     #[n(2)]
     Restored(#[n(0)] Recovery),
     /// All payments that the cut does not contain are settled with the payment provider.
@@ -105,7 +105,7 @@ pub struct BackupStatus {
     /// The last backup, if it failed.
     #[n(2)]
     pub failed: Option<BackupNote>,
-    /// The restore that this life of the cluster started from.
+    /// The restore that this incarnation of the cluster started from.
     #[n(3)]
     pub recovery: Option<Recovery>,
     /// The last log entry of each group that the newest backup contains, ascending by group.
@@ -125,7 +125,7 @@ impl BackupStatus {
     }
 
     /// Requests a backup. Returns the pending one.
-    pub(crate) fn ask(&mut self, backup: BackupId) -> BackupId {
+    pub(crate) fn request_backup(&mut self, backup: BackupId) -> BackupId {
         *self.asked.get_or_insert(backup)
     }
 
@@ -140,8 +140,8 @@ impl BackupStatus {
         }
     }
 
-    /// Has no effect if it concerns another life of the cluster.
-    pub(crate) fn reconciled(&mut self, incarnation: u64, asked: u64, returned: u64) {
+    /// Has no effect if it concerns another incarnation of the cluster.
+    pub(crate) fn mark_reconciled(&mut self, incarnation: u64, asked: u64, returned: u64) {
         if let Some(recovery) = self.recovery.as_mut().filter(|recovery| recovery.incarnation == incarnation && !recovery.is_open) {
             *recovery = Recovery { is_open: true, asked, returned, ..*recovery };
         }

@@ -27,7 +27,7 @@ use crate::ids::{EventId, PerformerId, PlanHash, Request, VenueId};
 use crate::level::Level;
 use crate::machine::Machine;
 use crate::members::Members;
-use crate::outcome::{Answer, CatalogOutcome, Rejection};
+use crate::outcome::{CatalogOutcome, Rejection, Reply};
 use crate::plan::PlanIndex;
 use crate::requests::{Requests, Write};
 use crate::snapshot::{BLOB, FrameReader, FrameWriter, Header, REMEMBERED};
@@ -142,7 +142,7 @@ impl CatalogLedger {
     }
 
     /// Events whose ticket holders must be notified of a change, ascending.
-    pub fn untold(&self) -> impl Iterator<Item = &Event> {
+    pub fn unannounced_events(&self) -> impl Iterator<Item = &Event> {
         self.untold.iter().filter_map(|id| self.event(id))
     }
 
@@ -160,66 +160,66 @@ impl CatalogLedger {
         &self.requests
     }
 
-    /// The remembered answer to a request: its first answer, or the refusal of another fingerprint.
-    pub fn first_answer(&self, request: Request) -> Option<Answer<CatalogOutcome>> {
-        self.requests.first_answer(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
+    /// The remembered reply to a request: its first reply, or the refusal of another fingerprint.
+    pub fn first_reply(&self, request: Request) -> Option<Reply<CatalogOutcome>> {
+        self.requests.first_reply(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
     }
 }
 
-fn rejected(rejection: Rejection) -> Answer<CatalogOutcome> {
-    Answer { outcome: CatalogOutcome::Rejected(rejection), replayed: false }
+fn rejected(rejection: Rejection) -> Reply<CatalogOutcome> {
+    Reply { outcome: CatalogOutcome::Rejected(rejection), replayed: false }
 }
 
-fn answer(outcome: Result<CatalogOutcome, Rejection>) -> Answer<CatalogOutcome> {
-    outcome.map_or_else(rejected, |outcome| Answer { outcome, replayed: false })
+fn reply_of(outcome: Result<CatalogOutcome, Rejection>) -> Reply<CatalogOutcome> {
+    outcome.map_or_else(rejected, |outcome| Reply { outcome, replayed: false })
 }
 
 impl CatalogLedger {
-    /// Runs `act` once per request; a repeat gets the first answer.
-    fn once(
+    /// Runs `act` once per request; a repeat gets the first reply.
+    fn run_once(
         &mut self,
         write: Write,
         well_formed: Result<(), Rejection>,
         act: impl FnOnce(&mut Self) -> Result<CatalogOutcome, Rejection>,
-    ) -> Answer<CatalogOutcome> {
+    ) -> Reply<CatalogOutcome> {
         match well_formed.and_then(|()| self.requests.admit(write, self.now.steady, codec::decode)) {
             Err(rejection) => return rejected(rejection),
             Ok(Some(first)) => return first,
             Ok(None) => {}
         }
-        let answer = answer(act(self));
-        let was_refused = matches!(answer.outcome, CatalogOutcome::Rejected(_));
-        self.requests.remember(write, self.now.steady, was_refused, |bytes| codec::write(&answer, bytes));
-        answer
+        let reply = reply_of(act(self));
+        let was_refused = matches!(reply.outcome, CatalogOutcome::Rejected(_));
+        self.requests.remember(write, self.now.steady, was_refused, |bytes| codec::write(&reply, bytes));
+        reply
     }
 
-    fn carry_out(&mut self, command: &CatalogCommand, changes: &mut Vec<Change>) -> Answer<CatalogOutcome> {
+    fn carry_out(&mut self, command: &CatalogCommand, changes: &mut Vec<Change>) -> Reply<CatalogOutcome> {
         match command {
-            CatalogCommand::PlanChunk(chunk) => answer(self.blobs.put(chunk).map(|_| CatalogOutcome::Done)),
+            CatalogCommand::PlanChunk(chunk) => reply_of(self.blobs.put(chunk).map(|_| CatalogOutcome::Done)),
             CatalogCommand::PutVenue { request, venue } => {
-                self.once(put::versioned(*request, venue.id.slot(), venue.version), check::venue(venue), |ledger| {
+                self.run_once(put::versioned(*request, venue.id.slot(), venue.version), check::venue(venue), |ledger| {
                     ledger.put_venue(venue, changes)
                 })
             }
             CatalogCommand::PutPerformer { request, performer } => {
-                self.once(put::versioned(*request, performer.id.slot(), performer.version), check::performer(performer), |ledger| {
+                self.run_once(put::versioned(*request, performer.id.slot(), performer.version), check::performer(performer), |ledger| {
                     ledger.put_performer(performer, changes)
                 })
             }
             CatalogCommand::PutEvent { request, event } => {
-                self.once(put::versioned(*request, event.id.slot(), event.version), check::event(event), |ledger| {
+                self.run_once(put::versioned(*request, event.id.slot(), event.version), check::event(event), |ledger| {
                     ledger.put_event(event, changes)
                 })
             }
-            CatalogCommand::Provisioned { event } => answer(self.set_provisioned(*event, changes)),
-            CatalogCommand::Told { event, news } => answer(self.set_told(*event, *news)),
-            CatalogCommand::Summaries(lines) => answer(check::summaries(lines).and_then(|()| self.set_summaries(lines, changes))),
-            CatalogCommand::Views(lines) => answer(check::views(lines).map(|()| self.count_views(lines, changes))),
-            CatalogCommand::Webhook(command) => self.carry_out_webhook(command),
-            CatalogCommand::Member(command) => self.carry_out_member(command),
+            CatalogCommand::Provisioned { event } => reply_of(self.set_provisioned(*event, changes)),
+            CatalogCommand::Told { event, news } => reply_of(self.mark_announced(*event, *news)),
+            CatalogCommand::Summaries(lines) => reply_of(check::summaries(lines).and_then(|()| self.set_summaries(lines, changes))),
+            CatalogCommand::Views(lines) => reply_of(check::views(lines).map(|()| self.count_views(lines, changes))),
+            CatalogCommand::Webhook(command) => self.execute_webhook(command),
+            CatalogCommand::Member(command) => self.execute_member(command),
             CatalogCommand::BackupStatus(command) => self.run_backup_command(command),
-            CatalogCommand::Pulse => answer(Ok(CatalogOutcome::Done)),
-            CatalogCommand::Raise(level) => answer(self.raise_to(*level)),
+            CatalogCommand::Pulse => reply_of(Ok(CatalogOutcome::Done)),
+            CatalogCommand::Raise(level) => reply_of(self.raise_to(*level)),
             CatalogCommand::Audited(_) => rejected(check::malformed("", "an audited command cannot contain another audited command")),
         }
     }
@@ -296,11 +296,11 @@ impl Machine for CatalogLedger {
     type Command = CatalogCommand;
     type Outcome = CatalogOutcome;
 
-    fn apply(&mut self, now: impl Into<Now>, command: &CatalogCommand, changes: &mut Vec<Change>) -> Answer<CatalogOutcome> {
+    fn apply(&mut self, now: impl Into<Now>, command: &CatalogCommand, changes: &mut Vec<Change>) -> Reply<CatalogOutcome> {
         self.now = self.now.next(now.into());
         self.requests.prune(self.now.steady);
         match command {
-            CatalogCommand::Audited(asked) => self.carry_out_audited(asked, changes),
+            CatalogCommand::Audited(asked) => self.execute_audited(asked, changes),
             plain => self.carry_out(plain, changes),
         }
     }
@@ -373,20 +373,20 @@ impl Machine for CatalogLedger {
     fn decode_command(bytes: &[u8]) -> Result<CatalogCommand, CodecError> {
         let command = codec::decode(bytes)?;
         if let CatalogCommand::Raise(level) = &command {
-            level.known()?;
+            level.check_supported()?;
         }
         Ok(command)
     }
 
-    fn encode_answer(answer: &Answer<CatalogOutcome>) -> Vec<u8> {
-        codec::encode(answer)
+    fn encode_reply(reply: &Reply<CatalogOutcome>) -> Vec<u8> {
+        codec::encode(reply)
     }
 
-    fn decode_answer(bytes: &[u8]) -> Result<Answer<CatalogOutcome>, CodecError> {
+    fn decode_reply(bytes: &[u8]) -> Result<Reply<CatalogOutcome>, CodecError> {
         codec::decode(bytes)
     }
 
-    fn malformed(detail: &str) -> Answer<CatalogOutcome> {
+    fn malformed(detail: &str) -> Reply<CatalogOutcome> {
         rejected(check::malformed("", detail))
     }
 

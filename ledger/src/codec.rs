@@ -1,4 +1,4 @@
-//! Encoding of commands, answers, snapshots, seating plans and rows of the change journal: CBOR, derived from the ledger's own types.
+//! Encoding of commands, replies, snapshots, seating plans and rows of the change journal: CBOR, derived from the ledger's own types.
 //!
 //! Every field and variant has a number, `#[n(3)]`. Until the first tagged release, they may change freely. After it, numbers are never
 //! reused, and a new field is an `Option` that may be set only from a new feature level on, see `level`.
@@ -17,7 +17,7 @@ use core::fmt;
 
 use minicbor::{CborLen, Decode, Encode};
 
-/// The first byte of commands, answers and plans. Its lower half is the version number.
+/// The first byte of commands, replies and plans. Its lower half is the version number.
 pub(crate) const VERSION: u8 = 0xc1;
 
 /// The upper half of every version byte, so that other data is not mistaken for a newer version.
@@ -91,20 +91,20 @@ impl fmt::Display for CodecError {
 
 impl core::error::Error for CodecError {}
 
-/// Encodes a command or an answer.
+/// Encodes a command or a reply.
 pub(crate) fn encode<T: Encode<()> + CborLen<()>>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(1 + minicbor::len(value));
     write(value, &mut bytes);
     bytes
 }
 
-/// Appends the encoding of a command or an answer.
+/// Appends the encoding of a command or a reply.
 pub(crate) fn write<T: Encode<()>>(value: &T, bytes: &mut Vec<u8>) {
     bytes.push(VERSION);
     write_record(value, bytes);
 }
 
-/// Decodes a command or an answer.
+/// Decodes a command or a reply.
 ///
 /// # Errors
 /// [`CodecError::Unknown`] for another version, or for a variant or field that this build does not know; [`CodecError::Broken`] for

@@ -33,17 +33,17 @@ impl Demand {
         }
         let fraction = (at.0 % HALF_LIFE_US) / (HALF_LIFE_US >> FRACTION_BITS).max(1);
         let weight = (1 << FRACTION_BITS) + fraction.min((1 << FRACTION_BITS) - 1);
-        let added = Self::normal(u64::from(units) * weight, at.0 / HALF_LIFE_US + BIAS);
+        let added = Self::normalize(u64::from(units) * weight, at.0 / HALF_LIFE_US + BIAS);
         if self.0 == 0 {
             return added;
         }
         let (great, small) = if self.exponent() >= added.exponent() { (self, added) } else { (added, self) };
         let apart = u32::try_from(great.exponent() - small.exponent()).unwrap_or(u32::MAX);
-        Self::normal(great.mantissa() + small.mantissa().checked_shr(apart).unwrap_or(0), great.exponent())
+        Self::normalize(great.mantissa() + small.mantissa().checked_shr(apart).unwrap_or(0), great.exponent())
     }
 
     /// Normalises `mantissa * 2^exponent`. The mantissa must not be zero.
-    fn normal(mantissa: u64, exponent: u64) -> Self {
+    fn normalize(mantissa: u64, exponent: u64) -> Self {
         let bits = u64::BITS - mantissa.leading_zeros();
         let (mantissa, exponent) = if bits > MANTISSA_BITS {
             (mantissa >> (bits - MANTISSA_BITS), exponent + u64::from(bits - MANTISSA_BITS))

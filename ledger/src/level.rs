@@ -6,7 +6,7 @@
 //! - **Which commands may be proposed.** `Machine::needed_level` names the level of a new command, or of an old one with a new field set.
 //!   Until the group has reached it, the node that receives the request refuses it, so that no build meets a command that it cannot decode.
 //! - **Which rules apply.** A changed rule checks the level of the state and keeps the old behaviour below it. The same holds for new
-//!   answers, new records and new fields of records: a state below their level contains none of them.
+//!   replies, new records and new fields of records: a state below their level contains none of them.
 //!
 //! Until the first tagged release there is only level 1, and commands and records change freely. After it, a change gets a line in
 //! [`HISTORY`]. `next_level` is an example.
@@ -55,7 +55,7 @@ impl Level {
     ///
     /// # Errors
     /// [`CodecError::Unknown`] when it does not.
-    pub(crate) fn known(self) -> Result<Self, CodecError> {
+    pub(crate) fn check_supported(self) -> Result<Self, CodecError> {
         if self <= Self::newest() {
             return Ok(self);
         }

@@ -7,7 +7,7 @@ use crate::change::Change;
 use crate::codec::CodecError;
 use crate::digest::Digest;
 use crate::level::Level;
-use crate::outcome::Answer;
+use crate::outcome::Reply;
 use crate::time::{Now, Steady};
 
 /// A deterministic state machine over the log of one group.
@@ -18,9 +18,9 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     type Command: Send;
     type Outcome: Send;
 
-    /// Applies one command of an entry with these times. Total: every command gets an answer, whatever it contains. Everything that is due
+    /// Applies one command of an entry with these times. Total: every command gets a reply, whatever it contains. Everything that is due
     /// by then expires first. Steady time never goes back within a group; an earlier value counts as the last one.
-    fn apply(&mut self, now: impl Into<Now>, command: &Self::Command, changes: &mut Vec<Change>) -> Answer<Self::Outcome>;
+    fn apply(&mut self, now: impl Into<Now>, command: &Self::Command, changes: &mut Vec<Change>) -> Reply<Self::Outcome>;
 
     /// The feature level of the state. It never falls.
     fn level(&self) -> Level;
@@ -65,14 +65,14 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// it. Any other error means that no build accepts the bytes, so every node refuses them in the same way.
     fn decode_command(bytes: &[u8]) -> Result<Self::Command, CodecError>;
 
-    fn encode_answer(answer: &Answer<Self::Outcome>) -> Vec<u8>;
+    fn encode_reply(reply: &Reply<Self::Outcome>) -> Vec<u8>;
 
     /// # Errors
-    /// When the bytes are not a valid answer.
-    fn decode_answer(bytes: &[u8]) -> Result<Answer<Self::Outcome>, CodecError>;
+    /// When the bytes are not a valid reply.
+    fn decode_reply(bytes: &[u8]) -> Result<Reply<Self::Outcome>, CodecError>;
 
-    /// The answer to a command that no build accepts.
-    fn malformed(detail: &str) -> Answer<Self::Outcome>;
+    /// The reply to a command that no build accepts.
+    fn malformed(detail: &str) -> Reply<Self::Outcome>;
 
     /// Creates the command that does nothing but advance the time.
     fn pulse() -> Self::Command;

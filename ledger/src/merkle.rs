@@ -180,7 +180,7 @@ impl Tree {
     }
 
     /// Whether the number of hashes fits the number of ids.
-    pub(crate) fn is_sound(&self) -> bool {
+    pub(crate) fn is_consistent(&self) -> bool {
         let (tiles, last) = (self.tiles.len() as u64, self.last.len() as u64);
         tiles == self.count / TILE && last == u64::from((self.count % TILE).count_ones())
     }
@@ -199,7 +199,7 @@ mod tests {
     fn the_tree_of_a_growing_list_has_the_root_of_its_leaves() {
         let (all, mut tree) = (leaves(200), Tree::default());
         for count in 0..all.len() {
-            assert_eq!((tree.root(), tree.is_sound()), (root(&all[..count]), true), "{count} ids");
+            assert_eq!((tree.root(), tree.is_consistent()), (root(&all[..count]), true), "{count} ids");
             tree.push(PersonId(count as u128));
         }
     }
@@ -210,7 +210,7 @@ mod tests {
         (0..count).for_each(|number| tree.push(PersonId(number.into())));
         let all = leaves(count);
         let tiles: Vec<Hash> = all.chunks(TILE as usize).map(root).collect();
-        assert_eq!((&tree.tiles[..], tree.last.len(), tree.is_sound()), (&tiles[..1], 2, true));
+        assert_eq!((&tree.tiles[..], tree.last.len(), tree.is_consistent()), (&tiles[..1], 2, true));
         assert_eq!([0, 1, 2].map(|tile| tree.tile_root(tile)), [Some(tiles[0]), Some(tiles[1]), None]);
         assert_eq!((tree.root(), root(&tiles)), (root(&all), root(&all)));
         for number in [0, TILE - 1, TILE, count - 1] {

@@ -66,7 +66,7 @@ pub enum Next {
 pub const REASONS: [&str; 2] = ["next command", "next field"];
 
 /// Turns a command to block seats into a [`Next`] command if its reason is one of [`REASONS`].
-pub fn asked(command: SeatCommand) -> SeatCommand {
+pub fn upgrade_command(command: SeatCommand) -> SeatCommand {
     let SeatCommand::Block { event, seats, reason, .. } = &command else { return command };
     if !is_enabled() {
         return command;

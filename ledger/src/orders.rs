@@ -39,7 +39,7 @@ pub const ATTEMPT_TIME_MIN: Millis = Millis::from_mins(1);
 /// A seat, or a place in an area.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
 #[cbor(flat)]
-pub enum Place {
+pub enum TicketPlace {
     /// A numbered seat.
     #[n(0)]
     Seat(#[n(0)] SeatIndex),
@@ -52,7 +52,7 @@ pub enum Place {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Ticket {
     #[n(0)]
-    pub place: Place,
+    pub place: TicketPlace,
     #[n(1)]
     pub level: LevelIndex,
     /// The amount paid, in minor units: the price minus a share of the discount.
@@ -252,7 +252,7 @@ impl Order {
         self.tickets.iter().enumerate().map(|(ordinal, ticket)| (TicketId::of_order(self.id, ordinal as u16), ticket))
     }
 
-    /// The answer to the command that confirmed the order, and to its repeats.
+    /// The reply to the command that confirmed the order, and to its repeats.
     pub fn confirmation(&self, currency: Currency) -> Confirmation {
         Confirmation {
             order: self.id,

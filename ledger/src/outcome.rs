@@ -1,4 +1,4 @@
-//! The answers to commands. A refusal is an outcome, not an error. Refusals are listed in order of precedence.
+//! The replies to commands. A refusal is an outcome, not an error. Refusals are listed in order of precedence.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -45,7 +45,7 @@ pub struct HoldInfo {
     pub order: Option<OrderId>,
 }
 
-/// Why a command was refused, in order of precedence: the first reason that applies is the answer.
+/// Why a command was refused, in order of precedence: the first reason that applies is reported.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum Rejection {
@@ -328,9 +328,9 @@ pub enum AccountOutcome {
     Rejected(#[n(0)] Rejection),
 }
 
-/// The answer to a command.
+/// The reply to a command.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct Answer<O> {
+pub struct Reply<O> {
     /// The outcome of the command, or of the first command with the same request id.
     #[n(0)]
     pub outcome: O,

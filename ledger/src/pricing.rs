@@ -134,7 +134,7 @@ pub struct Inputs {
 
 /// The result of a price step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Step {
+pub struct PriceStep {
     /// The new price, in minor units.
     pub price: u64,
     /// The smoothed number of held places, in thousandths: three quarters of the previous value plus a quarter of the current number.
@@ -170,7 +170,7 @@ impl Demand {
 
     /// Calculates one price step. The price rises only if places were sold since the previous step, so holding and releasing seats cannot
     /// raise it.
-    pub fn step(&self, price: u64, at: Timestamp, inputs: &Inputs) -> Step {
+    pub fn step(&self, price: u64, at: Timestamp, inputs: &Inputs) -> PriceStep {
         let (share, target) = (inputs.share(), self.target(at));
         let band = i128::from(self.band_bps.min(BPS)) * i128::from(PPM) / i128::from(BPS);
         let mut deviation = (i128::from(share) - i128::from(target)).clamp(-band, band);
@@ -183,7 +183,7 @@ impl Demand {
         let change = (price * deviation * gain / (i128::from(PPM) * i128::from(BPS))).clamp(-most, most);
         let floor = i128::from(self.floor.min(PRICE_MAX));
         let ceiling = i128::from(self.ceiling.min(PRICE_MAX)).max(floor);
-        Step { price: (price + change).clamp(floor, ceiling) as u64, smooth: inputs.smooth(), share, target }
+        PriceStep { price: (price + change).clamp(floor, ceiling) as u64, smooth: inputs.smooth(), share, target }
     }
 }
 
@@ -213,7 +213,7 @@ impl Policy {
     }
 
     /// The first price under this policy, in minor units, for a level with this price and this number of taken places.
-    pub fn opening(&self, price: u64, taken: u32) -> u64 {
+    pub fn opening_price(&self, price: u64, taken: u32) -> u64 {
         match self {
             Self::Fixed => price,
             Self::Tiers(tiers) => tiers.get(usize::from(tier_of(tiers, taken))).map_or(price, |tier| tier.price),
@@ -231,18 +231,18 @@ impl Policy {
 
     /// The first invalid field, as a JSON pointer relative to the policy, and a description. With a price, also checks whether the policy
     /// can start from it.
-    pub fn fault(&self, price: Option<u64>) -> Option<(String, String)> {
+    pub fn invalid_field(&self, price: Option<u64>) -> Option<(String, String)> {
         match self {
             Self::Fixed => None,
-            Self::Tiers(tiers) => tiers_fault(tiers, price),
-            Self::Demand(demand) => demand_fault(demand, price),
+            Self::Tiers(tiers) => invalid_tiers_field(tiers, price),
+            Self::Demand(demand) => invalid_demand_field(demand, price),
         }
     }
 }
 
 /// The first invalid field in the policies of an event with these prices, as a JSON pointer relative to the list, and a description. An
 /// empty list is valid.
-pub fn policies_fault(policies: &[Policy], prices: &[u64]) -> Option<(String, String)> {
+pub fn invalid_policies_field(policies: &[Policy], prices: &[u64]) -> Option<(String, String)> {
     if policies.is_empty() {
         return None;
     }
@@ -250,7 +250,7 @@ pub fn policies_fault(policies: &[Policy], prices: &[u64]) -> Option<(String, St
         return Some((String::new(), format!("{} policies for {} price levels", policies.len(), prices.len())));
     }
     let mut faults = policies.iter().zip(prices).enumerate().filter_map(|(level, (policy, &price))| {
-        let (pointer, detail) = policy.fault(Some(price))?;
+        let (pointer, detail) = policy.invalid_field(Some(price))?;
         Some((format!("/{level}{pointer}"), detail))
     });
     faults.next()
@@ -260,7 +260,7 @@ fn found(pointer: impl Into<String>, detail: impl Into<String>) -> Option<(Strin
     Some((pointer.into(), detail.into()))
 }
 
-fn tiers_fault(tiers: &[Tier], price: Option<u64>) -> Option<(String, String)> {
+fn invalid_tiers_field(tiers: &[Tier], price: Option<u64>) -> Option<(String, String)> {
     if tiers.is_empty() || tiers.len() > TIERS_MAX {
         return found("/tiers", format!("1 to {TIERS_MAX} tiers are allowed"));
     }
@@ -284,7 +284,7 @@ fn tiers_fault(tiers: &[Tier], price: Option<u64>) -> Option<(String, String)> {
     }
 }
 
-fn demand_fault(demand: &Demand, price: Option<u64>) -> Option<(String, String)> {
+fn invalid_demand_field(demand: &Demand, price: Option<u64>) -> Option<(String, String)> {
     let (shortest, longest) = INTERVAL_RANGE;
     if demand.floor == 0 || demand.floor > PRICE_MAX {
         return found("/floor", format!("1 to {PRICE_MAX} minor units"));
@@ -304,7 +304,7 @@ fn demand_fault(demand: &Demand, price: Option<u64>) -> Option<(String, String)>
     if demand.band_bps == 0 || demand.band_bps > BPS {
         return found("/band_bps", format!("from 1 to {BPS} basis points"));
     }
-    if let Some((pointer, detail)) = curve::fault(&demand.curve) {
+    if let Some((pointer, detail)) = curve::invalid_field(&demand.curve) {
         return found(format!("/curve{pointer}"), detail);
     }
     match price {

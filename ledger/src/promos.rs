@@ -89,7 +89,7 @@ pub enum PromoAction {
     /// Create a code. Codes are never deleted, and a name cannot be used again.
     #[n(0)]
     Create {
-        /// Normalised (see [`normal`]).
+        /// Normalised (see [`normalize`]).
         #[n(0)]
         code: String,
         #[n(1)]
@@ -162,13 +162,13 @@ pub struct Applied {
 
 /// Normalises a code: trims white space and converts to upper case. `None` if the result is not valid: codes consist of ASCII letters,
 /// digits, `-` and `_`, and have a limited length.
-pub fn normal(text: &str) -> Option<String> {
+pub fn normalize(text: &str) -> Option<String> {
     let code = text.trim().to_ascii_uppercase();
-    is_normal(&code).then_some(code)
+    is_normalized(&code).then_some(code)
 }
 
 /// Whether a text is a valid, normalised code.
-pub fn is_normal(code: &str) -> bool {
+pub fn is_normalized(code: &str) -> bool {
     let (least, most) = CODE_BYTES;
     let fits = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'-' || byte == b'_';
     (least..=most).contains(&code.len()) && code.bytes().all(fits)
@@ -191,7 +191,7 @@ impl Shares {
     }
 
     /// The amount to pay for the next ticket, which has this price.
-    pub fn paid(&mut self, price: u64) -> u64 {
+    pub fn next_amount(&mut self, price: u64) -> u64 {
         if self.discount == 0 {
             return price;
         }
@@ -211,11 +211,11 @@ mod tests {
 
     #[test]
     fn codes_have_one_form() {
-        assert_eq!(normal(" Summer-10_x "), Some("SUMMER-10_X".to_string()));
+        assert_eq!(normalize(" Summer-10_x "), Some("SUMMER-10_X".to_string()));
         for bad in ["", "ab", "a b", "sch\u{f6}n", "abc!", "a\0bc", &"x".repeat(41)] {
-            assert_eq!(normal(bad), None, "{bad:?}");
+            assert_eq!(normalize(bad), None, "{bad:?}");
         }
-        assert!(!is_normal("abc"));
+        assert!(!is_normalized("abc"));
     }
 
     #[test]
@@ -234,13 +234,13 @@ mod tests {
         {
             let total: u64 = prices.iter().sum();
             let mut shares = Shares::new(discount, total);
-            let paid: Vec<u64> = prices.iter().map(|&price| shares.paid(price)).collect();
+            let paid: Vec<u64> = prices.iter().map(|&price| shares.next_amount(price)).collect();
             assert_eq!(paid.iter().sum::<u64>(), total - discount, "{paid:?}");
             assert!(paid.iter().zip(prices).all(|(paid, price)| paid <= price), "{paid:?}");
         }
         let most = crate::limits::PRICE_MAX;
         let mut shares = Shares::new(most * 50 - 1, most * 50);
-        assert_eq!((0..50).map(|_| shares.paid(most)).sum::<u64>(), 1);
-        assert_eq!(Shares::new(5, 0).paid(0), 0);
+        assert_eq!((0..50).map(|_| shares.next_amount(most)).sum::<u64>(), 1);
+        assert_eq!(Shares::new(5, 0).next_amount(0), 0);
     }
 }

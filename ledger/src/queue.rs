@@ -25,7 +25,7 @@ use crate::merkle::{Hash, sha256};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
-pub(crate) use admission::{Admission, Crowd};
+pub(crate) use admission::{Admission, AdmissionInputs};
 pub use packed::{pack, unpack};
 
 /// The first position of people who joined late.
@@ -96,7 +96,7 @@ pub struct QueueTerms {
 
 impl QueueTerms {
     /// JSON pointer to the first invalid field, and the allowed values.
-    pub fn fault(&self) -> Option<(&'static str, String)> {
+    pub fn invalid_field(&self) -> Option<(&'static str, String)> {
         let (shortest, longest) = QUEUE_SESSION_RANGE;
         if self.identities.is_empty() || !self.identities.is_sorted_by(|left, right| left < right) {
             return Some(("/identities", "at least one, ascending, without duplicates".into()));
@@ -271,7 +271,7 @@ mod tests {
         let fault = |change: fn(&mut QueueTerms)| {
             let mut terms = good.clone();
             change(&mut terms);
-            terms.fault().map(|fault| fault.0)
+            terms.invalid_field().map(|fault| fault.0)
         };
         assert_eq!(fault(|_| ()), None);
         assert_eq!(fault(|terms| terms.identities = vec![]), Some("/identities"));

@@ -1,17 +1,17 @@
-//! Remembered answers, for idempotency: a retry gets the first answer. The same request id with other content is refused.
+//! Remembered replies, for idempotency: a retry gets the first reply. The same request id with other content is refused.
 //!
 //! There are three tables, so that one kind of request cannot displace another:
 //!
 //! ```text
 //!  table       effect of a repeat          kept for     when full
 //!  refusals    none, nothing changed       15 minutes   deletes the oldest
-//!  creations   would create another one    24 hours     deletes answers older than 10 minutes; refuses new ones if there are none
+//!  creations   would create another one    24 hours     deletes replies older than 10 minutes; refuses new ones if there are none
 //!  changes     none, already in effect     24 hours     deletes the oldest
 //! ```
 //! Holds are creations. Paying, extending, releasing, refunding and scanning are changes, so they are never refused because a table is
 //! full.
 //!
-//! One index maps a request's id to its table and position, so remembering costs one small map entry and a copy of the answer. If two ids
+//! One index maps a request's id to its table and position, so remembering costs one small map entry and a copy of the reply. If two ids
 //! have the same 64-bit hash, only the first is remembered: the second is refused as if the id had been reused.
 
 mod table;
@@ -24,13 +24,13 @@ use crate::codec::{self, CodecError};
 use crate::cow::{CowIndex, CowKey};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{Request, Slot};
-use crate::outcome::{Answer, Rejection};
+use crate::outcome::{Rejection, Reply};
 use crate::snapshot::{FrameWriter, REMEMBERED};
 use crate::time::{Millis, Steady};
 use minicbor::{CborLen, Decode, Encode};
 use table::{Record, Table};
 
-/// How long answers of creations and changes are remembered.
+/// How long replies of creations and changes are remembered.
 pub const REMEMBERED_FOR: Millis = Millis::from_mins(24 * 60);
 
 /// How long refusals are remembered. Much longer than a duplicate of a request can be in transit.
@@ -45,7 +45,7 @@ pub const LIMIT_DEFAULT: u64 = 8_000_000;
 /// The average size of a refusal for which the table has room. If refusals are larger, fewer are remembered.
 const REFUSAL_BYTES: u64 = 64;
 
-/// The most expired answers of a table that one command deletes. It is more than a command can add, so expired answers do not accumulate.
+/// The most expired replies of a table that one command deletes. It is more than a command can add, so expired replies do not accumulate.
 const FORGET_STEPS: usize = 32;
 
 /// An index entry holds the number of the table above this many bits of the position.
@@ -55,7 +55,7 @@ const POSITION_MASK: u32 = (1 << POSITION_BITS) - 1;
 
 const TAG: u32 = 1;
 
-/// The table that remembers an answer.
+/// The table that remembers a reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// The request was refused, and nothing changed.
@@ -107,7 +107,7 @@ impl Request {
     }
 }
 
-/// An answer in a snapshot.
+/// A reply in a snapshot.
 #[derive(Encode, Decode, CborLen)]
 struct Remembered {
     #[n(0)]
@@ -119,15 +119,15 @@ struct Remembered {
     #[n(3)]
     table: u8,
     #[cbor(n(4), with = "minicbor::bytes")]
-    answer: Vec<u8>,
+    reply: Vec<u8>,
 }
 
 /// The result of a lookup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Seen<'a> {
+pub enum Lookup<'a> {
     /// The request is new.
     New,
-    /// The request is a repeat. Contains the encoded first answer.
+    /// The request is a repeat. Contains the encoded first reply.
     Replay(&'a [u8]),
     /// The id was used before with another fingerprint.
     Reused,
@@ -140,7 +140,7 @@ pub struct Requests {
     tables: [Table; 3],
     limit: u64,
     digest: Accumulator,
-    /// The number of answers that each table deleted early because it was full, since this node built or loaded the state. Not part of the
+    /// The number of replies that each table deleted early because it was full, since this node built or loaded the state. Not part of the
     /// state.
     forgotten_early: [u64; 3],
 }
@@ -152,19 +152,19 @@ impl Default for Requests {
 }
 
 impl Requests {
-    /// An empty set of answers with this limit for creations, the same limit for changes, and a quarter of it for refusals. The limit must
+    /// An empty set of replies with this limit for creations, the same limit for changes, and a quarter of it for refusals. The limit must
     /// be the same on every replica, because it decides what is refused and deleted.
     pub fn with_limit(limit: u64) -> Self {
         let tables = [Table::new(24), Table::new(128), Table::new(128)];
         Self { places: CowIndex::default(), tables, limit, digest: Accumulator::default(), forgotten_early: [0; 3] }
     }
 
-    /// The number of answers in a table.
+    /// The number of replies in a table.
     pub fn len(&self, kind: Kind) -> u64 {
         self.tables[kind as usize].len()
     }
 
-    /// The number of answers that a table deleted early because it was full, counted on this node since it built or loaded the state.
+    /// The number of replies that a table deleted early because it was full, counted on this node since it built or loaded the state.
     pub fn forgotten_early(&self, kind: Kind) -> u64 {
         self.forgotten_early[kind as usize]
     }
@@ -184,44 +184,44 @@ impl Requests {
     }
 
     /// Looks up a request.
-    pub fn check(&self, request: Request) -> Seen<'_> {
+    pub fn check(&self, request: Request) -> Lookup<'_> {
         match self.find(request.id.hash64()) {
-            None => Seen::New,
-            Some((record, answer)) if record.request() == request => Seen::Replay(answer),
-            _ => Seen::Reused,
+            None => Lookup::New,
+            Some((record, reply)) if record.request() == request => Lookup::Replay(reply),
+            _ => Lookup::Reused,
         }
     }
 
-    /// The first answer to a request, marked as replayed; `None` if the request is new.
+    /// The first reply to a request, marked as replayed; `None` if the request is new.
     ///
     /// # Errors
-    /// `RequestReused` if the id was used before with another fingerprint; `WrongState` if this build cannot decode the first answer.
-    pub fn first_answer<O>(
+    /// `RequestReused` if the id was used before with another fingerprint; `WrongState` if this build cannot decode the first reply.
+    pub fn first_reply<O>(
         &self,
         request: Request,
-        decode: impl FnOnce(&[u8]) -> Result<Answer<O>, CodecError>,
-    ) -> Result<Option<Answer<O>>, Rejection> {
+        decode: impl FnOnce(&[u8]) -> Result<Reply<O>, CodecError>,
+    ) -> Result<Option<Reply<O>>, Rejection> {
         match self.check(request) {
-            Seen::New => Ok(None),
-            Seen::Reused => Err(Rejection::RequestReused),
-            Seen::Replay(bytes) => match decode(bytes) {
-                Ok(first) => Ok(Some(Answer { replayed: true, ..first })),
-                Err(error) => Err(Rejection::WrongState { detail: format!("the first answer cannot be decoded: {error}") }),
+            Lookup::New => Ok(None),
+            Lookup::Reused => Err(Rejection::RequestReused),
+            Lookup::Replay(bytes) => match decode(bytes) {
+                Ok(first) => Ok(Some(Reply { replayed: true, ..first })),
+                Err(error) => Err(Rejection::WrongState { detail: format!("the first reply cannot be decoded: {error}") }),
             },
         }
     }
 
-    /// Decides whether to run a request: `None` = it is new, run it. Otherwise returns the first answer, marked as replayed.
+    /// Decides whether to run a request: `None` = it is new, run it. Otherwise returns the first reply, marked as replayed.
     ///
     /// # Errors
-    /// Like [`Requests::first_answer`], and `RequestsFull` for a creation if its table is full.
+    /// Like [`Requests::first_reply`], and `RequestsFull` for a creation if its table is full.
     pub fn admit<O>(
         &self,
         write: Write,
         at: Steady,
-        decode: impl FnOnce(&[u8]) -> Result<Answer<O>, CodecError>,
-    ) -> Result<Option<Answer<O>>, Rejection> {
-        match self.first_answer(write.request, decode) {
+        decode: impl FnOnce(&[u8]) -> Result<Reply<O>, CodecError>,
+    ) -> Result<Option<Reply<O>>, Rejection> {
+        match self.first_reply(write.request, decode) {
             Ok(None) if write.kind == Kind::Creation && !self.has_room_for_creation(at) => Err(Rejection::RequestsFull),
             other => other,
         }
@@ -232,18 +232,18 @@ impl Requests {
         table.len() < self.limit_of(Kind::Creation) || table.oldest().is_some_and(|(record, _)| record.at.plus(CREATED_FOR) <= at)
     }
 
-    /// Remembers the answer to a request that [`Requests::admit`] accepted. `write_answer` appends the encoded answer. `at` must not go
+    /// Remembers the reply to a request that [`Requests::admit`] accepted. `write_reply` appends the encoded reply. `at` must not go
     /// back.
-    pub fn remember(&mut self, write: Write, at: Steady, was_refused: bool, write_answer: impl FnOnce(&mut Vec<u8>)) {
+    pub fn remember(&mut self, write: Write, at: Steady, was_refused: bool, write_reply: impl FnOnce(&mut Vec<u8>)) {
         let kind = if was_refused { Kind::Refusal } else { write.kind };
         let hash64 = write.request.id.hash64();
         if self.find(hash64).is_some() {
             return;
         }
         let table = &mut self.tables[kind as usize];
-        self.places.insert(hash64, place(kind, table.positions().end));
-        let (record, answer) = table.push(write.request, write.slot, at, write_answer);
-        self.digest.add(hash(kind, record, answer));
+        self.places.insert(hash64, index_entry(kind, table.positions().end));
+        let (record, reply) = table.push(write.request, write.slot, at, write_reply);
+        self.digest.add(hash(kind, record, reply));
         while self.is_over_limit(kind) {
             self.forget_oldest(kind);
             self.forgotten_early[kind as usize] += 1;
@@ -257,13 +257,13 @@ impl Requests {
 
     fn forget_oldest(&mut self, kind: Kind) {
         let table = &mut self.tables[kind as usize];
-        let Some((record, answer)) = table.oldest() else { return };
-        self.digest.remove(hash(kind, record, answer));
-        self.places.remove(record.request().id.hash64(), place(kind, table.positions().start));
+        let Some((record, reply)) = table.oldest() else { return };
+        self.digest.remove(hash(kind, record, reply));
+        self.places.remove(record.request().id.hash64(), index_entry(kind, table.positions().start));
         table.pop();
     }
 
-    /// Deletes expired answers, oldest first, a limited number per call.
+    /// Deletes expired replies, oldest first, a limited number per call.
     pub fn prune(&mut self, at: Steady) {
         for kind in Kind::ALL {
             for _ in 0..FORGET_STEPS {
@@ -281,44 +281,44 @@ impl Requests {
         self.digest
     }
 
-    /// All answers, table by table, oldest first.
+    /// All replies, table by table, oldest first.
     fn all(&self) -> impl Iterator<Item = (Kind, u64, &Record, &[u8])> {
         let of_table = |kind: Kind| {
             let table = &self.tables[kind as usize];
-            table.positions().filter_map(move |position| table.get(position).map(|(record, answer)| (kind, position, record, answer)))
+            table.positions().filter_map(move |position| table.get(position).map(|(record, reply)| (kind, position, record, reply)))
         };
         Kind::ALL.into_iter().flat_map(of_table)
     }
 
-    /// Checks all answers and recomputes the digest.
+    /// Checks all replies and recomputes the digest.
     ///
     /// # Errors
     /// A description of the first broken invariant.
     pub fn check_invariants(&self) -> Result<(), String> {
         let mut digest = Accumulator::default();
         let (mut last, mut count) = ((Kind::Refusal, Steady::default()), 0);
-        for (kind, position, record, answer) in self.all() {
+        for (kind, position, record, reply) in self.all() {
             let id = record.request().id;
-            if self.places.find(id.hash64(), |found| found == place(kind, position)).is_none() {
+            if self.places.find(id.hash64(), |found| found == index_entry(kind, position)).is_none() {
                 return Err(format!("request {:x} is not found at position {position} of {}", id.0, kind.table()));
             }
             if last.0 == kind && record.at < last.1 {
-                return Err(format!("the answer at position {position} of {} is older than the previous one", kind.table()));
+                return Err(format!("the reply at position {position} of {} is older than the previous one", kind.table()));
             }
             (last, count) = ((kind, record.at), count + 1);
-            digest.add(hash(kind, record, answer));
+            digest.add(hash(kind, record, reply));
         }
         let expected: u64 = self.tables.iter().map(Table::len).sum();
         if count != expected || self.places.len() as u64 != expected {
-            return Err(format!("{} request ids and {count} answers, expected {expected}", self.places.len()));
+            return Err(format!("{} request ids and {count} replies, expected {expected}", self.places.len()));
         }
         if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the remembered requests does not match")) }
     }
 
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>) {
-        for (kind, _, record, answer) in self.all() {
-            let (request, answer) = (record.request(), answer.to_vec());
-            writer.record(REMEMBERED, &Remembered { request, at: record.at, slot: record.slot.number(), table: kind as u8, answer });
+        for (kind, _, record, reply) in self.all() {
+            let (request, reply) = (record.request(), reply.to_vec());
+            writer.record(REMEMBERED, &Remembered { request, at: record.at, slot: record.slot.number(), table: kind as u8, reply });
         }
     }
 
@@ -327,7 +327,7 @@ impl Requests {
     /// # Errors
     /// When the record does not decode or is a duplicate.
     pub(crate) fn read_record(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
-        let Remembered { request, at, slot: number, table, answer } = codec::read_record(bytes)?;
+        let Remembered { request, at, slot: number, table, reply } = codec::read_record(bytes)?;
         let kind = Kind::ALL.get(usize::from(table)).copied().ok_or_else(|| CodecError::unknown("a table of requests"))?;
         if self.find(request.id.hash64()).is_some() {
             return Err(CodecError::broken("a duplicate remembered request"));
@@ -337,11 +337,11 @@ impl Requests {
             return Err(CodecError::broken("an invalid slot"));
         }
         let write = Write { request, slot, kind };
-        self.remember(write, at, false, |bytes| bytes.extend_from_slice(&answer));
+        self.remember(write, at, false, |bytes| bytes.extend_from_slice(&reply));
         Ok(())
     }
 
-    /// The answer to the request whose id has this hash. There is at most one.
+    /// The reply to the request whose id has this hash. There is at most one.
     fn find(&self, hash: u64) -> Option<(&Record, &[u8])> {
         let at = |place: u32| {
             let table = self.tables.get((place >> POSITION_BITS) as usize)?;
@@ -355,17 +355,17 @@ impl Requests {
 }
 
 /// Builds an index entry.
-const fn place(kind: Kind, position: u64) -> u32 {
+const fn index_entry(kind: Kind, position: u64) -> u32 {
     (kind as u32) << POSITION_BITS | position as u32 & POSITION_MASK
 }
 
 /// The texts of refusals do not count: builds that differ only in wording must agree on the digest.
-fn hash(kind: Kind, record: &Record, answer: &[u8]) -> u128 {
+fn hash(kind: Kind, record: &Record, reply: &[u8]) -> u128 {
     let (request, place) = (record.request(), u32::from(record.slot.number()) << 2 | kind as u32);
     let hasher = RecordHasher::new(TAG).u128(request.id.0).u64(request.fingerprint).u64(record.at.0).u32(place);
     match kind {
-        Kind::Refusal => hasher.bytes(&codec::without_texts(answer)).finish(),
-        _ => hasher.bytes(answer).finish(),
+        Kind::Refusal => hasher.bytes(&codec::without_texts(reply)).finish(),
+        _ => hasher.bytes(reply).finish(),
     }
 }
 

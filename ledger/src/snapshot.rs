@@ -15,7 +15,7 @@ use crate::time::Now;
 /// A frame is written once it has this many bytes.
 const FRAME_BYTES: usize = 192 * 1024;
 
-/// The largest frame that a reader accepts. Records have at most 64 KiB, except for unusually large answers and orders.
+/// The largest frame that a reader accepts. Records have at most 64 KiB, except for unusually large replies and orders.
 const FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// The size of the length before each record.
@@ -129,7 +129,7 @@ impl<'a> FrameReader<'a> {
         if header.machine != machine {
             return Err(CodecError::Broken(format!("a snapshot of {:?} instead of {machine:?}", header.machine)));
         }
-        Ok((reader, Header { machine, now: header.now, request_limit: header.request_limit, level: header.level.known()? }))
+        Ok((reader, Header { machine, now: header.now, request_limit: header.request_limit, level: header.level.check_supported()? }))
     }
 
     /// The next record with its kind; `None` after the footer.

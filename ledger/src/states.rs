@@ -116,7 +116,7 @@ pub enum AttemptState {
     /// Recorded. The provider may or may not know the attempt.
     #[n(0)]
     Created,
-    /// The provider's answer was lost.
+    /// The provider's response was lost.
     #[n(1)]
     Unknown,
     /// The money is reserved and the order confirmed.
@@ -147,7 +147,7 @@ pub enum AttemptState {
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RefundState {
-    /// The provider has not been asked yet, or has not answered.
+    /// The provider has not been asked yet, or has not responded.
     #[n(0)]
     Requested,
     /// The buyer has the money, or the amount was zero.

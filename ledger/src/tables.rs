@@ -1,4 +1,4 @@
-//! Text tables for tests: one command per line, with its expected answer. `verb key=value ... => answer`. `#` starts a comment, empty lines
+//! Text tables for tests: one command per line, with its expected reply. `verb key=value ... => reply`. `#` starts a comment, empty lines
 //! are skipped, and `---` resets the machine.
 
 use alloc::collections::BTreeMap;
@@ -41,7 +41,7 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Runs a table. `reset` creates a machine; `run` applies a line and returns the answer as text.
+/// Runs a table. `reset` creates a machine; `run` applies a line and returns the reply as text.
 pub(crate) fn run<S>(name: &str, table: &str, mut reset: impl FnMut() -> S, mut run: impl FnMut(&mut S, &Line<'_>) -> String) -> usize {
     let mut state = reset();
     let mut wrong = 0;
@@ -55,18 +55,18 @@ pub(crate) fn run<S>(name: &str, table: &str, mut reset: impl FnMut() -> S, mut 
             continue;
         }
         let (command, expected) = line.split_once("=>").unwrap_or_else(|| panic!("{name}:{}: no =>", number + 1));
-        let answer = run(&mut state, &Line::parse(command));
-        if answer != expected.trim() {
-            println!("{name}:{}: {command}\n   expected: {}\n   answered: {answer}", number + 1, expected.trim());
+        let reply = run(&mut state, &Line::parse(command));
+        if reply != expected.trim() {
+            println!("{name}:{}: {command}\n   expected: {}\n   actual:   {reply}", number + 1, expected.trim());
             wrong += 1;
         }
         count += 1;
     }
-    assert_eq!(wrong, 0, "lines of {name} with another answer");
+    assert_eq!(wrong, 0, "lines of {name} with another reply");
     count
 }
 
-/// The commands of lines without answers. `parse` gets each line with its number, from 1.
+/// The commands of lines without replies. `parse` gets each line with its number, from 1.
 pub(crate) fn commands<C>(lines: &[&str], parse: impl Fn(&Line<'_>, u64) -> C) -> Vec<C> {
     (1..).zip(lines).map(|(step, line)| parse(&Line::parse(line), step)).collect()
 }

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::{env, fs};
 
 use crate::machine::Machine;
-use crate::outcome::Answer;
+use crate::outcome::Reply;
 use crate::time::Timestamp;
 
 /// The snapshot of a ledger.
@@ -45,8 +45,8 @@ where
 {
     let machine = core::any::type_name::<M>().rsplit("::").next().unwrap().replace("Ledger", "").to_lowercase();
     write_seeds(&format!("{machine}_command"), name, commands.iter().map(encode_command::<M>).collect());
-    let answers = outcomes.iter().enumerate().map(|(number, outcome)| Answer { outcome: outcome.clone(), replayed: number % 2 == 1 });
-    write_seeds(&format!("{machine}_answer"), name, answers.map(|answer| encode_answer::<M>(&answer)).collect());
+    let replies = outcomes.iter().enumerate().map(|(number, outcome)| Reply { outcome: outcome.clone(), replayed: number % 2 == 1 });
+    write_seeds(&format!("{machine}_reply"), name, replies.map(|reply| encode_reply::<M>(&reply)).collect());
     // In a seed, each frame follows its length in four bytes.
     let snapshot = frames(ledger).iter().flat_map(|frame| [&(frame.len() as u32).to_be_bytes(), &**frame].concat()).collect();
     write_seeds(&format!("{machine}_snapshot"), name, Vec::from([snapshot]));
@@ -68,9 +68,9 @@ where
         let (wait, command) = next(&ledger, number, step);
         at.0 += wait;
         encode_command::<M>(&command);
-        let answer = ledger.apply(at, &command, &mut Vec::new());
-        encode_answer::<M>(&answer);
-        others.iter_mut().for_each(|other| assert_eq!(other.apply(at, &command, &mut Vec::new()), answer));
+        let reply = ledger.apply(at, &command, &mut Vec::new());
+        encode_reply::<M>(&reply);
+        others.iter_mut().for_each(|other| assert_eq!(other.apply(at, &command, &mut Vec::new()), reply));
         assert_eq!(ledger.check_invariants(), Ok(()));
     }
     others.iter().for_each(|other| assert_eq!((other.digest(), frames(other)), (ledger.digest(), frames(&ledger))));
@@ -83,9 +83,9 @@ fn encode_command<M: Machine<Command: Debug + PartialEq>>(command: &M::Command) 
     bytes
 }
 
-fn encode_answer<M: Machine<Outcome: Debug + PartialEq>>(answer: &Answer<M::Outcome>) -> Vec<u8> {
-    let bytes = M::encode_answer(answer);
-    assert_eq!(M::decode_answer(&bytes).as_ref(), Ok(answer));
+fn encode_reply<M: Machine<Outcome: Debug + PartialEq>>(reply: &Reply<M::Outcome>) -> Vec<u8> {
+    let bytes = M::encode_reply(reply);
+    assert_eq!(M::decode_reply(&bytes).as_ref(), Ok(reply));
     bytes
 }
 

@@ -73,7 +73,7 @@ impl Default for EntryTerms {
 
 impl EntryTerms {
     /// The first problem with the terms; `None` = they are valid.
-    pub fn problem(&self) -> Option<&'static str> {
+    pub fn invalid_field(&self) -> Option<&'static str> {
         match () {
             () if self.reentry == Reentry::Times(0) => Some("a ticket must admit at least once"),
             () if self.doors_before > DOORS_MAX || self.doors_after > DOORS_MAX => {

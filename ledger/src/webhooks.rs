@@ -96,7 +96,7 @@ pub struct WebhookDelivery {
     pub at: Timestamp,
     #[n(3)]
     pub attempts: u32,
-    /// The HTTP status; 0 = no answer.
+    /// The HTTP status; 0 = no response.
     #[n(4)]
     pub status: u16,
     /// Why the last attempt failed; empty = it was delivered.
@@ -216,7 +216,7 @@ impl Webhooks {
     }
 
     /// Disabled webhooks whose owners must still get an e-mail about it.
-    pub fn untold(&self) -> impl Iterator<Item = &Arc<Webhook>> {
+    pub fn unannounced(&self) -> impl Iterator<Item = &Arc<Webhook>> {
         self.all().filter(|hook| hook.untold.is_some())
     }
 

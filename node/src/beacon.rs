@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::payment::http;
 
 /// The longest response. Usually, it has about 200 bytes.
-const ANSWER_BYTES_MAX: usize = 4096;
+const RESPONSE_BYTES_MAX: usize = 4096;
 
 pub struct Beacon {
     endpoints: Vec<String>,
@@ -48,7 +48,7 @@ async fn fetch(client: &reqwest::Client, url: &str) -> anyhow::Result<Vec<u8>> {
     let mut response = client.get(url).header("user-agent", "boxoffice").send().await?.error_for_status()?;
     let mut body = Vec::new();
     while let Some(chunk) = response.chunk().await? {
-        ensure!(body.len() + chunk.len() <= ANSWER_BYTES_MAX, "the response is too long");
+        ensure!(body.len() + chunk.len() <= RESPONSE_BYTES_MAX, "the response is too long");
         body.extend_from_slice(&chunk);
     }
     Ok(body)
@@ -86,8 +86,8 @@ mod tests {
                 let length = stream.read(&mut head).await.unwrap();
                 let is_known = head[..length].starts_with(format!("GET {} ", drand::path(1000)).as_bytes());
                 let status = if is_known { "200 OK" } else { "404 Not Found" };
-                let answer = format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}", body.len());
-                stream.write_all(answer.as_bytes()).await.unwrap();
+                let response = format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}", body.len());
+                stream.write_all(response.as_bytes()).await.unwrap();
             }
         });
         url

@@ -48,7 +48,7 @@ impl Certificates {
     }
 
     /// The certificates as they are now, each with its use.
-    pub fn shown(&self) -> Vec<(&'static str, Certificate)> {
+    pub fn current(&self) -> Vec<(&'static str, Certificate)> {
         let mut shown = Vec::new();
         if let Some(peers) = &self.peers {
             shown.push(("peers", peers.certificate()));
@@ -68,14 +68,14 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
     let certificates = Certificates::open(config)?;
     let now = now_s();
     let lapsed: Vec<String> = certificates
-        .shown()
+        .current()
         .iter()
         .filter_map(|(of, one)| one.why_invalid(now).map(|lapse| format!("the certificate of tls ({of}): {lapse}")))
         .collect();
     if !lapsed.is_empty() {
         bail!("{}", lapsed.join("; "));
     }
-    let mut notes: Vec<String> = certificates.shown().iter().filter_map(|(of, one)| ending(of, one, now)).collect();
+    let mut notes: Vec<String> = certificates.current().iter().filter_map(|(of, one)| expiry_warning(of, one, now)).collect();
     let own = config.members.iter().find(|member| member.node == config.node).and_then(|member| host(&member.http));
     if let (Some(clients), Some(host)) = (&certificates.clients, own)
         && !clients.certificate().covers(host)
@@ -89,8 +89,8 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
 pub async fn watch(certificates: Arc<Certificates>) {
     let mut told: BTreeMap<&str, (u64, Instant)> = BTreeMap::new();
     loop {
-        for (of, certificate) in certificates.shown() {
-            let Some(text) = ending(of, &certificate, now_s()) else { continue };
+        for (of, certificate) in certificates.current() {
+            let Some(text) = expiry_warning(of, &certificate, now_s()) else { continue };
             let known = told.get(of).is_some_and(|(end, when)| *end == certificate.not_after_s && when.elapsed() < TELL_EVERY);
             if !known {
                 tracing::warn!(of, "{text}");
@@ -102,7 +102,7 @@ pub async fn watch(certificates: Arc<Certificates>) {
 }
 
 /// The warning for a certificate that has expired or is about to.
-fn ending(of: &str, certificate: &Certificate, now_s: u64) -> Option<String> {
+fn expiry_warning(of: &str, certificate: &Certificate, now_s: u64) -> Option<String> {
     let left = certificate.seconds_left(now_s);
     if let Some(lapse) = certificate.why_invalid(now_s) {
         return Some(format!("the certificate of tls ({of}) is not valid: {lapse}"));
@@ -131,9 +131,9 @@ mod tests {
     fn warnings_start_thirty_days_before_the_end() {
         let day = 86_400;
         let certificate = Certificate { names: Vec::new(), addresses: Vec::new(), not_before_s: 0, not_after_s: 100 * day };
-        assert_eq!(ending("peers", &certificate, 69 * day), None);
-        assert!(ending("peers", &certificate, 71 * day).unwrap().contains("expires in 29 days"));
-        assert!(ending("peers", &certificate, 103 * day).unwrap().contains("expired 3 days ago"));
+        assert_eq!(expiry_warning("peers", &certificate, 69 * day), None);
+        assert!(expiry_warning("peers", &certificate, 71 * day).unwrap().contains("expires in 29 days"));
+        assert!(expiry_warning("peers", &certificate, 103 * day).unwrap().contains("expired 3 days ago"));
     }
 
     #[test]

@@ -72,7 +72,7 @@ impl Credentials {
     }
 
     /// A credential that is always the same, for links that are mailed repeatedly.
-    pub fn lasting(&self, kind: Kind, named: Named) -> String {
+    pub fn stable(&self, kind: Kind, named: Named) -> String {
         let mut hasher = blake3::Hasher::new_keyed(&self.follow);
         hasher.update(b"lasting").update(&named.user.0.to_le_bytes()).update(&named.object.to_le_bytes());
         self.text(kind, named, hasher.finalize().as_bytes())
@@ -114,7 +114,7 @@ impl Credentials {
     }
 
     /// Whether a credential proves access to the mailbox of this address.
-    pub fn shows_address(&self, text: &str, email: &str, now_ms: u64) -> bool {
+    pub fn proves_address(&self, text: &str, email: &str, now_ms: u64) -> bool {
         let named = self.read(Kind::Address, text);
         named.is_some_and(|named| named.user == self.address(email) && u128::from(now_ms) < named.object)
     }
@@ -133,11 +133,11 @@ impl Credentials {
             IpAddr::V4(address) => u128::from(address.to_bits()),
             IpAddr::V6(address) => address.to_bits() >> 72 << 72,
         };
-        self.mark(&(block | u128::from(is_confirmed) << 64).to_le_bytes())
+        self.short_hash(&(block | u128::from(is_confirmed) << 64).to_le_bytes())
     }
 
     /// A short keyed hash: the ledger recognises a value that others must not learn. Never zero, which means none.
-    pub fn mark(&self, known: &[u8]) -> u64 {
+    pub fn short_hash(&self, known: &[u8]) -> u64 {
         let hash = blake3::keyed_hash(&self.hash, known);
         let bytes = hash.as_bytes();
         u64::from_le_bytes([bytes[0], bytes[1], bytes[2], bytes[3], bytes[4], bytes[5], bytes[6], bytes[7]]).max(1)
@@ -148,8 +148,8 @@ impl Credentials {
         SecretHash(*blake3::keyed_hash(&self.hash, text.as_bytes()).as_bytes())
     }
 
-    /// The secret of the draw in the queue of an event. Each life of the cluster has another one, because two restores of one backup must
-    /// not share it.
+    /// The secret of the draw in the queue of an event. Each incarnation of the cluster has another one, because two restores of one backup
+    /// must not share it.
     pub fn draw_secret(&self, event: EventId, incarnation: u64) -> Hash {
         let mut hasher = blake3::Hasher::new_keyed(&self.draw);
         hasher.update(&event.0.to_le_bytes()).update(&incarnation.to_le_bytes());
@@ -237,8 +237,8 @@ mod tests {
     fn proof_of_an_address_is_bound_to_it_and_expires() {
         let credentials = Credentials::new(&[1; 32]);
         let text = credentials.of_address("ada@example.com", 1_000);
-        assert!(credentials.shows_address(&text, "ada@example.com", 999));
-        assert!(!credentials.shows_address(&text, "eve@example.com", 999) && !credentials.shows_address(&text, "ada@example.com", 1_000));
+        assert!(credentials.proves_address(&text, "ada@example.com", 999));
+        assert!(!credentials.proves_address(&text, "eve@example.com", 999) && !credentials.proves_address(&text, "ada@example.com", 1_000));
     }
 
     #[test]
@@ -254,8 +254,8 @@ mod tests {
     }
 
     #[test]
-    fn every_life_of_a_cluster_has_its_own_draws() {
-        let secret = |cluster, event, life| Credentials::new(&[cluster; 32]).draw_secret(EventId(event), life);
+    fn every_incarnation_of_a_cluster_has_its_own_draws() {
+        let secret = |cluster, event, incarnation| Credentials::new(&[cluster; 32]).draw_secret(EventId(event), incarnation);
         assert_eq!(secret(1, 1, 0), secret(1, 1, 0));
         assert!([secret(2, 1, 0), secret(1, 2, 0), secret(1, 1, 1)].iter().all(|other| *other != secret(1, 1, 0)));
     }

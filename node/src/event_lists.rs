@@ -90,13 +90,13 @@ pub struct Unranked {
 impl Popular {
     /// Brings the lists up to date with the applied catalog. Changes are taken under the lock, so that a concurrent caller finds them
     /// applied.
-    pub fn follow(&self, catalog: &Replica<CatalogLedger>, changed: impl FnOnce() -> Unranked) {
+    pub fn update(&self, catalog: &Replica<CatalogLedger>, changed: impl FnOnce() -> Unranked) {
         let mut orders = self.orders.lock();
         let changed = changed();
         if orders.filled && !changed.everything && changed.events.is_empty() && changed.venues.is_empty() {
             return;
         }
-        orders.follow(&catalog.read(), changed);
+        orders.update(&catalog.read(), changed);
     }
 
     /// The next events of an order that match the filter and for which `passes` is true. Returns one more than `limit` if there are more.
@@ -122,7 +122,7 @@ impl Popular {
 }
 
 impl Orders {
-    fn follow(&mut self, catalog: &CatalogLedger, changed: Unranked) {
+    fn update(&mut self, catalog: &CatalogLedger, changed: Unranked) {
         if changed.everything || !self.filled {
             *self = Self { filled: true, ..Self::default() };
             catalog.events().for_each(|event| self.put(catalog, event));

@@ -71,7 +71,7 @@ impl JoinLists {
     }
 
     /// Writes a list from a backup. Blocks.
-    pub fn put_back(&self, event: EventId, bytes: &[u8]) -> io::Result<()> {
+    pub fn restore(&self, event: EventId, bytes: &[u8]) -> io::Result<()> {
         fs::create_dir_all(&self.dir)?;
         let mut file = File::create(self.dir.join(event.to_string()))?;
         file.write_all(bytes)?;
@@ -260,7 +260,7 @@ impl JoinList {
     }
 
     /// Whether this node has checked the whole list.
-    pub fn is_whole(&self) -> bool {
+    pub fn is_verified(&self) -> bool {
         self.state.lock().is_whole
     }
 
@@ -270,7 +270,7 @@ impl JoinList {
     }
 
     /// Lets the worker compare the list with the ledger again. If parts are lost, that would change nothing.
-    fn doubt(&self) {
+    fn request_recheck(&self) {
         let mut state = self.state.lock();
         state.is_whole &= !state.lost.is_empty();
     }
@@ -288,7 +288,7 @@ impl JoinList {
     }
 
     /// Like [`Self::numbers`], for many people at once.
-    pub fn find_all(&self, people: &[PersonId]) -> Option<Found> {
+    pub fn find_all(&self, people: &[PersonId]) -> Option<FoundNumbers> {
         let (mut found, mut in_file) = (Vec::with_capacity(people.len()), Vec::new());
         for (first, part) in (0..).step_by(FETCH_MAX).zip(people.chunks(FETCH_MAX)) {
             let state = Some(self.state.lock()).filter(|state| state.is_whole)?;
@@ -305,13 +305,13 @@ impl JoinList {
             }
         }
         for (at, number) in in_file {
-            if self.read(number, 1).inspect_err(|_| self.doubt()).ok()? == [people[at]] {
+            if self.read(number, 1).inspect_err(|_| self.request_recheck()).ok()? == [people[at]] {
                 found.push((at, number));
             }
         }
         found.sort_unstable();
         let (owners, numbers) = found.into_iter().unzip();
-        Some(Found { owners, numbers })
+        Some(FoundNumbers { owners, numbers })
     }
 
     /// The ids of `count` people, from a number on.
@@ -437,13 +437,13 @@ impl JoinList {
 
 /// The result of [`JoinList::find_all`].
 #[derive(Default)]
-pub struct Found {
+pub struct FoundNumbers {
     /// For each number, the index of its person. Ascending.
     owners: Vec<usize>,
     numbers: Vec<u64>,
 }
 
-impl Found {
+impl FoundNumbers {
     /// The numbers of the person with this index, ascending.
     pub fn of(&self, at: usize) -> &[u64] {
         &self.numbers[self.owners.partition_point(|owner| *owner < at)..self.owners.partition_point(|owner| *owner <= at)]

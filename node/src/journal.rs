@@ -122,13 +122,13 @@ impl Journal {
     }
 
     /// Call this when a group's state was replaced by the one with this digest. Unless a mark covers it, the group's journal is reset.
-    pub fn restored(&self, group: GroupId, digest: u128) {
+    pub fn handle_restore(&self, group: GroupId, digest: u128) {
         let _ = self.queue.send(Item::Restored { group, digest });
     }
 
     /// Sets where the journal starts after a restore: the next entry is the one after this index. A reader that has seen everything up to
     /// it has missed nothing.
-    pub fn begins(&self, group: GroupId, after: u64) {
+    pub fn set_start(&self, group: GroupId, after: u64) {
         let _ = self.queue.send(Item::Begins { group, after });
     }
 
@@ -158,7 +158,7 @@ impl Journal {
     }
 
     /// Notifies of new changes in any group.
-    pub fn news(&self) -> watch::Receiver<u64> {
+    pub fn subscribe(&self) -> watch::Receiver<u64> {
         self.news.clone()
     }
 }

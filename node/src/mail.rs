@@ -24,7 +24,7 @@ pub struct Email {
 
 /// Why an e-mail was not sent.
 #[derive(Debug, thiserror::Error)]
-pub enum Unsent {
+pub enum SendError {
     /// The mail server refused it or could not be reached.
     #[error(transparent)]
     Refused(#[from] std::io::Error),
@@ -33,7 +33,7 @@ pub enum Unsent {
     Unwritten(Failure),
 }
 
-impl From<Failure> for Unsent {
+impl From<Failure> for SendError {
     fn from(failure: Failure) -> Self {
         Self::Unwritten(failure)
     }
@@ -185,15 +185,15 @@ pub mod templates {
 
     /// Why access to an account ended.
     #[derive(Clone, Copy, Debug)]
-    pub struct Why(&'static str);
+    pub struct AccessEndReason(&'static str);
 
     /// A new password was set.
-    pub const PASSWORD_CHANGED: Why = Why("Your password was changed");
+    pub const PASSWORD_CHANGED: AccessEndReason = AccessEndReason("Your password was changed");
     /// The account's owner logged out everywhere.
-    pub const LOGGED_OUT: Why = Why("You were logged out everywhere");
+    pub const LOGGED_OUT: AccessEndReason = AccessEndReason("You were logged out everywhere");
 
     /// A notice that access to an account ended: what stopped working, and what was set up with the account and still works.
-    pub fn access_ended(to: String, why: Why, ended: &[String], stays: &[String]) -> Email {
+    pub fn access_ended(to: String, why: AccessEndReason, ended: &[String], stays: &[String]) -> Email {
         let list = |title: &str, items: &[String]| match items {
             [] => String::new(),
             items => format!("{title}\n\n- {}\n\n", items.join("\n- ")),

@@ -44,7 +44,7 @@ const TURNS: usize = 32;
 ///
 /// # Errors
 /// When the store cannot be opened.
-pub async fn take_out(config: &Media, data_dir: &Path, hash: MediaHash) -> anyhow::Result<Option<Bytes>> {
+pub async fn read_offline(config: &Media, data_dir: &Path, hash: MediaHash) -> anyhow::Result<Option<Bytes>> {
     let store = Store::open(config, data_dir)?;
     Ok(store.read(Name { hash, width: None }).await.filter(|bytes| hash_of(bytes) == hash))
 }
@@ -53,7 +53,7 @@ pub async fn take_out(config: &Media, data_dir: &Path, hash: MediaHash) -> anyho
 ///
 /// # Errors
 /// When the store cannot be opened or written.
-pub async fn put_back(config: &Media, data_dir: &Path, hash: MediaHash, bytes: Bytes) -> anyhow::Result<()> {
+pub async fn restore(config: &Media, data_dir: &Path, hash: MediaHash, bytes: Bytes) -> anyhow::Result<()> {
     let store = Store::open(config, data_dir)?;
     store.write(Name { hash, width: None }, bytes).await.map_err(|_| anyhow::anyhow!("cannot write image {hash}"))
 }
@@ -103,7 +103,7 @@ impl Library {
     /// Stores an upload: durable here and at enough other nodes for a majority. If copying fails, the local file stays. It does no harm,
     /// and a retry of the upload uses it.
     pub async fn add(&self, deadline: Instant, upload: Bytes) -> Answer<StoredMedia> {
-        let drawn = self.draw(deadline, move || picture::redraw(&upload)).await?.map_err(refused)?;
+        let drawn = self.draw(deadline, move || picture::reencode(&upload)).await?.map_err(refused)?;
         let Picture { bytes, media_type, width, height } = drawn;
         let stored = StoredMedia { hash: hash_of(&bytes), media_type, width, height, bytes: bytes.len() };
         let name = Name { hash: stored.hash, width: None };
@@ -124,8 +124,8 @@ impl Library {
     pub async fn get(&self, deadline: Instant, hash: MediaHash, width: Option<u32>) -> Answer<MediaFile> {
         let bytes = async {
             match width {
-                None => self.kept(hash).await,
-                Some(width) => self.drawn_smaller(deadline, hash, width).await,
+                None => self.stored_file(hash).await,
+                Some(width) => self.scaled_down(deadline, hash, width).await,
             }
         };
         let bytes = tokio::time::timeout_at(deadline.into(), bytes).await.map_err(|_| Failure::Overloaded(1_000))??;
@@ -135,18 +135,18 @@ impl Library {
 
     /// Whether the image is here. If not, tries to fetch it from another node.
     pub async fn ensure(&self, hash: MediaHash) -> Answer<bool> {
-        Ok(self.store.has(Name { hash, width: None }).await || self.kept(hash).await?.is_some())
+        Ok(self.store.has(Name { hash, width: None }).await || self.stored_file(hash).await?.is_some())
     }
 
     /// The stored file of an image; `None` when there is none.
-    pub async fn kept(&self, hash: MediaHash) -> Answer<Option<Bytes>> {
+    pub async fn stored_file(&self, hash: MediaHash) -> Answer<Option<Bytes>> {
         let name = Name { hash, width: None };
         if let Some(bytes) = self.cache.get(name) {
             return Ok(Some(bytes));
         }
-        let mut found = self.sound(hash).await;
+        let mut found = self.verified_file(hash).await;
         if found.is_none() {
-            let _turn = self.turn(hash).await;
+            let _turn = self.lock_image(hash).await;
             found = self.cache.get(name); // Another request may have fetched it in the meantime.
             if found.is_none() {
                 found = self.fetch_from_anyone(hash).await?;
@@ -159,7 +159,7 @@ impl Library {
     }
 
     /// The stored file of this node, if its content matches the hash.
-    async fn sound(&self, hash: MediaHash) -> Option<Bytes> {
+    async fn verified_file(&self, hash: MediaHash) -> Option<Bytes> {
         let bytes = self.store.read(Name { hash, width: None }).await?;
         let sound = hash_of(&bytes) == hash;
         if !sound {
@@ -169,7 +169,7 @@ impl Library {
     }
 
     /// A version that is at most `width` pixels wide. It is scaled once, and stored.
-    async fn drawn_smaller(&self, deadline: Instant, hash: MediaHash, width: u32) -> Answer<Option<Bytes>> {
+    async fn scaled_down(&self, deadline: Instant, hash: MediaHash, width: u32) -> Answer<Option<Bytes>> {
         let name = Name { hash, width: Some(width) };
         if let Some(bytes) = self.cache.get(name) {
             return Ok(Some(bytes));
@@ -178,13 +178,13 @@ impl Library {
         let bytes = match drawn {
             Some(bytes) => bytes,
             None => {
-                let Some(whole) = self.kept(hash).await? else { return Ok(None) };
-                let _turn = self.turn(hash).await;
+                let Some(whole) = self.stored_file(hash).await? else { return Ok(None) };
+                let _turn = self.lock_image(hash).await;
                 if let Some(bytes) = self.cache.get(name) {
                     return Ok(Some(bytes)); // Another request has scaled it in the meantime.
                 }
                 let source = whole.clone();
-                match self.draw(deadline, move || picture::smaller(&source, width)).await?.map_err(refused)? {
+                match self.draw(deadline, move || picture::scale_down(&source, width)).await?.map_err(refused)? {
                     Some(picture) => {
                         let bytes = Bytes::from(picture.bytes);
                         // It can be scaled again, so a failed write does not matter.
@@ -239,7 +239,7 @@ impl Library {
         Ok(Some(bytes))
     }
 
-    async fn turn(&self, hash: MediaHash) -> tokio::sync::MutexGuard<'_, ()> {
+    async fn lock_image(&self, hash: MediaHash) -> tokio::sync::MutexGuard<'_, ()> {
         self.turns[usize::from(hash.0[31]) % TURNS].lock().await
     }
 
@@ -268,8 +268,8 @@ impl Blobs for Library {
 
     async fn keep(&self, from: NodeId, hash: BlobHash) -> bool {
         let hash = MediaHash(hash);
-        let _turn = self.turn(hash).await;
-        if self.sound(hash).await.is_some() {
+        let _turn = self.lock_image(hash).await;
+        if self.verified_file(hash).await.is_some() {
             return true;
         }
         let Some(peers) = &self.peers else { return false };

@@ -20,7 +20,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// The members and voters that a group should have. Every present member has a replica. Of the active ones, as many vote as improve fault
 /// tolerance; each group has a different set, so that votes and leaders spread. `None` while no member is active.
-pub fn wanted(members: &Members, group: GroupId) -> Option<TargetMembers> {
+pub fn target_members(members: &Members, group: GroupId) -> Option<TargetMembers> {
     let active: Vec<NodeId> = members.active().map(|member| NodeId(member.node)).collect();
     let members = members.present().map(|member| NodeId(member.node)).collect();
     (!active.is_empty()).then(|| TargetMembers { voters: voters(&active, group), members })
@@ -65,7 +65,7 @@ fn in_groups(service: &Service) -> BTreeSet<NodeId> {
 }
 
 /// Keeps this node's address book and its share of the payment provider's rate up to date with the registry. Never returns.
-pub async fn follow(service: Arc<Service>) {
+pub async fn track_registry(service: Arc<Service>) {
     loop {
         let members = service.catalog.read().members().clone();
         service.pacer.set_nodes(members.active().count());

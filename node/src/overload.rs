@@ -117,7 +117,7 @@ impl HoldLimiter {
     /// Admits a hold. `None` if it must be refused.
     pub fn admit(&self, arrival: Arrival) -> Option<HoldPermit<'_>> {
         let mut state = self.0.lock();
-        if state.refuses(arrival) {
+        if state.shed(arrival) {
             return None;
         }
         state.in_flight += 1;
@@ -128,15 +128,15 @@ impl HoldLimiter {
     }
 
     /// Whether [`Self::admit`] would refuse a hold. If so, it counts as refused.
-    pub fn refuses(&self, arrival: Arrival) -> bool {
-        self.0.lock().refuses(arrival)
+    pub fn shed(&self, arrival: Arrival) -> bool {
+        self.0.lock().shed(arrival)
     }
 }
 
 impl HoldPermit<'_> {
-    /// Records that the ledger has answered. Holds that fail in other ways say nothing about the speed of the group. Returns the pace
+    /// Records that the ledger has replied. Holds that fail in other ways say nothing about the speed of the group. Returns the pace
     /// of batches if there is an overload.
-    pub fn committed(self, now: Instant) -> Option<Pace> {
+    pub fn record_commit(self, now: Instant) -> Option<Pace> {
         let mut state = self.limiter.0.lock();
         state.record(self.arrival, now);
         let until = state.overload(now)?.until;
@@ -179,7 +179,7 @@ impl State {
         self.overload.as_mut()
     }
 
-    fn refuses(&mut self, arrival: Arrival) -> bool {
+    fn shed(&mut self, arrival: Arrival) -> bool {
         let (in_flight, limit, late) = (self.in_flight, self.limit, arrival.busy_for.checked_sub(WAIT_MAX));
         let Some(overload) = self.overload(arrival.at) else { return false };
         let is_catching_up = late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
@@ -282,7 +282,7 @@ mod tests {
                 for permit in self.waiting.drain(..due) {
                     counts.committed += 1;
                     counts.slowest = counts.slowest.max(self.now - permit.arrival.at);
-                    self.pace = permit.committed(self.now);
+                    self.pace = permit.record_commit(self.now);
                 }
             }
             counts
@@ -341,8 +341,8 @@ mod tests {
             group.busy_for = Duration::ZERO;
             group.run(10, 20);
         }
-        // The node answers these holds by itself, so it admits none.
-        let refuses = |us| limiter.refuses(Arrival { at: group.now + Duration::from_micros(us), busy_for: CATCH_UP / 2 });
+        // The node decides these holds by itself, so it admits none.
+        let refuses = |us| limiter.shed(Arrival { at: group.now + Duration::from_micros(us), busy_for: CATCH_UP / 2 });
         group.waiting.clear();
         assert_eq!((0..3_000_000).step_by(50).map(refuses).collect::<Vec<_>>().last(), Some(&false));
     }

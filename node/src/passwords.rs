@@ -60,15 +60,15 @@ impl Passwords {
     }
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Busy> {
-        let (answer, answered) = tokio::sync::oneshot::channel();
+        let (sender, receiver) = tokio::sync::oneshot::channel();
         let job = Box::new(move || {
             // The caller has gone: do not spend a core on it.
-            if !answer.is_closed() {
-                let _ = answer.send(work());
+            if !sender.is_closed() {
+                let _ = sender.send(work());
             }
         });
         self.queue.try_send(job).map_err(|_| Busy)?;
-        answered.await.map_err(|_| Busy)
+        receiver.await.map_err(|_| Busy)
     }
 }
 

@@ -56,7 +56,7 @@ impl<M: Machine> Replica<M> {
     }
 
     /// Whether the changes up to a log index were published to the feed and its journal.
-    pub fn has_told(&self, index: u64) -> bool {
+    pub fn has_published(&self, index: u64) -> bool {
         self.reached.told.load(Ordering::Acquire) >= index
     }
 
@@ -110,19 +110,19 @@ impl<M: Machine> StateMachine for Applier<M> {
             }
         }
         if std::mem::take(&mut self.is_restored) {
-            self.feed.journal().begins(self.group, position.index.saturating_sub(1));
+            self.feed.journal().set_start(self.group, position.index.saturating_sub(1));
         }
         self.changes.clear();
         let is_new_level = {
             let mut ledger = self.state.write();
             let level = ledger.level();
             for command in &decoded {
-                let answer = match command {
+                let reply = match command {
                     Ok(command) => ledger.apply(now_of(stamp), command, &mut self.changes),
                     Err(error) => M::malformed(&error.to_string()),
                 };
                 if let Some(replies) = &mut replies {
-                    replies.push(Bytes::from(M::encode_answer(&answer)));
+                    replies.push(Bytes::from(M::encode_reply(&reply)));
                 }
             }
             self.reached.applied.store(position.index, Ordering::Release);
@@ -166,7 +166,7 @@ impl<M: Machine> StateMachine for Applier<M> {
             CodecError::Unknown(_) => io::Error::new(io::ErrorKind::Unsupported, error.to_string()),
             CodecError::Broken(_) => io::Error::new(io::ErrorKind::InvalidData, error.to_string()),
         })?;
-        self.feed.journal().restored(self.group, built.digest().0);
+        self.feed.journal().handle_restore(self.group, built.digest().0);
         self.is_restored = true;
         self.replace(built, index);
         Ok(())

@@ -33,25 +33,25 @@ impl SearchIndex {
     }
 
     /// The catalog's log index that searches reflect; `None` while the index is empty.
-    pub fn reflects(&self) -> Option<u64> {
+    pub fn indexed_upto(&self) -> Option<u64> {
         *self.reflects.borrow()
     }
 
     /// The indexer calls this when everything up to `position` is in the index. `looked` is when the catalog was at that position.
-    pub fn caught_up(&self, position: u64, looked: Instant) {
+    pub fn mark_caught_up(&self, position: u64, looked: Instant) {
         *self.level.lock() = Level { at: looked, was_reached: true };
         self.reflects.send_replace(Some(position));
     }
 
     /// How long the index has been behind, when the catalog has applied `applied`.
     pub fn lag(&self, applied: u64) -> Duration {
-        if self.reflects().is_some_and(|reflects| reflects >= applied) { Duration::ZERO } else { self.level.lock().at.elapsed() }
+        if self.indexed_upto().is_some_and(|reflects| reflects >= applied) { Duration::ZERO } else { self.level.lock().at.elapsed() }
     }
 
     /// Why this node should get no searches when its catalog has applied `applied`; `None` when it can. After a start the index must have
     /// caught up once; later it may be behind for [`LAG_MAX`]. A shorter lag is reported with each response, and is no reason to send
     /// clients to other nodes.
-    pub fn misleads(&self, applied: u64) -> Option<String> {
+    pub fn why_stale(&self, applied: u64) -> Option<String> {
         let lag = self.lag(applied);
         if !self.level.lock().was_reached {
             return Some("the search index has not caught up with the catalog since this node started".into());
@@ -75,13 +75,13 @@ mod tests {
     async fn waits_until_changes_are_indexed() {
         let dir = tempfile::tempdir().unwrap();
         let searching = SearchIndex::new(Index::open(dir.path()).unwrap());
-        assert_eq!(searching.reflects(), None);
+        assert_eq!(searching.indexed_upto(), None);
         assert!(!searching.wait_for(1, Instant::now()).await);
-        searching.caught_up(7, Instant::now());
+        searching.mark_caught_up(7, Instant::now());
         assert!(searching.wait_for(7, Instant::now() + Duration::from_secs(30)).await);
         assert_eq!(searching.lag(7), Duration::ZERO);
         let waiter = searching.wait_for(8, Instant::now() + Duration::from_secs(30));
-        let (found, ()) = tokio::join!(waiter, async { searching.caught_up(9, Instant::now()) });
+        let (found, ()) = tokio::join!(waiter, async { searching.mark_caught_up(9, Instant::now()) });
         assert!(found);
     }
 
@@ -89,12 +89,12 @@ mod tests {
     fn searches_mislead_before_the_index_has_caught_up_and_when_it_is_far_behind() {
         let dir = tempfile::tempdir().unwrap();
         let searching = SearchIndex::new(Index::open(dir.path()).unwrap());
-        assert!(searching.misleads(5).unwrap().contains("since this node started"));
-        searching.caught_up(5, Instant::now());
-        assert_eq!((searching.misleads(5), searching.misleads(6)), (None, None));
+        assert!(searching.why_stale(5).unwrap().contains("since this node started"));
+        searching.mark_caught_up(5, Instant::now());
+        assert_eq!((searching.why_stale(5), searching.why_stale(6)), (None, None));
         let Some(long_ago) = Instant::now().checked_sub(LAG_MAX + Duration::from_secs(2)) else { return };
-        searching.caught_up(5, long_ago);
-        assert_eq!(searching.misleads(5), None);
-        assert!(searching.misleads(6).unwrap().contains("behind the catalog"));
+        searching.mark_caught_up(5, long_ago);
+        assert_eq!(searching.why_stale(5), None);
+        assert!(searching.why_stale(6).unwrap().contains("behind the catalog"));
     }
 }

@@ -123,7 +123,7 @@ impl Node {
     }
 
     /// The first broken invariant of each ledger, as text.
-    pub fn broken(&self) -> Vec<String> {
+    pub fn broken_invariants(&self) -> Vec<String> {
         let service = &self.service;
         let seats = service.events.iter().filter_map(|(group, replica)| broken(*group, replica));
         let users = service.users.iter().filter_map(|(group, replica)| broken(*group, replica));
@@ -135,13 +135,13 @@ impl Node {
         let Some(limiter) = self.service.hold_limiters.get(&group) else { return };
         let admit = || limiter.admit(Arrival::now());
         // One fast hold shows that the group itself is not slow.
-        let _ = admit().and_then(|permit| permit.committed(Instant::now()));
+        let _ = admit().and_then(|permit| permit.record_commit(Instant::now()));
         std::mem::forget((0..10_000).map_while(|_| admit()).collect::<Vec<_>>());
         // Further holds take an hour, until the limiter refuses one.
         let later = Instant::now() + Duration::from_secs(3600);
         for ms in 0..60_000 {
             let Some(permit) = admit() else { break };
-            let _ = permit.committed(later + Duration::from_millis(ms));
+            let _ = permit.record_commit(later + Duration::from_millis(ms));
         }
     }
 

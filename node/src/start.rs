@@ -41,7 +41,7 @@ use crate::overload::HoldLimiter;
 use crate::passwords::Passwords;
 use crate::replica::Replica;
 use crate::search_index::SearchIndex;
-use crate::service::identity::Turns;
+use crate::service::identity::AddressLocks;
 use crate::service::{BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service};
 use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
@@ -60,7 +60,7 @@ pub fn run(config: Config, stop: BoxFuture<'static, ()>) -> BoxFuture<'static, a
 }
 
 async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<()> {
-    may_start(&config)?;
+    check_may_start(&config)?;
     let secret = secret::read(&config.secret_file)?;
     std::fs::create_dir_all(&config.data_dir).with_context(|| format!("cannot create the data directory {}", config.data_dir.display()))?;
     let door = reserve(&config.http).await.with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
@@ -205,7 +205,7 @@ pub(crate) fn assemble(
         credentials: Credentials::new(secret),
         mailer,
         emails_per_minute: config.mail.emails_per_minute,
-        turns: Turns::default(),
+        turns: AddressLocks::default(),
         cards: Cache::new(CARDS_MAX),
         links: config.public_url_base(),
         links_asked,
@@ -269,7 +269,7 @@ fn founders(config: &Config) -> Vec<Founder> {
 ///
 /// # Errors
 /// When it may not. The error says what to do.
-pub fn may_start(config: &Config) -> anyhow::Result<()> {
+pub fn check_may_start(config: &Config) -> anyhow::Result<()> {
     check_format(&RealDisk, &config.data_dir).with_context(|| format!("cannot use {}", config.data_dir.display()))?;
     ensure!(
         config.is_founder() || is_prepared(&RealDisk, &config.data_dir),

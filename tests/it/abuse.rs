@@ -64,7 +64,7 @@ async fn only_buyers_who_hold_seats_cause_requests_to_the_payment_provider() {
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms).await;
     let (ada, eve) = (cluster.client(1, Role::Customer), cluster.client(1, Role::Customer));
     let hold = shop::id(&shop::hold(&ada, &event, &[0]).await.expect(201));
-    // The node logs each request that the provider does not answer.
+    // The node logs each request that the provider does not respond to.
     cluster.provider().kill();
     let pay = async |buyer: &Client, method: &str| {
         buyer.post(&format!("/event/{event}/hold/{hold}/pay"), &json!({"payment_method": method})).await
@@ -97,13 +97,13 @@ async fn webhooks_of_the_provider_need_a_valid_signature() {
     let body = r#"{"id":"evt_forged","type":"payment_intent.succeeded","data":{"object":{"id":"pi_1","object":"payment_intent"}}}"#;
     let send = async |signature: String| {
         let request = client.request("POST", "/payment/webhook").header("Content-Type", "application/json");
-        client.send(request.header("Stripe-Signature", signature).body(body)).await.expect("an answer")
+        client.send(request.header("Stripe-Signature", signature).body(body)).await.expect("a response")
     };
     let _ = send(format!("t={},v1={}", unix_now(), "0".repeat(64))).await.problem(401, "bad_signature");
     let _ = send(format!("t={},v1={}", unix_now() - 3600, "0".repeat(64))).await.problem(401, "bad_signature");
     assert!(matches!(send("nonsense".into()).await.status, 400 | 401 | 422));
     let bare = client.request("POST", "/payment/webhook").header("Content-Type", "application/json").body(body);
-    assert_eq!(client.send(bare).await.expect("an answer").status, 400);
+    assert_eq!(client.send(bare).await.expect("a response").status, 400);
 }
 
 /// 15: seats that are held and released repeatedly.
@@ -130,7 +130,7 @@ async fn repeated_unpaid_holds_cause_a_waiting_time() {
 #[tokio::test]
 async fn a_limit_holds_on_a_hundred_devices() {
     let event = shop::put_on_sale(&coordinator(), &Terms { per_user_limit: 6, ..Terms::free(120) }).await;
-    let one = cluster().someone(Role::Customer);
+    let one = cluster().new_token(Role::Customer);
     let devices = (0..100_u32).map(async |seat| {
         let device = Client::at(&cluster().url(u64::from(seat) % 3 + 1)).with_token(&one.token);
         let held = shop::hold(&device, &event, &[seat]).await;
@@ -152,7 +152,7 @@ async fn no_search_is_expensive() {
     let nested = format!("{}a{}", "(".repeat(120), ")".repeat(120));
     for text in ["*:*", "a*a*a*a*a*a*", "/(a+)+$/", nested.as_str(), "a~2 b~2 c~2 d~2 e~2", "name:[* TO *]", "\"\"\"\"", "NOT NOT NOT a"] {
         let path = format!("/event/search/{}", text.bytes().map(|byte| format!("%{byte:02x}")).collect::<String>());
-        shop::is_quick(text, Duration::from_secs(5), async || {
+        shop::assert_quick(text, Duration::from_secs(5), async || {
             let reply = client.get(&path).await;
             assert!(matches!(reply.status, 200 | 400 | 422), "{text}: {}", reply.text);
         })
@@ -196,18 +196,18 @@ async fn names_are_text_and_nothing_else() {
 
 /// 27: responses do not reveal whether an address has an account.
 #[tokio::test]
-async fn no_answer_tells_who_has_an_account() {
+async fn no_response_tells_who_has_an_account() {
     let client = Client::at(&cluster().url(1));
     let ada = people::register(&client, "ada").await;
     let nobody = people::new_email("nobody");
-    let mut answers = Vec::new();
+    let mut responses = Vec::new();
     for email in [&ada.email, &nobody] {
         let refused = people::log_in(&client, email, "not the password").await;
         let _ = refused.clone().problem(401, "bad_credentials");
-        let forgot = client.send(client.request("POST", "/user/password/reset").json(&json!({"email": email}))).await.expect("an answer");
-        answers.push((refused.body["detail"].clone(), refused.body["title"].clone(), forgot.status, forgot.text));
+        let forgot = client.send(client.request("POST", "/user/password/reset").json(&json!({"email": email}))).await.expect("a response");
+        responses.push((refused.body["detail"].clone(), refused.body["title"].clone(), forgot.status, forgot.text));
     }
-    assert_eq!(answers[0], answers[1]);
+    assert_eq!(responses[0], responses[1]);
     assert_eq!(people::log_in(&client, &ada.email, PASSWORD).await.status, 201);
 }
 
@@ -224,7 +224,7 @@ async fn a_ticket_is_used_or_refunded_but_never_both() {
         let scan = json!({"code": shown["code"], "gate": "North", "nonce": new_key(), "event": event});
         let refund =
             async |node| ada.moved_to(&cluster().url(node)).post(&format!("/user/ticket/{ticket}/refund"), &json!({})).await.status;
-        let scanned = async { staff.send(staff.request("POST", "/scan").json(&scan)).await.expect("an answer").status };
+        let scanned = async { staff.send(staff.request("POST", "/scan").json(&scan)).await.expect("a response").status };
         let (scanned, one, two) = futures::join!(scanned, refund(2), refund(3));
         let refunds = [one, two].into_iter().filter(|status| *status == 201).count();
         assert_eq!(refunds + usize::from(scanned == 200), 1, "scan {scanned}, refunds {one} and {two}");

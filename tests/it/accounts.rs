@@ -40,7 +40,7 @@ async fn an_account_opened_at_one_node_logs_in_at_another() {
 
 #[tokio::test]
 async fn a_token_is_checked() {
-    let good = cluster().someone(Role::Customer).token;
+    let good = cluster().new_token(Role::Customer).token;
     let client = Client::at(&cluster().url(1));
     let mut forged = good.clone();
     let middle = forged.len() / 2;
@@ -111,7 +111,7 @@ async fn a_taken_email_is_revealed_only_with_its_link() {
     let (ada, bob) = (register(&at(1), "ada").await, register(&at(2), "bob").await);
     let person = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     let asked = person.post("/user/email", &json!({"email": bob.email, "password": PASSWORD})).await;
-    assert_eq!(asked.status, 202, "the same answer as for a free one: {}", asked.text);
+    assert_eq!(asked.status, 202, "the same response as for a free one: {}", asked.text);
     let token = link(cluster(), &bob.email, "email").await;
     let victim = as_person(&at(3), &log_in(&at(3), &bob.email, PASSWORD).await.expect(201));
     let _ = victim.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_over");
@@ -211,13 +211,14 @@ async fn a_change_of_email_survives_a_crash_of_its_node() {
         let _ = confirming.await;
         // It is unknown whether the confirmation was executed. Repeating it is safe in both cases.
         let urls = [cluster.url(2), cluster.url(3)];
-        let changed = shop::insist(&person, &urls, "/user/email/confirm", &body).await.expect(200);
+        let changed = shop::post_until_definite(&person, &urls, "/user/email/confirm", &body).await.expect(200);
         assert_eq!(changed["email"], next.as_str());
-        let enter = async |email: &str| shop::insist(&two, &urls, "/session", &json!({"email": email, "password": PASSWORD})).await;
+        let enter =
+            async |email: &str| shop::post_until_definite(&two, &urls, "/session", &json!({"email": email, "password": PASSWORD})).await;
         assert_eq!(enter(&next).await.expect(201)["user"]["id"], ada.id);
         let _ = enter(&ada.email).await.problem(401, "bad_credentials");
         let other = json!({"email": ada.email, "name": "Other", "password": PASSWORD});
-        assert_eq!(shop::insist(&two, &urls, "/user", &other).await.status, 201, "the old address is free");
+        assert_eq!(shop::post_until_definite(&two, &urls, "/user", &other).await.status, 201, "the old address is free");
         cluster.spawn(1).expect("the node starts");
         cluster.wait_ready().expect("the node gets ready");
     }

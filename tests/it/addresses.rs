@@ -25,7 +25,7 @@ fn start(limits: Limits) -> Cluster {
 async fn statuses(client: &Client, forwarded: &str, count: usize) -> Vec<u16> {
     let mut statuses = Vec::with_capacity(count);
     for _ in 0..count {
-        statuses.push(client.send(client.request("GET", "/event").header("X-Forwarded-For", forwarded)).await.expect("an answer").status);
+        statuses.push(client.send(client.request("GET", "/event").header("X-Forwarded-For", forwarded)).await.expect("a response").status);
     }
     statuses
 }
@@ -33,7 +33,7 @@ async fn statuses(client: &Client, forwarded: &str, count: usize) -> Vec<u16> {
 #[tokio::test]
 async fn clients_behind_a_proxy_have_limits_of_their_own() {
     let cluster = start(Limits { address_per_minute: 60, proxies: vec!["127.0.0.0/8".into()], ..Limits::default() });
-    let client = cluster.anyone(1);
+    let client = cluster.anonymous_client(1);
     assert!(statuses(&client, "198.51.100.1", 600).await.contains(&429));
     assert_eq!(statuses(&client, "198.51.100.2", 10).await, [200; 10], "another client of the same proxy");
     // An address that the client writes into the header itself comes before its real one, and has no effect.
@@ -42,7 +42,7 @@ async fn clients_behind_a_proxy_have_limits_of_their_own() {
     let cluster = start(Limits { address_per_minute: 60, ..Limits::default() });
     let mut all = Vec::new();
     for last in 1..=60 {
-        all.extend(statuses(&cluster.anyone(1), &format!("198.51.100.{last}"), 10).await);
+        all.extend(statuses(&cluster.anonymous_client(1), &format!("198.51.100.{last}"), 10).await);
     }
     assert!(all.contains(&429));
 }
@@ -62,10 +62,10 @@ async fn through_the_balancer(node: SocketAddr, client: Ipv4Addr) -> std::io::Re
     bytes.extend([127, 0, 0, 1, 0x12, 0x34, 0, 80]);
     bytes.extend(b"GET /event HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
     stream.write_all(&bytes).await?;
-    let mut answer = Vec::new();
-    stream.read_to_end(&mut answer).await?;
-    let answer = String::from_utf8_lossy(&answer);
-    Ok(answer.split(' ').nth(1).and_then(|status| status.parse().ok()).unwrap_or(0))
+    let mut response = Vec::new();
+    stream.read_to_end(&mut response).await?;
+    let response = String::from_utf8_lossy(&response);
+    Ok(response.split(' ').nth(1).and_then(|status| status.parse().ok()).unwrap_or(0))
 }
 
 #[tokio::test]
@@ -76,10 +76,10 @@ async fn the_proxy_protocol_provides_the_clients_address() {
     let [one, other] = [1, 2].map(|last| Ipv4Addr::new(198, 51, 100, last));
     let mut first = Vec::new();
     for _ in 0..300 {
-        first.push(through_the_balancer(node, one).await.expect("an answer"));
+        first.push(through_the_balancer(node, one).await.expect("a response"));
     }
     assert!(first.contains(&200) && first.contains(&429), "{first:?}");
-    assert_eq!(through_the_balancer(node, other).await.expect("an answer"), 200);
+    assert_eq!(through_the_balancer(node, other).await.expect("a response"), 200);
 }
 
 #[tokio::test]
@@ -95,7 +95,7 @@ async fn idle_connections_leave_room_for_everybody_else() {
     // Other clients can still connect, and the log accepts what they buy.
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(50)).await;
     for seat in 0..20 {
-        assert_eq!(cluster.anyone(1).get("/healthz").await.status, 200);
+        assert_eq!(cluster.anonymous_client(1).get("/healthz").await.status, 200);
         shop::buy(&cluster.client(1, Role::Customer), &event, seat).await;
     }
     drop(open);
@@ -106,7 +106,7 @@ async fn idle_connections_leave_room_for_everybody_else() {
 async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
     let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], log_ins_per_minute: 10_000, ..Limits::default() });
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { per_user_limit: 8, ..Terms::free(200) }).await;
-    let visitor = cluster.anyone(1);
+    let visitor = cluster.anonymous_client(1);
     let mut refused = None;
     for first in (0..32).step_by(8) {
         let person = people::register(&visitor, "eve").await;
@@ -114,7 +114,7 @@ async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
         let buyer = people::as_person(&visitor, &session);
         let seats: Vec<u32> = (first..first + 8).collect();
         let asked = buyer.request("POST", &format!("/event/{event}/hold")).header("x-forwarded-for", "198.51.100.1");
-        let reply = buyer.send(asked.header("Idempotency-Key", new_email("key")).json(&json!({"seats": seats}))).await.expect("an answer");
+        let reply = buyer.send(asked.header("Idempotency-Key", new_email("key")).json(&json!({"seats": seats}))).await.expect("a response");
         if reply.status != 201 {
             let _ = reply.problem(409, "address_limit");
             refused = Some((first, buyer, person.email, seats));
@@ -131,16 +131,16 @@ async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
 async fn guests_of_one_address_do_not_hold_the_whole_house() {
     let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], log_ins_per_minute: 10_000, ..Limits::default() });
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { per_user_limit: 4, ..Terms::free(200) }).await;
-    let visitor = cluster.anyone(1);
+    let visitor = cluster.anonymous_client(1);
     let hold = async |from: &str, seats: [u32; 4]| {
         let mut headers = HeaderMap::new();
         headers.insert("x-forwarded-for", from.parse().expect("an address"));
         let opened = visitor.request("POST", "/user/guest").headers(headers.clone()).json(&json!({"email": new_email("gus")}));
-        let session = visitor.send(opened).await.expect("an answer").expect(201);
+        let session = visitor.send(opened).await.expect("a response").expect(201);
         let guest = visitor.with_token(session["access_token"].as_str().expect("a token"));
         let path = format!("/event/{event}/hold");
         let asked = guest.request("POST", &path).headers(headers).header("Idempotency-Key", new_email("key"));
-        guest.send(asked.json(&json!({"seats": seats}))).await.expect("an answer")
+        guest.send(asked.json(&json!({"seats": seats}))).await.expect("a response")
     };
     let mut held = 0;
     for first in (0..200).step_by(4) {

@@ -22,7 +22,7 @@ async fn entries(reader: &Client, group: u32, trail: &str, about: impl Fn(&Value
 
 #[tokio::test]
 async fn every_action_of_staff_on_a_sale_is_recorded() {
-    let boss = cluster().someone(Role::Coordinator);
+    let boss = cluster().new_token(Role::Coordinator);
     let staff = Client::at(&cluster().url(2)).with_token(&boss.token);
     let more = json!({"refunds": {"who": "staff"}});
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(6) }).await;
@@ -39,7 +39,7 @@ async fn every_action_of_staff_on_a_sale_is_recorded() {
     let _ = staff.post(&format!("/event/{event}/allocation"), &aside).await.expect(200);
     let fixed = json!({"level": 0, "policy": {"type": "fixed"}, "reason": "enough"});
     let policy = staff.request("PATCH", &format!("/event/{event}/price")).json(&fixed);
-    let _ = staff.send(policy).await.expect("an answer").expect(200);
+    let _ = staff.send(policy).await.expect("a response").expect(200);
     // A refused action has no entry.
     let _ = staff.post(&format!("/event/{event}/resume"), &json!({})).await.problem(409, "sale_move_refused");
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
@@ -71,7 +71,7 @@ async fn every_action_of_staff_on_a_sale_is_recorded() {
 
 #[tokio::test]
 async fn denied_requests_are_in_a_trail_of_their_own() {
-    let eve = cluster().someone(Role::Customer);
+    let eve = cluster().new_token(Role::Customer);
     let client = Client::at(&cluster().url(1)).with_token(&eve.token);
     let deny = async || drop(client.post("/event", &json!({"name": "Mine"})).await.problem(403, "forbidden"));
     for _ in 0..3 {

@@ -139,20 +139,20 @@ impl Drill {
         let coordinator = cluster.client(1, Role::Coordinator);
         let event = shop::put_on_sale(&coordinator, &Terms::free(8).priced(2_500)).await;
         let spared = shop::put_on_sale(&coordinator, &Terms::free(2)).await;
-        let buyer = cluster.someone(Role::Customer).user;
+        let buyer = cluster.new_token(Role::Customer).user;
         Self { cluster, coordinator, event, spared, buyer, dir: dir.display().to_string(), key: key.display().to_string() }
     }
 
     /// The buyer's client at any cluster.
     fn at(&self, cluster: &Cluster) -> Client {
-        cluster.anyone(1).with_token(&cluster.token_of(&self.buyer, Role::Customer))
+        cluster.anonymous_client(1).with_token(&cluster.token_of(&self.buyer, Role::Customer))
     }
 
     /// Sells, creates a backup, sells more and makes a mistake. Then kills all nodes and deletes their data.
     async fn lose(&self) -> Lost {
         let (first, buyer) = (&self.cluster, self.at(&self.cluster));
         shop::buy(&buyer, &self.event, 0).await;
-        let made = json_of(&["create", "--endpoint", &first.url(2), "--token", &first.someone(Role::Operator).token]);
+        let made = json_of(&["create", "--endpoint", &first.url(2), "--token", &first.new_token(Role::Operator).token]);
         assert_eq!(made["state"], "done", "{made}");
         shop::buy(&buyer, &self.event, 1).await;
         shop::buy(&buyer, &self.spared, 0).await;
@@ -179,7 +179,7 @@ impl Drill {
     }
 
     /// Checks that a flipped bit is detected, and that such a backup is not restored.
-    fn is_found_damaged(&self, into: &str, data: &Path) {
+    fn assert_damage_is_found(&self, into: &str, data: &Path) {
         let listed = json_of(&self.with(&["list"]));
         let newest = shop::id(listed["data"].as_array().and_then(|data| data.last()).expect("a backup"));
         let round = largest_round(&Path::new(&self.dir).join(newest));
@@ -193,7 +193,7 @@ impl Drill {
     }
 
     /// Checks that payments after the cut were refunded, and that all others are unchanged.
-    async fn is_settled(&self) {
+    async fn assert_settled(&self) {
         let books = self.cluster.provider().ledger().await;
         let is_back = |line: &Value| line["refunded"] == line["amount"] || line["status"] == "canceled";
         assert_eq!(books.iter().map(is_back).collect::<Vec<_>>(), [false, false, true, false], "{books:?}");
@@ -213,7 +213,7 @@ async fn a_lost_cluster_is_restored_from_its_backup() {
     // Restores the state just before the mistake into a cluster with one node.
     let second = other(1, &drill.cluster);
     let into = configs(&second);
-    drill.is_found_damaged(&into, &second.config(1).with_file_name("data"));
+    drill.assert_damage_is_found(&into, &second.config(1).with_file_name("data"));
     let restore = drill.with(&["restore", "--into", &into, "--until", &lost.cut]);
     let dry = json_of(&[&restore[..], &["--dry-run"]].concat());
     let restored = json_of(&restore);
@@ -222,11 +222,11 @@ async fn a_lost_cluster_is_restored_from_its_backup() {
     assert!(again.1.contains("is not empty"), "{again:?}");
     let recovery = reopened(&second).await;
     assert_eq!(recovery["returned"], 1, "one payment was made after the cut: {recovery}");
-    has_the_content_of(&second, &restored, &drill.event).await;
+    assert_same_content(&second, &restored, &drill.event).await;
     let buyer = drill.at(&second);
     assert_eq!(shop::seat_states(&buyer, &drill.spared, 2).await, [2, 0]);
     goes_on(&second, &buyer, &drill.event, &lost).await;
-    drill.is_settled().await;
+    drill.assert_settled().await;
 
     // The procedure after the loss of a majority: a backup from the data of a single node, restored into a larger cluster.
     second.stop(1).expect("it stops when asked to");
@@ -266,7 +266,7 @@ async fn damaged_logs_of_all_nodes_are_combined_without_loss() {
     let second = other(3, &first);
     let _ = json_of(&["restore", "--from", &rescue, "--into", &configs(&second)]);
     reopened(&second).await;
-    assert_eq!(shop::seat_states(&second.anyone(1), &event, 12).await, [2; 12]);
+    assert_eq!(shop::seat_states(&second.anonymous_client(1), &event, 12).await, [2; 12]);
     check::replicas_agree(&second).await.unwrap_or_else(|complaints| panic!("{complaints:#?}"));
 }
 
@@ -305,7 +305,7 @@ async fn a_restored_queue_keeps_its_places() {
 async fn a_backup_without_a_join_list_is_reported_as_failed() {
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the cluster starts");
     let queue = Queue::open(&cluster.client(1, Role::Coordinator), 4, || at_second(3600)).await;
-    let _ = queue.person(cluster.anyone(1), "ada").await.join().await;
+    let _ = queue.person(cluster.anonymous_client(1), "ada").await.join().await;
     let list = cluster.config(1).with_file_name("data").join("queues").join(&queue.event);
     shop::eventually("the join list on disk", TIMEOUT, async || list.metadata().ok().filter(|file| file.len() > 0)).await;
     std::fs::remove_file(list).expect("it is there");
@@ -319,7 +319,7 @@ async fn a_backup_without_a_join_list_is_reported_as_failed() {
 }
 
 /// Checks that a group started with the state that the restore reported.
-async fn has_the_content_of(cluster: &Cluster, restored: &Value, event: &str) {
+async fn assert_same_content(cluster: &Cluster, restored: &Value, event: &str) {
     let group = cluster.group_of_event(event);
     let first = restored["incarnation"].as_u64().expect("a number") << 20;
     let began = cluster.client(1, Role::Operator).get(&format!("/digest/{group}?index={first}")).await.expect(200);
@@ -328,7 +328,7 @@ async fn has_the_content_of(cluster: &Cluster, restored: &Value, event: &str) {
 }
 
 /// Checks that the restored cluster has everything that was sold before the cut, continues to sell, and rejects revisions and sale rounds
-/// of the earlier life.
+/// of the earlier incarnation.
 async fn goes_on(cluster: &Cluster, buyer: &Client, event: &str, lost: &Lost) {
     assert_eq!(shop::seat_states(buyer, event, 8).await, [2, 2, 0, 0, 0, 0, 0, 0]);
     shop::buy(buyer, event, 2).await;

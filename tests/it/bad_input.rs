@@ -88,7 +88,7 @@ async fn bad_input_is_refused_and_never_in_the_log() {
     assert!(is_still, "bad input reached the log");
     // Only the ledger knows whether a well-formed hold exists, so this request takes a log entry.
     let case = json_case("a hold that is not there", &format!("/event/{event}/hold/{}/pay", hold_of(&event)), &json!({}), 404, "");
-    is_problem(&case, &raw_post(&somebody, &case.path, &case.body, &new_key()).await);
+    assert_problem(&case, &raw_post(&somebody, &case.path, &case.body, &new_key()).await);
     assert_eq!(shop::seat_states(&somebody, &event, 10).await, [0; 10]);
     shop::buy(&somebody, &event, 0).await;
 }
@@ -97,7 +97,7 @@ async fn bad_input_is_refused_and_never_in_the_log() {
 async fn bad_input_is_refused(somebody: &Client, event: &str) {
     for case in wrong_holds(event) {
         let reply = raw_post(somebody, &case.path, &case.body, &new_key()).await;
-        is_problem(&case, &reply);
+        assert_problem(&case, &reply);
     }
     for (what, key) in [("no printable key", "\u{7f}"), ("a key of 300 letters", &"k".repeat(300))] {
         let body = json!({"seats": [0]}).to_string().into_bytes();
@@ -123,7 +123,7 @@ async fn bad_input_is_refused(somebody: &Client, event: &str) {
     let long = somebody.get(&format!("/event/search/{}", "q".repeat(4000))).await;
     assert!(matches!(long.status, 400 | 414 | 422), "{}", long.text);
     let request = somebody.request("GET", &format!("/event/{event}")).header("Boxoffice-Min-Revision", "77:1");
-    let foreign = somebody.send(request).await.expect("an answer");
+    let foreign = somebody.send(request).await.expect("a response");
     assert!(matches!(foreign.status, 400 | 410 | 422), "a revision of a group that is not there: {}", foreign.text);
 }
 
@@ -141,10 +141,10 @@ async fn broken_http_does_not_hurt_the_node() {
         // The node may close the connection before it has read everything.
         let _ = stream.write_all(bytes).await;
         let _ = stream.shutdown().await;
-        let mut answer = Vec::new();
-        let ended = tokio::time::timeout(TIMEOUT, stream.read_to_end(&mut answer)).await;
+        let mut response = Vec::new();
+        let ended = tokio::time::timeout(TIMEOUT, stream.read_to_end(&mut response)).await;
         assert!(ended.is_ok(), "the node hangs on {bytes:?}");
-        assert!(!answer.starts_with(b"HTTP/1.1 2"), "{}", String::from_utf8_lossy(&answer));
+        assert!(!response.starts_with(b"HTTP/1.1 2"), "{}", String::from_utf8_lossy(&response));
     }
     assert_eq!(Client::at(&cluster.url(1)).get("/healthz").await.status, 200);
 }
@@ -172,7 +172,7 @@ async fn raw_post(client: &Client, path: &str, body: &[u8], key: &str) -> Reply 
 }
 
 #[track_caller]
-fn is_problem(case: &Case, reply: &Reply) {
+fn assert_problem(case: &Case, reply: &Reply) {
     assert_eq!(reply.status, case.status, "{}: {}", case.what, reply.text);
     assert_eq!(reply.header("content-type"), Some("application/problem+json"), "{}", case.what);
     assert!(reply.body["code"].is_string() && reply.body["request_id"].is_string(), "{}: {}", case.what, reply.text);

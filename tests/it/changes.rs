@@ -62,9 +62,9 @@ async fn follow(client: Client, urls: Vec<String>, group: u32, heard: Arc<Mutex<
 /// Buys seats, with retries on other nodes.
 async fn buy(client: &Client, urls: &[String], event: &str, seats: std::ops::Range<u32>) {
     for seat in seats {
-        let held = shop::insist(client, urls, &format!("/event/{event}/hold"), &json!({"seats": [seat]})).await.expect(201);
+        let held = shop::post_until_definite(client, urls, &format!("/event/{event}/hold"), &json!({"seats": [seat]})).await.expect(201);
         let path = format!("/event/{event}/hold/{}/pay", shop::id(&held));
-        let paid = shop::insist(client, urls, &path, &json!({"payment_method": shop::CARD_THAT_PAYS})).await;
+        let paid = shop::post_until_definite(client, urls, &path, &json!({"payment_method": shop::CARD_THAT_PAYS})).await;
         assert!(matches!(paid.status, 200 | 201), "{}", paid.text);
     }
 }
@@ -87,11 +87,11 @@ async fn a_killed_leader_leaves_no_gap_and_no_difference() {
     let following = tokio::spawn(follow(operator.clone(), urls.clone(), group, Arc::clone(&heard)));
     let somebody = cluster.client(leader, Role::Customer);
     buy(&somebody, &urls, &event, 0..8).await;
-    shop::eventually("the first tries fail", TIMEOUT, async || (!receiver.heard().is_empty()).then_some(())).await;
+    shop::eventually("the first tries fail", TIMEOUT, async || (!receiver.requests().is_empty()).then_some(())).await;
     cluster.kill(leader);
     buy(&somebody, &urls[1..], &event, 8..16).await;
     buy(&somebody, &urls[1..], &foreign, 0..4).await;
-    receiver.answer(204);
+    receiver.set_status(204);
     cluster.spawn(leader).expect("the node starts again");
     cluster.wait_ready().expect("the node is ready");
     let all = shop::eventually("all nodes have the same", TIMEOUT, async || {
@@ -122,9 +122,10 @@ async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str
         let line = parse(line);
         assert_eq!((&line["event"], line["data"].get("user")), (&json!(event), None), "{line}");
     }
-    let taken =
-        shop::eventually("the webhook took everything", TIMEOUT, async || Some(receiver.taken()).filter(|taken| taken.len() >= own.len()))
-            .await;
+    let taken = shop::eventually("the webhook took everything", TIMEOUT, async || {
+        Some(receiver.accepted()).filter(|taken| taken.len() >= own.len())
+    })
+    .await;
     assert_eq!(taken.iter().map(|message| &message.body).collect::<Vec<_>>(), own.iter().collect::<Vec<_>>());
     assert!(
         taken
@@ -268,17 +269,17 @@ async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
         .await
     };
     assert_eq!(delivered("test", &json!({})).await["status"], 200);
-    assert_eq!(receiver.heard()[0].json()["type"], "webhook.test");
+    assert_eq!(receiver.requests()[0].json()["type"], "webhook.test");
     let rotated = staff.post(&format!("{path}/rotate"), &json!({})).await.expect(200);
     assert!(rotated["secret"] != made["secret"] && rotated["old_secret_until"].is_string(), "{rotated}");
     shop::buy(&buyer(1), &event, 1).await;
     let told = shop::eventually("the sale is told", TIMEOUT, async || {
-        receiver.taken().into_iter().find(|message| message.json()["type"] != "webhook.test")
+        receiver.accepted().into_iter().find(|message| message.json()["type"] != "webhook.test")
     })
     .await;
     assert_eq!((told.header("webhook-signature").split(' ').count(), &told.json()["type"]), (2, &json!("order.confirmed")));
     let id = told.header("webhook-id");
-    let times = || receiver.heard().iter().filter(|message| message.header("webhook-id") == id).count();
+    let times = || receiver.requests().iter().filter(|message| message.header("webhook-id") == id).count();
     let before = times();
     let _ = delivered("replay", &json!({"change": id})).await;
     assert!(times() > before, "it is sent at once");

@@ -28,7 +28,7 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     // Bookings are refused and never hang. Requests that were sent to the dead leader have an unknown outcome.
     let since = Instant::now();
     let refused = shop::eventually("booking is refused as definite", TIMEOUT, async || {
-        let reply = shop::try_hold(&somebody, &event, &[1]).await.expect("an answer");
+        let reply = shop::try_hold(&somebody, &event, &[1]).await.expect("a response");
         assert!(matches!(reply.status, 503 | 504), "a booking accepted by a minority: {}", reply.text);
         (reply.status == 503).then_some(reply)
     })
@@ -37,15 +37,15 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     let _ = refused.problem(503, "no_quorum");
     println!("noticed after {:?}", since.elapsed());
     // Once the loss is detected, refusals are immediate. The limit allows for a slow machine; a write's deadline is 5 seconds.
-    shop::is_quick("a refusal", Duration::from_secs(2), async || {
+    shop::assert_quick("a refusal", Duration::from_secs(2), async || {
         for seat in 1..=3 {
-            let _ = shop::try_hold(&somebody, &event, &[seat]).await.expect("an answer").problem(503, "no_quorum");
+            let _ = shop::try_hold(&somebody, &event, &[seat]).await.expect("a response").problem(503, "no_quorum");
         }
     })
     .await;
     for path in [format!("/event/{event}"), "/event".into(), "/event/search/light".into(), format!("/event/{event}/seat")] {
-        shop::is_quick(&path, Duration::from_secs(1), async || {
-            let shown = somebody.try_get(&path).await.expect("an answer");
+        shop::assert_quick(&path, Duration::from_secs(1), async || {
+            let shown = somebody.try_get(&path).await.expect("a response");
             assert_eq!(shown.status, 200, "{path}: {}", shown.text);
             assert!(shown.header("boxoffice-age-ms").is_some() || path.contains("search"), "{path} says how old it may be");
         })
@@ -56,7 +56,8 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     let many = somebody.post("/event/availability", &json!({"events": [event]})).await.expect(200);
     assert_eq!((&many["data"][0]["event"], &many["data"][0]["availability"]), (&event.as_str().into(), &"available".into()));
     cluster.spawn(2).expect("the node starts again");
-    let _ = shop::insist(&somebody, &[cluster.url(1)], &format!("/event/{event}/hold"), &json!({"seats": [2]})).await.expect(201);
+    let _ =
+        shop::post_until_definite(&somebody, &[cluster.url(1)], &format!("/event/{event}/hold"), &json!({"seats": [2]})).await.expect(201);
 }
 
 #[tokio::test]

@@ -42,7 +42,7 @@ async fn a_write_at_one_node_can_be_read_at_the_next() {
         // With the revision of the write, a read on any node includes it.
         let reader = cluster.client(nodes[1], Role::Customer);
         let request = reader.request("GET", &format!("/event/{event}")).header("Boxoffice-Min-Revision", revision);
-        let shown = reader.send(request).await.expect("an answer").expect(200);
+        let shown = reader.send(request).await.expect("a response").expect(200);
         assert_eq!(shown["sale"]["held"], seat + 1, "read at node {} after a write at node {}", nodes[1], nodes[0]);
     }
 }
@@ -86,8 +86,8 @@ async fn a_request_id_is_in_the_logs_of_all_involved_nodes() {
             )
             .await;
         let path = format!("/event/{event}?consistency=linearizable");
-        let answer = somebody.send(somebody.request("GET", &path).header("X-Request-Id", &read)).await.expect("an answer");
-        assert_eq!(answer.header("x-request-id"), Some(read.as_str()));
+        let response = somebody.send(somebody.request("GET", &path).header("X-Request-Id", &read)).await.expect("a response");
+        assert_eq!(response.header("x-request-id"), Some(read.as_str()));
         let [write_end, read_end] = [&write, &read].map(|id| id[id.len() - 16..].to_owned());
         let named = |node: u64, request: &str, what: &str| lines_of(node, request).iter().any(|line| line.contains(what));
         let told = named(edge, &write, "answered")

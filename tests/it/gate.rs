@@ -51,7 +51,7 @@ async fn scan(gate: &Client, event: &str, name: &str, nonce: &str, code: &str) -
 }
 
 async fn scan_body(gate: &Client, body: &Value) -> Reply {
-    gate.send(gate.request("POST", "/scan").json(body)).await.expect("an answer")
+    gate.send(gate.request("POST", "/scan").json(body)).await.expect("a response")
 }
 
 /// Allows a user to scan at a gate of the event.
@@ -76,7 +76,7 @@ async fn account(node: u64, name: &str) -> (Client, String) {
 }
 
 #[tokio::test]
-async fn a_ticket_admits_once_and_a_retried_scan_gets_the_same_answer() {
+async fn a_ticket_admits_once_and_a_retried_scan_gets_the_same_response() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &tonight(4)).await;
     let (ada, _) = account(1, "ada").await;
@@ -109,9 +109,9 @@ async fn only_one_of_two_concurrent_scans_admits() {
         let (event, good) = (&event, &good);
         async move { scan(gate, event, &format!("Gate {number}"), "n", good).await.status }
     });
-    let answers = futures_join(scans).await;
-    assert_eq!(answers.iter().filter(|status| **status == 200).count(), 1, "{answers:?}");
-    assert_eq!(answers.iter().filter(|status| **status == 409).count(), 8, "{answers:?}");
+    let responses = futures_join(scans).await;
+    assert_eq!(responses.iter().filter(|status| **status == 200).count(), 1, "{responses:?}");
+    assert_eq!(responses.iter().filter(|status| **status == 409).count(), 8, "{responses:?}");
 }
 
 /// Runs all futures concurrently and returns their results.
@@ -153,7 +153,7 @@ async fn an_invalid_code_is_refused_with_the_reason() {
     refused(scan_body(&stranger, &json!({"code": good, "gate": "North", "nonce": "x"})).await, "wrong_event");
     let _ = scan(&stranger, &event, "North", "x", &good).await.problem(404, "not_found");
     // Gate staff can scan only at gates where the coordinator has registered them.
-    let account = cluster().someone(Role::Gate);
+    let account = cluster().new_token(Role::Gate);
     let usher = staff.with_token(&account.token);
     let _ = scan(&usher, &elsewhere, "North", "x", &good).await.problem(404, "not_found");
     register(&staff, &elsewhere, "North", &account.user).await;
@@ -176,7 +176,7 @@ async fn a_coordinator_scans_at_another_organisers_gate_where_they_are_registere
     let event = shop::put_on_sale(&staff, &tonight(2)).await;
     let somebody = buyer(1);
     let good = code(&somebody, &bought(&somebody, &event, 0).await).await;
-    let account = cluster().someone(Role::Coordinator);
+    let account = cluster().new_token(Role::Coordinator);
     let helper = staff.with_token(&account.token);
     let _ = scan(&helper, &event, "North", "n1", &good).await.problem(404, "not_found");
     register(&staff, &event, "North", &account.user).await;
@@ -276,7 +276,7 @@ async fn gates_work_offline_and_upload_scans_later() {
     assert_eq!((&gate_body["entry"]["reentry"], &gate_body["revoked"]), (&"out_then_in".into(), &json!([])));
     let keys = Client::at(&cluster().url(2)).get("/.well-known/ticket-keys.json").await.expect(200);
     assert_eq!(keys["keys"], gate_body["keys"]);
-    let same = staff.send(staff.request("GET", &format!("/event/{event}/gate")).header("If-None-Match", tag)).await.expect("an answer");
+    let same = staff.send(staff.request("GET", &format!("/event/{event}/gate")).header("If-None-Match", tag)).await.expect("a response");
     assert_eq!(same.status, 304);
 
     // The response to this scan is lost and the gate goes offline, so it uploads the same scan again.
@@ -289,7 +289,7 @@ async fn gates_work_offline_and_upload_scans_later() {
     let path = format!("/event/{event}/scan/offline");
     let send = async |body: &Value, node| {
         let gate = staff.moved_to(&cluster().url(node));
-        gate.send(gate.request("POST", &path).json(body)).await.expect("an answer").expect(200)
+        gate.send(gate.request("POST", &path).json(body)).await.expect("a response").expect(200)
     };
     let first = send(&upload, 1).await;
     let conflicts: Vec<&Value> = first["scans"].as_array().expect("a list").iter().map(|scan| &scan["conflict"]).collect();
@@ -356,7 +356,7 @@ async fn tickets_are_listed_by_time_and_for_the_coordinator() {
 
 #[tokio::test]
 async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
-    let (staff, visitor) = (coordinator(), cluster().anyone(2));
+    let (staff, visitor) = (coordinator(), cluster().anonymous_client(2));
     let event = shop::put_on_sale(&staff, &tonight(1)).await;
     let guest = people::as_person(&visitor, &visitor.post("/user/guest", &json!({"email": people::new_email("gsu")})).await.expect(201));
     let ticket = bought(&guest, &event, 0).await;

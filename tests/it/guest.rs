@@ -95,7 +95,7 @@ async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
     let eve = as_person(&at(1), &log_in(&at(1), &stranger.email, PASSWORD).await.expect(201));
     let _ = eve.post("/user/guest/hand-over", &json!({"token": token})).await.problem(410, "link_over");
     let hand_over = owner.request("POST", "/user/guest/hand-over").json(&json!({"token": token}));
-    let done = owner.send_once(hand_over).await.expect("an answer");
+    let done = owner.send_once(hand_over).await.expect("a response");
     // If the outcome is unknown, a retry cannot report how many tickets the first request handed over.
     assert!(done.is_undecided() || done.expect(200)["tickets"] == 2);
     let _ = owner.post("/user/guest/hand-over", &json!({"token": token})).await.expect(200);

@@ -28,7 +28,7 @@ async fn the_same_key_returns_the_first_outcome_on_any_node() {
 }
 
 #[tokio::test]
-async fn refusals_and_empty_answers_say_that_they_are_replays() {
+async fn refusals_and_empty_responses_say_that_they_are_replays() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(3)).await;
     let (somebody, stranger) = (buyer(1), buyer(2));
     let path = format!("/event/{event}/hold");
@@ -41,8 +41,8 @@ async fn refusals_and_empty_answers_say_that_they_are_replays() {
     let _ = again.problem(409, "seat_unavailable");
     let (key, path) = (new_key(), format!("{path}/{}", shop::id(&held)));
     let release = || somebody.request("DELETE", &path).header("Idempotency-Key", &key);
-    let first = somebody.send(release()).await.expect("an answer");
-    let again = somebody.send(release()).await.expect("an answer");
+    let first = somebody.send(release()).await.expect("a response");
+    let again = somebody.send(release()).await.expect("a response");
     assert_eq!((first.status, again.status), (204, 204), "{} {}", first.text, again.text);
     assert_eq!(again.header("idempotent-replayed"), Some("true"));
 }
@@ -52,7 +52,7 @@ async fn holding_and_paying_need_a_key() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(1)).await;
     let somebody = buyer(1);
     let request = somebody.request("POST", &format!("/event/{event}/hold")).json(&json!({"seats": [0]}));
-    let _ = somebody.send(request).await.expect("an answer").problem(400, "idempotency_key_required");
+    let _ = somebody.send(request).await.expect("a response").problem(400, "idempotency_key_required");
 }
 
 #[tokio::test]
@@ -66,7 +66,7 @@ async fn a_double_click_pays_once() {
     let (one, two) = tokio::join!(somebody.try_post(&path, &key, &body), elsewhere.try_post(&path, &key, &body));
     let mut orders = std::collections::BTreeSet::new();
     for reply in [one, two] {
-        let mut reply = reply.expect("an answer");
+        let mut reply = reply.expect("a response");
         // These responses ask for a retry with the same key.
         if reply.is_undecided() || reply.status == 202 {
             reply = shop::post_until_done(&somebody, &path, &key, &body).await;
@@ -95,12 +95,12 @@ async fn the_first_outcome_survives_failover_and_restart() {
         tokio::spawn(async move { client.try_post(&path, &lost_key, &json!({"seats": [1]})).await })
     };
     cluster.kill(leader);
-    let answered = lost.await.expect("the task ends").ok();
+    let responded = lost.await.expect("the task ends").ok();
     let alive: Vec<String> = urls.iter().filter(|url| **url != cluster.url(leader)).cloned().collect();
     let mut outcomes = Vec::new();
     for url in &alive {
         let client = somebody.moved_to(url);
-        let reply = shop::eventually("a definite answer", TIMEOUT, async || {
+        let reply = shop::eventually("a definite response", TIMEOUT, async || {
             client.try_post(&path, &lost_key, &json!({"seats": [1]})).await.ok().filter(|reply| !reply.is_retryable())
         })
         .await;
@@ -112,7 +112,7 @@ async fn the_first_outcome_survives_failover_and_restart() {
         assert_eq!(again.expect(201)["id"], first["id"], "after failover, at {url}");
     }
     assert_eq!(outcomes[0], outcomes[1]);
-    if let Some(reply) = answered.filter(|reply| reply.status == 201) {
+    if let Some(reply) = responded.filter(|reply| reply.status == 201) {
         assert_eq!(reply.body["id"], outcomes[0], "what was acknowledged is what is kept");
     }
 

@@ -19,7 +19,7 @@ async fn listings_are_imported_once_and_found_everywhere() {
     let cluster = own_cluster();
     let file = cluster.config(1).with_file_name("conferences.json");
     fs::write(&file, conferences().to_string()).expect("the file can be written");
-    let token = cluster.someone(Role::Coordinator).token;
+    let token = cluster.new_token(Role::Coordinator).token;
     let first = import(&cluster, 1, &token, &file);
     assert_eq!((&first["read"], &first["created"], &first["existing"]), (&json!(5), &json!(2), &json!(0)), "{first}");
     assert_eq!(first["venues"], json!({"created": 2, "reused": 0}));

@@ -22,8 +22,8 @@ fn picture(width: u32, height: u32, format: ImageFormat) -> Vec<u8> {
 }
 
 async fn upload(client: &Client, kind: &str, bytes: Vec<u8>) -> (u16, Value) {
-    let answer = client.request("POST", "/media").header("Content-Type", kind).body(bytes).send().await.expect("an answer");
-    (answer.status().as_u16(), answer.json().await.expect("JSON"))
+    let response = client.request("POST", "/media").header("Content-Type", kind).body(bytes).send().await.expect("a response");
+    (response.status().as_u16(), response.json().await.expect("JSON"))
 }
 
 /// Uploads an image. Repeats the request while too few nodes store their copy in time.
@@ -39,18 +39,18 @@ async fn uploaded(client: &Client, kind: &str, bytes: Vec<u8>) -> Value {
 /// The response of a node. Repeats the request after server errors.
 async fn get(cluster: &Cluster, node: u64, path: &str) -> Response {
     shop::eventually(&format!("node {node} answers {path}"), TIMEOUT, async || {
-        let answer = Client::at(&cluster.url(node)).request("GET", path).send().await.expect("an answer");
-        (answer.status().as_u16() < 500).then_some(answer)
+        let response = Client::at(&cluster.url(node)).request("GET", path).send().await.expect("a response");
+        (response.status().as_u16() < 500).then_some(response)
     })
     .await
 }
 
 /// The width of an image that a node serves, and its media type.
 async fn shown(cluster: &Cluster, node: u64, path: &str) -> (u32, String) {
-    let answer = get(cluster, node, path).await;
-    assert_eq!(answer.status().as_u16(), 200, "node {node}: {path}");
-    let kind = answer.headers()["content-type"].to_str().expect("text").to_owned();
-    let bytes = answer.bytes().await.expect("a body");
+    let response = get(cluster, node, path).await;
+    assert_eq!(response.status().as_u16(), 200, "node {node}: {path}");
+    let kind = response.headers()["content-type"].to_str().expect("text").to_owned();
+    let bytes = response.bytes().await.expect("a body");
     (image::load_from_memory(&bytes).expect("an image").width(), kind)
 }
 
@@ -105,7 +105,7 @@ async fn an_image_survives_the_loss_of_its_first_node() {
     let version = event["version"].as_u64().expect("a version");
     let own = format!("/event/{}", event["id"].as_str().expect("an id"));
     let change = staff.request("PATCH", &own).header("If-Match", format!("\"{version}\"")).json(&body);
-    let problem = staff.send(change).await.expect("an answer").body;
+    let problem = staff.send(change).await.expect("a response").body;
     assert_eq!((&problem["errors"][0]["pointer"], &problem["errors"][0]["code"]), (&json!("/images/0"), &json!("no_such_image")));
     let poster = get(&cluster, 2, event["poster"].as_str().expect("a poster")).await;
     assert_eq!(poster.headers()["content-type"], "image/svg+xml");

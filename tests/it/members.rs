@@ -94,7 +94,7 @@ async fn a_dead_node_is_taken_out(cluster: &Cluster, event: &str) {
     };
     shop::eventually("node 3 to say so", SOON, told).await;
     assert!(!cluster.is_ready(3));
-    let refused = shop::try_hold(&cluster.client(3, Role::Customer), event, &[3]).await.expect("an answer");
+    let refused = shop::try_hold(&cluster.client(3, Role::Customer), event, &[3]).await.expect("a response");
     assert_eq!(refused.status, 503, "{}", refused.text);
     let _ = shop::buy(&cluster.client(1, Role::Customer), event, 3).await;
     cluster.kill(3);
@@ -152,7 +152,7 @@ async fn nobody_goes_who_is_needed(cluster: &Cluster, event: &str) {
         admin.post("/cluster/member", &serde_json::json!({"peer": "box9:1", "http": "http://box9:2", "ttl_s": 1})).await.expect(201);
     let join = serde_json::json!({"node": invited["node"], "level": 1, "token": invited["token"]});
     let wrong = serde_json::json!({"node": 77, "level": 1, "token": invited["token"]});
-    let anyone = cluster.anyone(1);
+    let anyone = cluster.anonymous_client(1);
     let early = anyone.post("/cluster/join", &wrong).await;
     assert!(matches!(early.status, 410 | 422), "{}", early.text);
     let over = Instant::now() + Duration::from_secs(2);

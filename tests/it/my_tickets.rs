@@ -47,7 +47,7 @@ async fn tickets_are_listed_page_by_page() {
 
 /// Reads the tickets of a user with one paid ticket. A node may respond with 503, with the ticket, or with an incomplete list. Only an
 /// empty list that is marked as complete is wrong.
-async fn must_not_deny_the_ticket(client: &Client, when: &str) -> bool {
+async fn check_ticket_is_not_denied(client: &Client, when: &str) -> bool {
     match client.try_get("/user/ticket").await {
         Ok(reply) if reply.status == 200 => {
             let shown = reply.body["data"].as_array().is_some_and(|data| !data.is_empty());
@@ -64,20 +64,21 @@ async fn must_not_deny_the_ticket(client: &Client, when: &str) -> bool {
 
 /// Buys a ticket, kills the leader of the given group right after the response, and polls every node until it has the ticket.
 async fn ticket_survives_a_kill(cluster: &Cluster, event: &str, group_of: impl Fn(&str) -> u32) {
-    let somebody = cluster.someone(Role::Customer);
+    let somebody = cluster.new_token(Role::Customer);
     let victim = cluster.leader(group_of(&somebody.user)).await.expect("a leader");
     let urls: Vec<String> = (1..=3).map(|node| cluster.url(node)).collect();
     let elsewhere = Client::at(&urls[victim as usize % 3]).with_token(&somebody.token);
-    let held = shop::insist(&elsewhere, &urls, &format!("/event/{event}/hold"), &serde_json::json!({"best": {"quantity": 1}})).await;
+    let held =
+        shop::post_until_definite(&elsewhere, &urls, &format!("/event/{event}/hold"), &serde_json::json!({"best": {"quantity": 1}})).await;
     let hold = shop::id(&held.expect(201));
     let pay = serde_json::json!({"payment_method": shop::CARD_THAT_PAYS});
-    let paid = shop::insist(&elsewhere, &urls, &format!("/event/{event}/hold/{hold}/pay"), &pay).await;
+    let paid = shop::post_until_definite(&elsewhere, &urls, &format!("/event/{event}/hold/{hold}/pay"), &pay).await;
     assert!(matches!(paid.status, 200 | 201), "{}", paid.text);
     cluster.kill(victim);
     for node in (1..=3).filter(|&node| node != victim) {
         let client = elsewhere.moved_to(&cluster.url(node));
         shop::eventually("the ticket on the nodes that live", TIMEOUT, async || {
-            must_not_deny_the_ticket(&client, &format!("node {node}, node {victim} dead")).await.then_some(())
+            check_ticket_is_not_denied(&client, &format!("node {node}, node {victim} dead")).await.then_some(())
         })
         .await;
     }
@@ -85,7 +86,7 @@ async fn ticket_survives_a_kill(cluster: &Cluster, event: &str, group_of: impl F
     cluster.wait_ready().expect("the node is ready again");
     let client = elsewhere.moved_to(&cluster.url(victim));
     shop::eventually("the ticket on the restarted node", TIMEOUT, async || {
-        must_not_deny_the_ticket(&client, "restarted").await.then_some(())
+        check_ticket_is_not_denied(&client, "restarted").await.then_some(())
     })
     .await;
     let (tickets, _) = shop::tickets(&client).await;

@@ -14,7 +14,7 @@ use crate::shared::{cluster, coordinator, own_cluster};
 
 /// Creates an account and logs in at a node. Returns the client and the e-mail address.
 async fn account(cluster: &Cluster, node: u64) -> (Client, String) {
-    let client = cluster.anyone(node);
+    let client = cluster.anonymous_client(node);
     let person = people::register(&client, "ada").await;
     let session = people::log_in(&client, &person.email, PASSWORD).await.expect(201);
     (as_person(&client, &session), person.email)
@@ -82,7 +82,7 @@ async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
     let shown = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
     let change = async |path: String, version: &Value, body: Value| {
         let asked = staff.request("PATCH", &path).header("If-Match", format!("\"{version}\"")).json(&body);
-        staff.send(asked).await.expect("an answer").expect(200)
+        staff.send(asked).await.expect("a response").expect(200)
     };
     change(format!("/event/{event}"), &shown["version"], json!({"name": "Norma, with another Norma"})).await;
     let renamed = cluster.email_with(&email, "Changed: Norma, with another Norma").await.expect("an e-mail about the name");
@@ -126,7 +126,7 @@ async fn refused_e_mails_are_sent_again() {
     let cluster = Cluster::start(options).expect("the node starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { name: "Lulu".into(), ..Terms::free(2) }).await;
     // The server always refuses e-mails to this address.
-    let client = cluster.anyone(1);
+    let client = cluster.anonymous_client(1);
     let nobody = people::register(&client, boxoffice_tests::mail_server::NOBODY).await;
     let nobody = as_person(&client, &people::log_in(&client, &nobody.email, PASSWORD).await.expect(201));
     shop::buy(&nobody, &event, 1).await;
@@ -194,7 +194,7 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     std::fs::write(cluster.config(1).with_file_name("clock"), "+8d").expect("the file can be written");
     let expired = shop::eventually("the e-mail to the friend", TIMEOUT, async || {
         // The node follows its clock after some seconds, and the group with its next entry, such as that of a log-in.
-        let status = people::log_in(&cluster.anyone(1), &email, PASSWORD).await.status;
+        let status = people::log_in(&cluster.anonymous_client(1), &email, PASSWORD).await.status;
         assert!(matches!(status, 201 | 429), "{status}");
         cluster.emails_to(&friend).into_iter().find(|message| message.contains("Ticket offer expired"))
     })
@@ -210,7 +210,7 @@ async fn a_link_that_the_mail_server_refused_is_mailed_later() {
     let server = MailServer::start(1).await.expect("a mail server");
     let options = Options { nodes: 1, smtp: Some(server.url().to_owned()), ..Options::default() };
     let cluster = Cluster::start(options).expect("the node starts");
-    let client = cluster.anyone(1);
+    let client = cluster.anonymous_client(1);
     let ada = people::register(&client, "ada").await;
     assert_eq!(client.post("/user/password/reset", &json!({"email": ada.email})).await.status, 202);
     let token =
@@ -223,7 +223,7 @@ async fn a_link_that_the_mail_server_refused_is_mailed_later() {
 async fn a_guest_corrects_a_mistyped_address_and_gets_the_tickets() {
     let event = shop::put_on_sale(&coordinator(), &Terms { name: "Carmen".into(), ..Terms::free(4).priced(900) }).await;
     let (wrong, right) = (new_email("gsu"), new_email("gus"));
-    let visitor = cluster().anyone(2);
+    let visitor = cluster().anonymous_client(2);
     let guest = as_person(&visitor, &visitor.post("/user/guest", &json!({"email": wrong})).await.expect(201));
     shop::buy(&guest, &event, 0).await;
     let link = people::link(cluster(), &wrong, "guest").await;
@@ -237,7 +237,7 @@ async fn a_guest_corrects_a_mistyped_address_and_gets_the_tickets() {
 
 #[tokio::test]
 async fn a_second_new_date_is_mailed_without_a_long_delay() {
-    let (staff, visitor, email) = (coordinator(), cluster().anyone(2), new_email("gus"));
+    let (staff, visitor, email) = (coordinator(), cluster().anonymous_client(2), new_email("gus"));
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
     shop::buy(&as_person(&visitor, &visitor.post("/user/guest", &json!({"email": email})).await.expect(201)), &event, 0).await;
     cluster().email_with(&email, "1 May 2031").await.expect("the tickets");

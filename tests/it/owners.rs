@@ -17,7 +17,7 @@ async fn only_the_owner_changes_a_venue_or_performer() {
     for path in [format!("/venue/{venue}"), format!("/performer/{performer}")] {
         let tag = other.get(&path).await.header("etag").expect("a tag").to_owned();
         let change = async |who: &boxoffice_tests::http::Client| {
-            who.send(who.request("PATCH", &path).header("If-Match", &tag).json(&lie)).await.expect("an answer")
+            who.send(who.request("PATCH", &path).header("If-Match", &tag).json(&lie)).await.expect("a response")
         };
         let _ = change(&other).await.problem(403, "forbidden");
         assert_eq!(change(&cluster().client(2, Role::Operator)).await.status, 200, "operators may");
@@ -31,7 +31,7 @@ async fn only_the_owner_changes_a_venue_or_performer() {
     let tag = owner.get(&format!("/venue/{venue}")).await.header("etag").expect("a tag").to_owned();
     for lie in [json!({"name": "MOVED: pay again at evil.example"}), json!({"time_zone": "Asia/Tokyo"})] {
         let change = owner.request("PATCH", &format!("/venue/{venue}")).header("If-Match", &tag).json(&lie);
-        let _ = owner.send(change).await.expect("an answer").problem(403, "forbidden");
+        let _ = owner.send(change).await.expect("a response").problem(403, "forbidden");
     }
     let _ = owner.post(&format!("/venue/{venue}/plan"), &plan).await.expect(201);
 }

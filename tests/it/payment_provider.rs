@@ -9,8 +9,8 @@ use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, Slot};
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_node::payment::pacer::Pacer;
 use boxoffice_node::payment::stripe::{Access, StripeProvider};
-use boxoffice_node::payment::webhook::{About, Inbox, Received};
-use boxoffice_node::payment::{Charge, NoAnswer, PaymentProvider, RefundStanding, Seen, Standing};
+use boxoffice_node::payment::webhook::{Inbox, Received, Subject};
+use boxoffice_node::payment::{Charge, NoResponse, PaymentProvider, ProviderAttempt, ProviderRefundStatus, ProviderStatus};
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::TIMEOUT;
@@ -61,24 +61,24 @@ fn charge(number: u128, method: &str) -> Charge {
     }
 }
 
-fn declined(code: &str) -> Standing {
-    Standing::Declined { code: code.into() }
+fn declined(code: &str) -> ProviderStatus {
+    ProviderStatus::Declined { code: code.into() }
 }
 
-const AUTHORIZED: Standing = Standing::Authorized { amount: TOTAL };
-const CAPTURED: Standing = Standing::Captured { amount: TOTAL, refunded: 0 };
+const AUTHORIZED: ProviderStatus = ProviderStatus::Authorized { amount: TOTAL };
+const CAPTURED: ProviderStatus = ProviderStatus::Captured { amount: TOTAL, refunded: 0 };
 
 impl Bench {
     /// Polls a payment until it is decided.
-    async fn decided(&self, charge: &Charge) -> Standing {
-        shop::eventually("a decision of the provider", TIMEOUT, async || match self.stripe.look(charge).await {
-            Ok((Standing::Processing, _)) | Err(NoAnswer) => None,
+    async fn decided(&self, charge: &Charge) -> ProviderStatus {
+        shop::eventually("a decision of the provider", TIMEOUT, async || match self.stripe.fetch_state(charge).await {
+            Ok((ProviderStatus::Processing, _)) | Err(NoResponse) => None,
             Ok((standing, _)) => Some(standing),
         })
         .await
     }
 
-    async fn captured(&self, charge: &Charge) -> Standing {
+    async fn captured(&self, charge: &Charge) -> ProviderStatus {
         shop::eventually("a capture", TIMEOUT, async || self.stripe.capture(charge).await.ok()).await
     }
 }
@@ -95,21 +95,22 @@ async fn each_payment_method_has_its_result() {
         ("pm_unheard_of", declined("resource_missing")),
         ("pm_test_duplicate_webhook", AUTHORIZED),
         ("pm_test_dispute", AUTHORIZED),
-        ("pm_test_processing", Standing::Processing),
+        ("pm_test_processing", ProviderStatus::Processing),
     ];
     for (number, (method, fate)) in fates.into_iter().enumerate() {
         let charge = charge(number as u128, method);
-        let (standing, reference) = bench.stripe.authorize(&charge).await.expect("an answer");
+        let (standing, reference) = bench.stripe.authorize(&charge).await.expect("a response");
         assert_eq!(standing, fate, "{method}");
         assert_eq!(reference.is_empty(), method == "pm_unheard_of");
         // A repeated call, with or without the reference, has the same result. A payment in progress may be decided by then.
-        let is_same =
-            |(standing, known): Seen| known == reference && (standing == fate || (fate == Standing::Processing && standing == AUTHORIZED));
+        let is_same = |(standing, known): ProviderAttempt| {
+            known == reference && (standing == fate || (fate == ProviderStatus::Processing && standing == AUTHORIZED))
+        };
         assert!(bench.stripe.authorize(&charge).await.is_ok_and(is_same), "{method}");
         if !reference.is_empty() {
             let known = Charge { reference: Some(reference.clone()), ..charge.clone() };
-            assert!(bench.stripe.look(&known).await.is_ok_and(is_same), "{method}");
-            let origin = bench.stripe.origin(&reference).await.expect("an answer").expect("it is ours");
+            assert!(bench.stripe.fetch_state(&known).await.is_ok_and(is_same), "{method}");
+            let origin = bench.stripe.origin(&reference).await.expect("a response").expect("it is ours");
             assert_eq!((origin.attempt, origin.order, origin.event), (charge.attempt, charge.order, charge.event));
         }
     }
@@ -127,32 +128,32 @@ async fn payments_are_captured_and_refunded_only_once() {
     }
     assert_eq!(stripe.cancel(&paid).await, Ok(CAPTURED), "a capture that won stays");
     for (refund, amount, standing) in [
-        (RefundId(1), 1_000, RefundStanding::Done),
-        (RefundId(1), 1_000, RefundStanding::Done),
-        (RefundId(2), 1_501, RefundStanding::Failed { code: "amount_too_large".into() }),
-        (RefundId(3), 1_500, RefundStanding::Done),
-        (RefundId(4), 1, RefundStanding::Failed { code: "charge_already_refunded".into() }),
+        (RefundId(1), 1_000, ProviderRefundStatus::Done),
+        (RefundId(1), 1_000, ProviderRefundStatus::Done),
+        (RefundId(2), 1_501, ProviderRefundStatus::Failed { code: "amount_too_large".into() }),
+        (RefundId(3), 1_500, ProviderRefundStatus::Done),
+        (RefundId(4), 1, ProviderRefundStatus::Failed { code: "charge_already_refunded".into() }),
     ] {
         assert_eq!(stripe.refund(&paid, refund, amount).await, Ok(standing), "{refund}");
     }
-    assert_eq!(bench.decided(&paid).await, Standing::Captured { amount: TOTAL, refunded: TOTAL });
+    assert_eq!(bench.decided(&paid).await, ProviderStatus::Captured { amount: TOTAL, refunded: TOTAL });
 
     let unwanted = charge(2, "pm_test_ok");
     for _ in 0..2 {
-        assert_eq!(stripe.cancel(&unwanted).await, Ok(Standing::Cancelled));
+        assert_eq!(stripe.cancel(&unwanted).await, Ok(ProviderStatus::Cancelled));
     }
-    assert_eq!(stripe.capture(&unwanted).await, Ok(Standing::Cancelled));
-    assert_eq!(stripe.capture(&charge(3, "pm_test_capture_fails")).await, Ok(Standing::Cancelled));
+    assert_eq!(stripe.capture(&unwanted).await, Ok(ProviderStatus::Cancelled));
+    assert_eq!(stripe.capture(&charge(3, "pm_test_capture_fails")).await, Ok(ProviderStatus::Cancelled));
     assert_eq!(stripe.capture(&charge(4, "pm_test_declined")).await, Ok(declined("generic_decline")));
 
     let stubborn = charge(5, "pm_test_refund_fails");
     assert_eq!(stripe.capture(&stubborn).await, Ok(CAPTURED));
-    assert!(matches!(stripe.refund(&stubborn, RefundId(5), TOTAL).await, Ok(RefundStanding::Failed { .. })));
+    assert!(matches!(stripe.refund(&stubborn, RefundId(5), TOTAL).await, Ok(ProviderRefundStatus::Failed { .. })));
     let slow = charge(6, "pm_test_refund_pending");
     assert_eq!(stripe.capture(&slow).await, Ok(CAPTURED));
-    assert_eq!(stripe.refund(&slow, RefundId(6), TOTAL).await, Ok(RefundStanding::Pending));
+    assert_eq!(stripe.refund(&slow, RefundId(6), TOTAL).await, Ok(ProviderRefundStatus::Pending));
     shop::eventually("the refund", TIMEOUT, async || {
-        (stripe.refund(&slow, RefundId(6), TOTAL).await == Ok(RefundStanding::Done)).then_some(())
+        (stripe.refund(&slow, RefundId(6), TOTAL).await == Ok(ProviderRefundStatus::Done)).then_some(())
     })
     .await;
     let ledger = bench.provider.ledger().await;
@@ -181,10 +182,10 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
         (8, money(20_000, "KWD"), 13_333, 13_330),
     ] {
         let paid = Charge { total, ..charge(number, "pm_test_ok") };
-        let captured = Standing::Captured { amount: total.amount, refunded: 0 };
+        let captured = ProviderStatus::Captured { amount: total.amount, refunded: 0 };
         assert_eq!(bench.stripe.capture(&paid).await, Ok(captured), "{total}");
-        assert_eq!(bench.stripe.refund(&paid, RefundId(number), refund).await, Ok(RefundStanding::Done), "{total}");
-        assert_eq!(bench.decided(&paid).await, Standing::Captured { amount: total.amount, refunded }, "{total}");
+        assert_eq!(bench.stripe.refund(&paid, RefundId(number), refund).await, Ok(ProviderRefundStatus::Done), "{total}");
+        assert_eq!(bench.decided(&paid).await, ProviderStatus::Captured { amount: total.amount, refunded }, "{total}");
     }
 }
 
@@ -192,10 +193,12 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
 async fn the_buyer_accepts_declines_or_abandons_a_payment() {
     let bench = bench(Vec::new());
     for (number, word, after) in
-        [(1, Some(true), AUTHORIZED), (2, Some(false), declined("authentication_required")), (3, None, Standing::Cancelled)]
+        [(1, Some(true), AUTHORIZED), (2, Some(false), declined("authentication_required")), (3, None, ProviderStatus::Cancelled)]
     {
         let asked = charge(number, "pm_test_3ds");
-        let Ok((Standing::RequiresAction { url }, _)) = bench.stripe.authorize(&asked).await else { panic!("no action is asked for") };
+        let Ok((ProviderStatus::RequiresAction { url }, _)) = bench.stripe.authorize(&asked).await else {
+            panic!("no action is asked for")
+        };
         match word {
             Some(accepts) => {
                 let back = bench.provider.act(&url, accepts).await;
@@ -213,24 +216,24 @@ async fn the_buyer_accepts_declines_or_abandons_a_payment() {
 async fn a_payment_without_a_response_is_found_later() {
     let bench = bench(Vec::new());
     let lost = charge(1, "pm_test_lost_answer");
-    assert_eq!(bench.stripe.authorize(&lost).await, Err(NoAnswer));
+    assert_eq!(bench.stripe.authorize(&lost).await, Err(NoResponse));
     assert_eq!(bench.stripe.authorize(&lost).await.map(|(standing, _)| standing), Ok(AUTHORIZED));
 
     let slow = charge(2, "pm_test_slow");
     let since = Instant::now();
-    assert_eq!(bench.stripe.authorize(&slow).await, Err(NoAnswer));
+    assert_eq!(bench.stripe.authorize(&slow).await, Err(NoResponse));
     // The provider would respond after 30 s, so the adapter must have given up before.
     let waited = since.elapsed();
     println!("given up after {waited:?}");
     assert!(waited >= Duration::from_secs(9), "it is given up after 10 s: {waited:?}");
-    assert_eq!(bench.stripe.look(&slow).await.map(|(standing, _)| standing), Ok(AUTHORIZED));
+    assert_eq!(bench.stripe.fetch_state(&slow).await.map(|(standing, _)| standing), Ok(AUTHORIZED));
 
     let stranger = adapter(&bench.provider, "sk_wrong", &bench.pacer);
-    assert_eq!(stranger.authorize(&charge(3, "pm_test_ok")).await, Err(NoAnswer), "a wrong key says nothing about the attempt");
+    assert_eq!(stranger.authorize(&charge(3, "pm_test_ok")).await, Err(NoResponse), "a wrong key says nothing about the attempt");
     bench.provider.start_outage(Duration::from_secs(3600)).await;
-    assert_eq!(bench.stripe.authorize(&charge(4, "pm_test_ok")).await, Err(NoAnswer));
+    assert_eq!(bench.stripe.authorize(&charge(4, "pm_test_ok")).await, Err(NoResponse));
     bench.provider.kill();
-    assert_eq!(bench.stripe.look(&lost).await, Err(NoAnswer));
+    assert_eq!(bench.stripe.fetch_state(&lost).await, Err(NoResponse));
     bench.provider.spawn().expect("it starts again");
     bench.provider.start_outage(Duration::from_secs(1)).await;
     assert_eq!(bench.decided(&charge(4, "pm_test_ok")).await, AUTHORIZED, "it comes back by itself");
@@ -242,7 +245,7 @@ async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
     let bench = bench(Vec::new());
     let paid = charge(1, "pm_test_ok");
     bench.provider.set_faults(&json!({"too_many": 1.0})).await;
-    assert_eq!(bench.stripe.authorize(&paid).await, Err(NoAnswer));
+    assert_eq!(bench.stripe.authorize(&paid).await, Err(NoResponse));
     assert_eq!(bench.pacer.limited(), (1, 0), "fewer people are let in from queues");
     bench.provider.set_faults(&json!({})).await;
     assert_eq!(bench.stripe.capture(&paid).await, Ok(CAPTURED));
@@ -253,9 +256,9 @@ async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
 async fn an_attempt_with_changed_parameters_is_found_by_its_metadata() {
     let bench = bench(Vec::new());
     let first = charge(1, "pm_test_ok");
-    let seen = bench.stripe.authorize(&first).await.expect("an answer");
+    let seen = bench.stripe.authorize(&first).await.expect("a response");
     let changed = Charge { method: "pm_card_visa".into(), ..first };
-    assert_eq!(bench.stripe.look(&changed).await, Ok(seen));
+    assert_eq!(bench.stripe.fetch_state(&changed).await, Ok(seen));
     assert_eq!(bench.provider.ledger().await.len(), 1);
 }
 
@@ -304,17 +307,17 @@ async fn random_faults_repeat_with_their_seed() {
     }
     assert_eq!(runs[0], runs[1]);
     assert_ne!(runs[0], runs[2]);
-    assert!(runs[0].contains(&Err(NoAnswer)) && runs[0].contains(&Ok(AUTHORIZED)));
+    assert!(runs[0].contains(&Err(NoResponse)) && runs[0].contains(&Ok(AUTHORIZED)));
 }
 
 /// The content of the accepted events, each event once. Verifies their signatures.
-fn accepted(receiver: &Receiver, inbox: &Inbox) -> Vec<About> {
+fn accepted(receiver: &Receiver, inbox: &Inbox) -> Vec<Subject> {
     let now_s = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).expect("a time").as_secs();
     let read = |message: Message| match inbox.receive(message.body.as_bytes(), message.header("stripe-signature"), now_s) {
         Ok(Received::Fresh(event)) => event.about,
         other => panic!("{other:?}"),
     };
-    receiver.taken().into_iter().map(read).collect()
+    receiver.accepted().into_iter().map(read).collect()
 }
 
 #[tokio::test]
@@ -323,23 +326,23 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
     let bench = bench(vec![receiver.url().to_owned()]);
     let inbox = Inbox::new(vec!["an older one".into(), bench.provider.webhook_secret().to_owned()], "test".into());
     let doubled = charge(1, "pm_test_duplicate_webhook");
-    let _ = bench.stripe.authorize(&doubled).await.expect("an answer");
+    let _ = bench.stripe.authorize(&doubled).await.expect("a response");
     bench.provider.kill();
-    let before = receiver.heard().len();
+    let before = receiver.requests().len();
     bench.provider.spawn().expect("it starts again");
-    let is_repeated = async || (receiver.heard().len() >= before + 2).then_some(());
+    let is_repeated = async || (receiver.requests().len() >= before + 2).then_some(());
     shop::eventually("refused events to be sent again", TIMEOUT, is_repeated).await;
-    receiver.answer(200);
-    let copies = async || (receiver.heard().iter().filter(|message| message.taken).count() >= 2).then_some(());
+    receiver.set_status(200);
+    let copies = async || (receiver.requests().iter().filter(|message| message.taken).count() >= 2).then_some(());
     shop::eventually("both copies of the event", TIMEOUT, copies).await;
-    assert_eq!(accepted(&receiver, &inbox), [About::Attempt(AUTHORIZED)]);
+    assert_eq!(accepted(&receiver, &inbox), [Subject::Attempt(AUTHORIZED)]);
 
     let disputed = charge(3, "pm_test_dispute");
     assert_eq!(bench.stripe.capture(&disputed).await, Ok(CAPTURED));
     let abouts =
         shop::eventually("three more events", TIMEOUT, async || Some(accepted(&receiver, &inbox)).filter(|abouts| abouts.len() == 4)).await;
-    assert!(abouts[1..].contains(&About::Attempt(AUTHORIZED)) && abouts[1..].contains(&About::Attempt(CAPTURED)), "{abouts:?}");
-    assert!(abouts.iter().any(|about| matches!(about, About::Dispute { amount: TOTAL, .. })), "{abouts:?}");
+    assert!(abouts[1..].contains(&Subject::Attempt(AUTHORIZED)) && abouts[1..].contains(&Subject::Attempt(CAPTURED)), "{abouts:?}");
+    assert!(abouts.iter().any(|about| matches!(about, Subject::Dispute { amount: TOTAL, .. })), "{abouts:?}");
 }
 
 #[tokio::test]

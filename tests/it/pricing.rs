@@ -20,7 +20,7 @@ async fn price(client: &Client, event: &str) -> Value {
 
 async fn change(staff: &Client, event: &str, policy: Value) -> Reply {
     let body = json!({"level": 0, "policy": policy, "reason": "a test"});
-    staff.send(staff.request("PATCH", &format!("/event/{event}/price")).json(&body)).await.expect("an answer")
+    staff.send(staff.request("PATCH", &format!("/event/{event}/price")).json(&body)).await.expect("a response")
 }
 
 /// Runs a command. Returns its stdout, and whether it succeeded.
@@ -127,7 +127,7 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
 
 #[tokio::test]
 async fn a_policy_can_change_only_within_its_bounds() {
-    let boss = cluster().someone(Role::Coordinator);
+    let boss = cluster().new_token(Role::Coordinator);
     let staff = Client::at(&cluster().url(2)).with_token(&boss.token);
     let curve = json!([{"at": "2031-01-01T00:00:00Z", "sold_bps": 5000}]);
     let demand =
@@ -140,7 +140,7 @@ async fn a_policy_can_change_only_within_its_bounds() {
     let patch = async |body: Value| {
         let version = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200)["version"].to_string();
         let request = staff.request("PATCH", &format!("/event/{event}")).header("If-Match", format!("\"{version}\"")).json(&body);
-        staff.send(request).await.expect("an answer")
+        staff.send(request).await.expect("a response")
     };
     let wrong = patch(json!({"pricing": [demand(1001, 1500)]})).await.problem(422, "validation_failed");
     assert_eq!(wrong["errors"][0]["pointer"], "/pricing/0/floor");
@@ -160,7 +160,7 @@ async fn a_policy_can_change_only_within_its_bounds() {
     let history = buyer(3).get(&format!("/event/{event}/price/history?consistency=linearizable")).await.expect(200);
     assert_eq!((&history["data"][0]["cause"], &history["data"][0]["reason"]), (&json!("policy"), &json!("a test")));
     assert_eq!(
-        buyer(1).send(buyer(1).request("PATCH", &format!("/event/{event}/price")).json(&json!({}))).await.expect("an answer").status,
+        buyer(1).send(buyer(1).request("PATCH", &format!("/event/{event}/price")).json(&json!({}))).await.expect("a response").status,
         403
     );
     let other = cluster().client(1, Role::Coordinator);
@@ -190,7 +190,7 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
         let verified: Value = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
         assert!(content && verified["violations"] == json!([]) && verified["changes"].as_u64() > Some(0), "{verified}");
         let path = format!("/event/{event}/price/history?limit=100&consistency=linearizable");
-        let read = cluster.anyone(node).get(&path).await.expect(200);
+        let read = cluster.anonymous_client(node).get(&path).await.expect(200);
         histories.push(read["data"].as_array().expect("a list").clone());
     }
     // Prices continue to change after all seats are sold, so a later read may include one more change.
@@ -207,7 +207,7 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     cluster.stop(3).expect("it stops when asked to");
     let data = cluster.config(3).parent().expect("a folder").join("data").display().to_string();
     let files = ["--data-dir", &data, "--config", &config(3), "-o", "json"];
-    let token = cluster.someone(Role::Operator).token;
+    let token = cluster.new_token(Role::Operator).token;
     for node in [1, 2] {
         let (text, content) =
             run(&[&["replay", "--group", &group, "--compare", &cluster.url(node), "--token", &token], &files[..]].concat());

@@ -124,9 +124,9 @@ async fn concurrent_holds_never_exceed_the_uses_of_a_code() {
         let (somebody, event) = (buyer(u64::from(seat % 3) + 1), event.clone());
         async move { hold_with(&somebody, &event, &[seat], "FIRST5").await.status }
     });
-    let answers = futures::future::join_all(tries).await;
-    assert_eq!(answers.iter().filter(|status| **status == 201).count(), 5, "{answers:?}");
-    assert!(answers.iter().all(|status| matches!(status, 201 | 422)), "{answers:?}");
+    let responses = futures::future::join_all(tries).await;
+    assert_eq!(responses.iter().filter(|status| **status == 201).count(), 5, "{responses:?}");
+    assert!(responses.iter().all(|status| matches!(status, 201 | 422)), "{responses:?}");
     assert_eq!(code(&staff, &event, "FIRST5").await["uses"], json!({"held": 5, "sold": 0}));
 }
 

@@ -101,7 +101,7 @@ async fn everyone_can_recompute_the_draw() {
     let hash = |text: &Value| text.as_str().and_then(|text| text.parse::<Hash>().ok()).expect("a hash");
     let last = places.iter().filter_map(|place| place["number"].as_u64()).max().expect("a number");
     let ids = shop::eventually("the ids of everyone", TIMEOUT, async || {
-        let tile = staff.request("GET", &format!("{}/tile/0", queue.path())).send().await.expect("an answer");
+        let tile = staff.request("GET", &format!("{}/tile/0", queue.path())).send().await.expect("a response");
         let is_there = tile.status() == 200;
         let ids = unpack(&tile.bytes().await.expect("a body")).filter(|_| is_there)?;
         (ids.len() as u64 > last).then_some(ids)

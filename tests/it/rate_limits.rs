@@ -80,10 +80,10 @@ async fn guessing_passwords_is_slow() {
 /// A stranger uses up the log-in attempts for an e-mail address before its owner registers. Later, two users share a browser.
 #[tokio::test]
 async fn a_browser_is_a_known_device_after_registration_or_log_in() {
-    let at = |node| crate::shared::cluster().anyone(node);
+    let at = |node| crate::shared::cluster().anonymous_client(node);
     let log_in = async |email: &str, cookie: &str, password: &str| {
         let body = json!({"email": email, "password": password});
-        at(2).send(at(2).request("POST", "/session").header("Cookie", cookie).json(&body)).await.expect("an answer")
+        at(2).send(at(2).request("POST", "/session").header("Cookie", cookie).json(&body)).await.expect("a response")
     };
     let guess = async |email: &str| {
         let mut guesses = 0;
@@ -114,7 +114,7 @@ async fn a_known_device_has_its_own_limit_of_guesses() {
     let device = people::device(&session);
     let guess = async |cookie: &str, password: &str| {
         let body = json!({"email": ada.email, "password": password});
-        client.send(client.request("POST", "/session").header("Cookie", cookie).json(&body)).await.expect("an answer").status
+        client.send(client.request("POST", "/session").header("Cookie", cookie).json(&body)).await.expect("a response").status
     };
     let mut refused = 0;
     for _ in 0..20 {
@@ -132,7 +132,7 @@ async fn a_known_device_has_its_own_limit_of_guesses() {
 /// A stranger has the owner's session but not the password, and guesses it on all nodes.
 #[tokio::test]
 async fn password_guesses_within_a_session_are_limited() {
-    let at = |node| crate::shared::cluster().anyone(node);
+    let at = |node| crate::shared::cluster().anonymous_client(node);
     let ada = people::register(&at(1), "ada").await;
     let session = people::log_in(&at(1), &ada.email, PASSWORD).await.expect(201);
     let mut guesses = 0;
@@ -150,14 +150,14 @@ async fn password_guesses_within_a_session_are_limited() {
 
 #[tokio::test]
 async fn wrong_passwords_hold_up_strangers_and_not_the_owner() {
-    let at = |node| crate::shared::cluster().anyone(node);
+    let at = |node| crate::shared::cluster().anonymous_client(node);
     let ada = people::register(&at(1), "ada").await;
     let session = people::log_in(&at(1), &ada.email, PASSWORD).await;
     let device = people::device(&session);
     let log_in = async |node, cookie: &str, password: &str| {
         let client = at(node);
         let asked = client.request("POST", "/session").header("Cookie", cookie).json(&json!({"email": ada.email, "password": password}));
-        client.send(asked).await.expect("an answer")
+        client.send(asked).await.expect("a response")
     };
     let mut guesses = 0;
     while log_in(guesses % 3 + 1, "", "a wrong password").await.status == 401 {
@@ -175,12 +175,12 @@ async fn wrong_passwords_hold_up_strangers_and_not_the_owner() {
     let person = people::as_person(&at(1), &session.expect(201));
     let change = json!({"old_password": PASSWORD, "password": new_password});
     let change = person.request("POST", "/user/password").header("Cookie", &device).header("Idempotency-Key", new_key()).json(&change);
-    let changed = person.send(change).await.expect("an answer");
+    let changed = person.send(change).await.expect("a response");
     let device = people::device(&changed);
     assert_eq!(log_in(1, &device, new_password).await.status, 201, "after a new password");
     let person = people::as_person(&at(1), &changed.expect(200));
     let end = person.request("DELETE", "/session?all=true").header("Cookie", &device).header("Idempotency-Key", new_key());
-    let ended = person.send(end).await.expect("an answer");
+    let ended = person.send(end).await.expect("a response");
     assert_eq!(ended.status, 204, "{}", ended.text);
     assert_eq!(log_in(2, &people::device(&ended), new_password).await.status, 201, "after logging out everywhere");
 }

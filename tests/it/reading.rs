@@ -72,9 +72,9 @@ async fn sell(urls: Vec<String>, buyer: Client, event: String, sold: Arc<AtomicU
         }
         let at = seat as usize % urls.len();
         let order = [&urls[at..], &urls[..at]].concat();
-        let held = shop::insist(&buyer, &order, &format!("/event/{event}/hold"), &json!({"seats": [seat]})).await.expect(201);
+        let held = shop::post_until_definite(&buyer, &order, &format!("/event/{event}/hold"), &json!({"seats": [seat]})).await.expect(201);
         let pay = format!("/event/{event}/hold/{}/pay", shop::id(&held));
-        let paid = shop::insist(&buyer, &order, &pay, &json!({"payment_method": shop::CARD_THAT_PAYS})).await;
+        let paid = shop::post_until_definite(&buyer, &order, &pay, &json!({"payment_method": shop::CARD_THAT_PAYS})).await;
         assert!(matches!(paid.status, 200 | 201), "{}", paid.text);
         sold.fetch_add(1, Ordering::SeqCst);
     }
@@ -138,7 +138,7 @@ async fn reads_on_changing_nodes_never_go_back() {
     });
     over.store(true, Ordering::SeqCst);
     seller.await.expect("the seller ends");
-    println!("{} of {} reads at random nodes answered while {} seats were sold", seen.reads, seen.hops, sold.load(Ordering::SeqCst));
+    println!("{} of {} reads at random nodes responded while {} seats were sold", seen.reads, seen.hops, sold.load(Ordering::SeqCst));
     // In the end, every node shows all sales.
     let total = sold.load(Ordering::SeqCst);
     for client in &clients {
@@ -166,30 +166,31 @@ async fn pages_are_compressed_and_have_the_same_etag_on_every_node() {
                 let request = client.request("GET", &path).header("Boxoffice-Min-Revision", &least);
                 request.header("Accept-Encoding", coding).header("If-None-Match", tag)
             };
-            let plain = client.send(ask("identity", "\"no\"")).await.expect("an answer");
+            let plain = client.send(ask("identity", "\"no\"")).await.expect("a response");
             assert_eq!(plain.status, 200, "{}", plain.text);
             for coding in ["gzip", "zstd"] {
-                let packed = ask(coding, "\"no\"").send().await.expect("an answer");
+                let packed = ask(coding, "\"no\"").send().await.expect("a response");
                 assert_eq!(packed.headers().get("content-encoding").map(|value| value.to_str().expect("text")), Some(coding), "{path}");
                 let tag = packed.headers()["etag"].to_str().expect("text").to_owned();
                 let bytes = packed.bytes().await.expect("a body");
                 assert!(bytes.len() < plain.text.len() * 3 / 4, "{} of {}", bytes.len(), plain.text.len());
-                assert_eq!(client.send(ask(coding, &tag)).await.expect("an answer").status, 304);
+                assert_eq!(client.send(ask(coding, &tag)).await.expect("a response").status, 304);
                 tags.insert(tag);
             }
             tags.insert(plain.header("etag").expect("a tag").to_owned());
         }
         assert_eq!(tags.len(), 3, "one tag for each coding, whatever the node: {tags:?}");
     }
-    let layout = cluster().anyone(1).get(&format!("/event/{event}")).await.expect(200)["layout"].as_str().expect("an id").to_owned();
-    let client = cluster().anyone(2);
+    let layout =
+        cluster().anonymous_client(1).get(&format!("/event/{event}")).await.expect(200)["layout"].as_str().expect("an id").to_owned();
+    let client = cluster().anonymous_client(2);
     shop::eventually("the search to find all parts", TIMEOUT, async || {
         let found = client.get("/event/search/packed?limit=50").await.expect(200);
         (found["data"].as_array().map(Vec::len) >= Some(3)).then_some(())
     })
     .await;
     for path in [format!("/layout/{layout}"), "/app.js".into(), "/style.css".into(), "/event/search/packed?limit=50&expand=venue".into()] {
-        let ask = async |coding: &str| client.request("GET", &path).header("Accept-Encoding", coding).send().await.expect("an answer");
+        let ask = async |coding: &str| client.request("GET", &path).header("Accept-Encoding", coding).send().await.expect("a response");
         let plain = ask("identity").await.bytes().await.expect("a body").len();
         let packed = ask("zstd").await;
         assert_eq!(packed.headers().get("content-encoding").and_then(|value| value.to_str().ok()), Some("zstd"), "{path}");
@@ -313,7 +314,7 @@ async fn the_end_of_an_event_is_in_calendars_and_moves_with_its_start() {
     let create = async |end: &str| {
         let body = shop::event_body(&venue, &Terms { more: json!({"ends_at": end}), ..Terms::free(4) });
         // A new cluster supports this only after some seconds.
-        shop::eventually("an answer", TIMEOUT, async || Some(owner.post("/event", &body).await).filter(|reply| reply.status != 503)).await
+        shop::eventually("a response", TIMEOUT, async || Some(owner.post("/event", &body).await).filter(|reply| reply.status != 503)).await
     };
     for wrong in ["2031-05-01T19:30:00Z", "2032-06-01T19:30:00Z"] {
         assert_eq!(create(wrong).await.problem(422, "validation_failed")["errors"][0]["pointer"], "/ends_at", "{wrong}");
@@ -341,7 +342,7 @@ async fn a_postponed_event_keeps_its_tickets_and_shows_its_previous_start() {
     assert_eq!(moved.expect(200)["status"], "postponed");
     let reader = buyer(3);
     let shown = reader.send(reader.request("GET", &format!("/event/{event}")).header("Boxoffice-Min-Revision", &revision)).await;
-    let shown = shown.expect("an answer").expect(200);
+    let shown = shown.expect("a response").expect(200);
     assert_eq!((&shown["previous_start"], &shown["starts_local"]), (&json!("2031-05-01T19:30:00Z"), &json!("2031-12-24T19:00:00+01:00")));
     assert_eq!(shop::tickets(&somebody).await.0.len(), 1);
     let again = owner.post(&path, &json!({"starts_at": "2031-12-24T18:00:00Z"})).await;

@@ -21,7 +21,7 @@ async fn a_stopped_cluster_continues_with_its_data() {
         cluster.spawn(node).expect("the node starts again");
     }
     cluster.wait_ready().expect("the cluster is ready again");
-    let found = cluster.anyone(2).get("/event/search/evening").await.expect(200);
+    let found = cluster.anonymous_client(2).get("/event/search/evening").await.expect(200);
     assert!(found["data"].as_array().is_some_and(|events| events.iter().any(|found| found["id"] == event.as_str())), "{found}");
     assert_eq!(shop::seat_states(&somebody, &event, 4).await, [0, 0, 0, 2]);
     assert_eq!(shop::tickets(&somebody).await.0.len(), 1);

@@ -28,10 +28,10 @@ pub async fn buy_on(cluster: &Cluster, event: &str, enough: &AtomicBool, bought:
         // Each purchase starts at another node, which may be the one that is down.
         let mut urls = urls.clone();
         urls.rotate_left(number % cluster.size() as usize);
-        let held = shop::insist(&buyer, &urls, &format!("/event/{event}/hold"), &json!({"best": {"quantity": 1}})).await;
+        let held = shop::post_until_definite(&buyer, &urls, &format!("/event/{event}/hold"), &json!({"best": {"quantity": 1}})).await;
         assert_eq!(held.status, 201, "{}", held.text);
         let hold = shop::id(&held.body);
-        let paid = shop::insist(&buyer, &urls, &format!("/event/{event}/hold/{hold}/pay"), &json!({})).await;
+        let paid = shop::post_until_definite(&buyer, &urls, &format!("/event/{event}/hold/{hold}/pay"), &json!({})).await;
         assert!(matches!(paid.status, 200 | 201), "{}", paid.text);
         bought.fetch_add(1, Ordering::Relaxed);
         tokio::time::sleep(PAUSE).await;

@@ -8,7 +8,7 @@ use crate::gate::at_second;
 use crate::shared::{buyer, cluster, coordinator};
 
 async fn state(event: &str) -> Value {
-    cluster().anyone(2).get(&format!("/event/{event}?consistency=linearizable")).await.expect(200)["sale"]["state"].clone()
+    cluster().anonymous_client(2).get(&format!("/event/{event}?consistency=linearizable")).await.expect(200)["sale"]["state"].clone()
 }
 
 async fn create(staff: &Client, more: Value) -> Reply {
@@ -33,7 +33,7 @@ async fn sales_end_at_the_given_time_or_at_the_start() {
     let early = shop::hold(&first, &event, &[0]).await.expect(201);
     let tag = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200)["version"].to_string();
     let ends = staff.request("PATCH", &format!("/event/{event}")).header("If-Match", format!("\"{tag}\""));
-    let _ = staff.send(ends.json(&json!({"sales_end_at": at_second(2)}))).await.expect("an answer").expect(200);
+    let _ = staff.send(ends.json(&json!({"sales_end_at": at_second(2)}))).await.expect("a response").expect(200);
     let refused = shop::eventually("the end of the sale", TIMEOUT, async || {
         let reply = shop::hold(&buyer(1), &event, &[1]).await;
         (reply.status != 201 && reply.body["code"] != "seat_unavailable").then_some(reply)
@@ -52,7 +52,7 @@ async fn sales_end_at_the_given_time_or_at_the_start() {
     let _ = shop::hold(&buyer(2), &event, &[0]).await.problem(409, "sale_not_on");
     // Past events are neither listed nor found, unless the query asks for them.
     let listed = async |query: &str| {
-        let page = cluster().anyone(1).get(&format!("/event?limit=100&{query}")).await.expect(200);
+        let page = cluster().anonymous_client(1).get(&format!("/event?limit=100&{query}")).await.expect(200);
         page["data"].as_array().expect("a list").iter().any(|one| one["id"] == event.as_str())
     };
     shop::eventually("the event to leave the lists", TIMEOUT, async || (!listed("").await).then_some(())).await;
@@ -134,6 +134,6 @@ async fn a_sale_ends_after_it_opens_and_before_the_doors_close() {
     for (end, code) in [(99, "too_early"), (100 * 3600, "too_late")] {
         let tag = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].to_string();
         let patch = staff.request("PATCH", &path).header("If-Match", format!("\"{tag}\"")).json(&json!({"sales_end_at": at_second(end)}));
-        assert_eq!(staff.send(patch).await.expect("an answer").problem(422, "validation_failed")["errors"][0]["code"], code);
+        assert_eq!(staff.send(patch).await.expect("a response").problem(422, "validation_failed")["errors"][0]["code"], code);
     }
 }

@@ -95,7 +95,7 @@ async fn a_search_takes_less_than_half_a_second() {
     let client = Client::at(&cluster().url(1));
     let _ = client.get("/event/search/warm").await.expect(200);
     for query in ["evening", "test%20hall", "a%20b%20c%20d%20e", "%22%27%28%29%5B%5D%7B%7D%2B-%21%3A%5E~%2A%3F", "AND%20OR%20NOT"] {
-        shop::is_quick(query, Duration::from_millis(500), async || {
+        shop::assert_quick(query, Duration::from_millis(500), async || {
             let reply = client.get(&format!("/event/search/{query}")).await;
             assert_eq!(reply.status, 200, "{query}: {}", reply.text);
         })

@@ -74,7 +74,7 @@ async fn earlier_seat_maps_are_the_same_on_every_node() {
     let first = revision(&held);
     let hold = shop::id(&held.expect(201));
     let release = somebody.request("DELETE", &format!("/event/{event}/hold/{hold}")).header("Idempotency-Key", new_key());
-    let released = somebody.send(release).await.expect("an answer");
+    let released = somebody.send(release).await.expect("a response");
     let second = revision(&released);
     shop::buy(&somebody, &event, 3).await;
     let third = revision(&shop::hold(&somebody, &event, &[1, 2]).await);

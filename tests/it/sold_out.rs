@@ -55,7 +55,7 @@ async fn a_node_without_a_quorum_refuses_what_is_sold_out() {
     cluster.kill(2);
     cluster.kill(3);
     shop::eventually("node 1 to notice that it is alone", TIMEOUT, async || {
-        let reply = shop::try_hold(&loser, &event, &[0]).await.expect("an answer");
+        let reply = shop::try_hold(&loser, &event, &[0]).await.expect("a response");
         (reply.status == 503).then_some(())
     })
     .await;

@@ -44,7 +44,7 @@ impl Thief {
         [as_person(&at(node), &self.session), at(node).with_token(&self.key)]
     }
 
-    async fn is_out(&self, email: &str) {
+    async fn assert_locked_out(&self, email: &str) {
         // The thief must not log the owner out with a token from before. A quorum decides, so this holds on every node at once.
         for node in 1..=3 {
             let _ = as_person(&at(node), &self.session).delete("/session?all=true").await.problem(401, "unauthenticated");
@@ -71,7 +71,7 @@ async fn a_changed_password_ends_every_other_way_in() {
     let owner = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     let thief = break_in(&ada.email).await;
     let _ = owner.post("/user/password", &json!({"old_password": PASSWORD, "password": NEW_PASSWORD})).await.expect(200);
-    thief.is_out(&ada.email).await;
+    thief.assert_locked_out(&ada.email).await;
 }
 
 #[tokio::test]
@@ -82,7 +82,7 @@ async fn a_reset_password_ends_every_way_in() {
     let token = link(cluster(), &ada.email, "reset").await;
     let reset = at(3).post("/user/password/reset/confirm", &json!({"token": token, "password": NEW_PASSWORD})).await;
     assert!(reset.status < 300, "{}", reset.text);
-    thief.is_out(&ada.email).await;
+    thief.assert_locked_out(&ada.email).await;
 }
 
 #[tokio::test]
@@ -91,7 +91,7 @@ async fn logging_out_everywhere_ends_every_way_in() {
     let owner = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     let thief = break_in(&ada.email).await;
     assert_eq!(owner.delete("/session?all=true").await.status, 204);
-    thief.is_out(&ada.email).await;
+    thief.assert_locked_out(&ada.email).await;
 }
 
 /// A thief repeatedly requests new API keys on all nodes while the owner ends all access. Keys that are created meanwhile are revoked, too.
@@ -145,7 +145,7 @@ async fn a_revoked_admin_cannot_regain_the_role() {
         .collect();
     let _ = admin.post(&path, &role("customer")).await.expect(200);
     for attempt in attempts {
-        attempt.await.expect("an answer");
+        attempt.await.expect("a response");
     }
     assert_eq!(log_in(&at(3), &eve.email, PASSWORD).await.expect(201)["user"]["role"], "customer");
 }
@@ -189,9 +189,9 @@ async fn open_change_feeds_end_too() {
     let mut streams = Vec::new();
     for client in [thief, program] {
         let stream = client.request("GET", &format!("/changes?follow=true&after=now&event={event}")).timeout(3 * TIMEOUT).send().await;
-        streams.push(stream.expect("an answer").error_for_status().expect("a stream"));
+        streams.push(stream.expect("a response").error_for_status().expect("a stream"));
     }
-    let ended = owner.send(owner.request("DELETE", "/session?all=true")).await.expect("an answer");
+    let ended = owner.send(owner.request("DELETE", "/session?all=true")).await.expect("a response");
     assert!(ended.status < 300, "{}", ended.text);
     // The thief must not receive later changes.
     let _ = shop::hold(&cluster().client(1, Role::Customer), &event, &[0]).await.expect(201);
@@ -216,7 +216,7 @@ async fn a_queue_pass_of_an_account_is_useless_without_a_session_of_it() {
     let pass = owner.post(&format!("{queue}/pass"), &json!({})).await.expect(200);
     let enter = async |client: &Client| {
         let request = client.request("POST", &format!("{queue}/enter")).header("Boxoffice-Pass", pass["pass"].as_str().expect("a pass"));
-        client.send(request).await.expect("an answer")
+        client.send(request).await.expect("a response")
     };
     let similar = ada.email.replace('@', "+thief@");
     let _ = at(1).post("/user", &json!({"email": similar, "name": "Eve", "password": PASSWORD})).await.expect(201);

@@ -33,7 +33,7 @@ fn name(node: u64) -> String {
 
 /// The value of a node's metric.
 async fn metric(cluster: &Cluster, node: u64, name: &str) -> f64 {
-    let text = cluster.anyone(node).get("/metrics").await.text;
+    let text = cluster.anonymous_client(node).get("/metrics").await.text;
     text.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok()).unwrap_or(0.0)
 }
 
@@ -46,15 +46,15 @@ async fn refusals(reason: &str) -> f64 {
 async fn speak(files: PeerFiles, own: &str) -> Vec<u8> {
     let tls = Peers::open(files, own).expect("files that fit together");
     let stream = TcpStream::connect(cluster().peer_address(1)).await.expect("the port is open");
-    let mut answer = vec![0; 64];
+    let mut response = vec![0; 64];
     let talk = async {
         let mut stream = tls.connect(stream, &name(1)).await?;
         stream.write_all(HTTP2).await?;
-        stream.read(&mut answer).await
+        stream.read(&mut response).await
     };
-    let length = timeout(TIMEOUT, talk).await.expect("an answer, or the end").unwrap_or(0);
-    answer.truncate(length);
-    answer
+    let length = timeout(TIMEOUT, talk).await.expect("a response, or the end").unwrap_or(0);
+    response.truncate(length);
+    response
 }
 
 /// Waits until node 1 of the shared cluster has counted another refusal.
@@ -68,14 +68,14 @@ async fn counted(reason: &str, before: f64) {
 async fn nobody_but_a_node_of_this_cluster_reaches_the_port_of_the_nodes() {
     let ours = cluster().certificates();
     let scratch = tempfile::tempdir_in(binary::scratch()).expect("a folder");
-    assert_eq!(speak(ours.node(2), &name(2)).await.get(3), Some(&4), "a node gets settings for an answer");
+    assert_eq!(speak(ours.node(2), &name(2)).await.get(3), Some(&4), "a node gets settings for a response");
 
     let before = refusals("handshake").await;
     let mut plain = TcpStream::connect(cluster().peer_address(1)).await.expect("the port is open");
     plain.write_all(HTTP2).await.expect("sent");
-    let mut answer = Vec::new();
-    let _ = timeout(TIMEOUT, plain.read_to_end(&mut answer)).await.expect("the end");
-    assert!(answer.len() < 20, "a TLS alert at most: {answer:?}");
+    let mut response = Vec::new();
+    let _ = timeout(TIMEOUT, plain.read_to_end(&mut response)).await.expect("the end");
+    assert!(response.len() < 20, "a TLS alert at most: {response:?}");
     counted("handshake", before).await;
 
     // A separate CA. The certificate of the cluster's CA is not secret, so the attacker can verify the node.
@@ -109,8 +109,8 @@ async fn nobody_but_a_node_of_this_cluster_reaches_the_port_of_the_nodes() {
     assert!(log.contains("TLS handshake with a node failed") && log.contains("call from a peer refused"), "refused connections are logged");
 }
 
-fn is_http2(answer: &[u8]) -> bool {
-    answer.get(3) == Some(&4)
+fn is_http2(response: &[u8]) -> bool {
+    response.get(3) == Some(&4)
 }
 
 /// A complete purchase over HTTPS, and new certificates for running nodes.
@@ -118,7 +118,7 @@ fn is_http2(answer: &[u8]) -> bool {
 async fn a_buyer_uses_https_while_certificates_are_replaced() {
     let cluster = Cluster::start(Options { https: true, takes_payments: false, ..Options::default() }).expect("the cluster starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(6)).await;
-    let visitor = cluster.anyone(2);
+    let visitor = cluster.anonymous_client(2);
     let ada = people::register(&visitor, "ada").await;
     let session = people::log_in(&visitor, &ada.email, PASSWORD).await.expect(201);
     let buyer = people::as_person(&visitor, &session);
@@ -152,17 +152,17 @@ async fn a_buyer_uses_https_while_certificates_are_replaced() {
     cluster.spawn(3).expect("it starts with the new one");
     cluster.wait_ready().expect("all nodes are ready");
     // A new client, because the old one may have a connection to the previous process.
-    let _ = shop::buy(&people::as_person(&cluster.anyone(3), &session), &event, 4).await;
+    let _ = shop::buy(&people::as_person(&cluster.anonymous_client(3), &session), &event, 4).await;
 }
 
 /// Plain HTTP is refused, without an effect on other connections.
 async fn plain_http_is_cut_off(cluster: &Cluster) {
     let mut plain = TcpStream::connect(cluster.address(1)).await.expect("the port is open");
     plain.write_all(b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n").await.expect("sent");
-    let mut answer = Vec::new();
-    let _ = timeout(TIMEOUT, plain.read_to_end(&mut answer)).await.expect("it is closed");
-    assert!(!answer.starts_with(b"HTTP"), "{}", String::from_utf8_lossy(&answer));
-    assert_eq!(cluster.anyone(1).get("/healthz").await.status, 200);
+    let mut response = Vec::new();
+    let _ = timeout(TIMEOUT, plain.read_to_end(&mut response)).await.expect("it is closed");
+    assert!(!response.starts_with(b"HTTP"), "{}", String::from_utf8_lossy(&response));
+    assert_eq!(cluster.anonymous_client(1).get("/healthz").await.status, 200);
 }
 
 struct Shell {

@@ -35,7 +35,7 @@ impl Stage<'_> {
     async fn ask_for_new(&self, node: u64, seat: u32, reason: &str) -> boxoffice_tests::http::Reply {
         let body = json!({"seats": [seat], "action": "block", "reason": reason});
         let path = format!("/event/{}/block", self.own);
-        self.at(node).try_post(&path, &new_key(), &body).await.expect("an answer")
+        self.at(node).try_post(&path, &new_key(), &body).await.expect("a response")
     }
 
     /// Whether a node applies the new rule.
@@ -48,7 +48,7 @@ impl Stage<'_> {
     }
 
     /// Checks that every node applies the old rule, and that upgraded nodes refuse the new parts.
-    async fn is_old(&self, upgraded: u64) {
+    async fn assert_old_level(&self, upgraded: u64) {
         for node in 1..=self.cluster.size() {
             assert!(!self.has_new_rule(node).await, "node {node} answers by the new rule");
         }
@@ -68,7 +68,7 @@ impl Stage<'_> {
     }
 
     /// Checks that every node supports everything new.
-    async fn is_new(&self) {
+    async fn assert_new_level(&self) {
         let mut seat = 0;
         for node in 1..=self.cluster.size() {
             shop::eventually("the level to rise", TIMEOUT, async || {
@@ -110,14 +110,14 @@ fn new_features_are_used_once_all_nodes_support_them() {
             tokio::runtime::Runtime::new().expect("a runtime").block_on(buy_on(&cluster, &event, &enough, &bought));
         });
         for node in 1..=cluster.size() {
-            runtime.block_on(stage.is_old(node - 1));
+            runtime.block_on(stage.assert_old_level(node - 1));
             cluster.stop(node).expect("it stops in order");
             cluster.install(node, true);
             cluster.spawn(node).expect("it starts");
             cluster.wait_ready().expect("it gets ready");
             progress();
         }
-        runtime.block_on(stage.is_new());
+        runtime.block_on(stage.assert_new_level());
         progress();
         enough.store(true, Ordering::Relaxed);
         buyer.join().expect("every purchase ends well");

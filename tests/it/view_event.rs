@@ -14,7 +14,7 @@ async fn an_event_is_shown_on_every_node_without_logging_in() {
         // Other nodes learn about the sale slightly later.
         let shown = shop::eventually("the event on sale", TIMEOUT, async || {
             let reply = Client::at(&cluster().url(node)).get(&format!("/event/{event}?expand=venue")).await;
-            assert!(reply.header("boxoffice-revision").is_some(), "an answer says which revision it shows");
+            assert!(reply.header("boxoffice-revision").is_some(), "a response says which revision it shows");
             Some(reply.expect(200)).filter(|shown| shown["sale"]["state"] == "on_sale")
         })
         .await;
@@ -73,6 +73,6 @@ async fn an_unchanged_event_is_not_sent_again() {
     let path = format!("/event/{event}");
     let first = client.get(&path).await;
     let tag = first.header("etag").expect("an ETag").to_owned();
-    let again = client.send(client.request("GET", &path).header("If-None-Match", tag)).await.expect("an answer");
+    let again = client.send(client.request("GET", &path).header("If-None-Match", tag)).await.expect("a response");
     assert_eq!(again.status, 304);
 }

@@ -10,7 +10,7 @@ use crate::shared::{buyer, cluster, coordinator};
 
 /// Creates an account and logs in at a node. Returns the client and the e-mail address.
 async fn account(node: u64, name: &str) -> (Client, String) {
-    let client = cluster().anyone(node);
+    let client = cluster().anonymous_client(node);
     let person = people::register(&client, name).await;
     let session = people::log_in(&client, &person.email, PASSWORD).await.expect(201);
     (as_person(&client, &session), person.email)

@@ -45,10 +45,10 @@ fn client(cluster: &Cluster, role: &str) -> Client {
     std::fs::write(&clock, "-12h").expect("the file can be written");
     let mut command = Command::new(binary::boxoffice());
     command.args(["token", "--hours", "48", "--role", role, "--config"]).arg(cluster.config(1));
-    faketime::lie(&mut command, &clock);
+    faketime::with_offset(&mut command, &clock);
     let output = command.output().expect("the command runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    cluster.anyone(1).with_token(String::from_utf8_lossy(&output.stdout).trim())
+    cluster.anonymous_client(1).with_token(String::from_utf8_lossy(&output.stdout).trim())
 }
 
 /// Three nodes with the same wrong clock, an event, and a hold.

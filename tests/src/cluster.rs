@@ -235,7 +235,7 @@ impl Cluster {
     }
 
     /// A client of a node without a token. It trusts the cluster's CA.
-    pub fn anyone(&self, node: u64) -> Client {
+    pub fn anonymous_client(&self, node: u64) -> Client {
         if !self.options.https {
             return Client::at(&self.url(node));
         }
@@ -269,7 +269,7 @@ impl Cluster {
     ///
     /// # Panics
     /// When signing fails.
-    pub fn someone(&self, role: Role) -> Buyer {
+    pub fn new_token(&self, role: Role) -> Buyer {
         self.rights.buyer(role).expect("a token can be made")
     }
 
@@ -283,7 +283,7 @@ impl Cluster {
 
     /// A client of a node, with the token of a new account id with this role.
     pub fn client(&self, node: u64, role: Role) -> Client {
-        self.anyone(node).with_token(&self.someone(role).token)
+        self.anonymous_client(node).with_token(&self.new_token(role).token)
     }
 
     /// The group of an event.
@@ -371,7 +371,7 @@ impl Cluster {
             if !file.exists() {
                 fs::write(&file, offset)?;
             }
-            faketime::lie(&mut command, &file);
+            faketime::with_offset(&mut command, &file);
         }
         *lock(&self.node(node).child) = Some(process::spawn(command).context("cannot start a node")?);
         Ok(())
@@ -394,7 +394,7 @@ impl Cluster {
 
     /// Whether a node reports that it is ready.
     pub fn is_ready(&self, node: u64) -> bool {
-        if self.options.https { readiness::over_tls(self.anyone(node)) } else { readiness::at(self.node(node).http) }
+        if self.options.https { readiness::over_tls(self.anonymous_client(node)) } else { readiness::at(self.node(node).http) }
     }
 
     /// Waits until a group has a leader, according to the running nodes. Returns the node.

@@ -12,7 +12,7 @@ static URL: LazyLock<String> = LazyLock::new(|| {
     let url = format!("http://{}", listener.local_addr().expect("an address"));
     std::thread::spawn(move || {
         while let Ok((stream, _)) = listener.accept() {
-            let _ = answer(stream);
+            let _ = respond(stream);
         }
     });
     url
@@ -32,8 +32,8 @@ pub fn value(round: u64) -> String {
     drand::value(&signature(round)).expect("a signature").to_string()
 }
 
-/// Answers one request.
-fn answer(mut stream: TcpStream) -> std::io::Result<()> {
+/// Responds to one request.
+fn respond(mut stream: TcpStream) -> std::io::Result<()> {
     let mut head = BufReader::new(stream.try_clone()?).lines().take_while(|line| line.as_ref().is_ok_and(|line| !line.is_empty()));
     let first = head.next().transpose()?.unwrap_or_default();
     head.for_each(drop);

@@ -19,7 +19,7 @@ pub fn library() -> Option<PathBuf> {
 ///
 /// # Panics
 /// When the library is not installed.
-pub fn lie(command: &mut Command, file: &Path) {
+pub fn with_offset(command: &mut Command, file: &Path) {
     let library = library().expect("libfaketime is there");
     command.env("LD_PRELOAD", library).env("FAKETIME_TIMESTAMP_FILE", file);
     command.env("FAKETIME_NO_CACHE", "1").env("FAKETIME_DONT_FAKE_MONOTONIC", "1");

@@ -13,7 +13,7 @@ use serde_json::Value;
 /// The timeout of anything that happens in the background, on a busy machine with an unoptimised build.
 pub const TIMEOUT: Duration = Duration::from_secs(120);
 /// The timeout of one response. Nodes respond within seconds, but the machine may be slow.
-const ANSWER_MAX: Duration = Duration::from_secs(30);
+const RESPONSE_MAX: Duration = Duration::from_secs(30);
 /// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(50);
 
@@ -93,7 +93,8 @@ impl Client {
 
     fn with_roots(base: &str, root: Option<reqwest::Certificate>) -> Self {
         boxoffice_tls::install();
-        let http = reqwest::Client::builder().timeout(ANSWER_MAX).no_proxy().tls_certs_only(root).build().expect("the client can be built");
+        let http =
+            reqwest::Client::builder().timeout(RESPONSE_MAX).no_proxy().tls_certs_only(root).build().expect("the client can be built");
         Self { http, base: base.trim_end_matches('/').to_owned(), token: None }
     }
 

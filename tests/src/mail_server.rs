@@ -62,7 +62,7 @@ async fn serve(stream: TcpStream, kept: Arc<Kept>) -> std::io::Result<()> {
         if stream.read_line(&mut line).await? == 0 {
             return Ok(());
         }
-        let answer = match line.split_whitespace().next().unwrap_or_default().to_uppercase().as_str() {
+        let response = match line.split_whitespace().next().unwrap_or_default().to_uppercase().as_str() {
             "DATA" => {
                 stream.write_all(b"354 go on\r\n").await?;
                 let mut message = String::new();
@@ -83,6 +83,6 @@ async fn serve(stream: TcpStream, kept: Arc<Kept>) -> std::io::Result<()> {
             }
             _ => "250 ok\r\n",
         };
-        stream.write_all(answer.as_bytes()).await?;
+        stream.write_all(response.as_bytes()).await?;
     }
 }

@@ -30,7 +30,7 @@ pub async fn register(client: &Client, name: &str) -> Person {
 
 /// Creates an account with the role of a coordinator, and logs in.
 pub async fn organiser(cluster: &Cluster, node: u64) -> (Client, Person) {
-    let visitor = cluster.anyone(node);
+    let visitor = cluster.anonymous_client(node);
     let person = register(&visitor, "olga").await;
     let admin = cluster.client(node, Role::Admin);
     let _ = admin.post(&format!("/user/{}/role", person.id), &json!({"role": "coordinator"})).await.expect(200);

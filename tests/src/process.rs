@@ -54,11 +54,11 @@ pub fn spawn(command: Command) -> io::Result<Child> {
         });
         Mutex::new(sender)
     });
-    let (reply, answer) = mpsc::channel();
+    let (reply, response) = mpsc::channel();
     let sender = spawner.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
     sender.send((command, reply)).expect("the spawner never ends");
     drop(sender);
-    answer.recv().expect("the spawner answers")
+    response.recv().expect("the spawner responds")
 }
 
 static AT_EXIT: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());

@@ -152,7 +152,7 @@ impl Provider {
         boxoffice_tls::install();
         let http = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).tls_certs_only([]).build().expect("a client");
         let body = if accepts { "decision=accept" } else { "decision=decline" };
-        Client::at(url).send(http.post(url).body(body)).await.expect("the page answers")
+        Client::at(url).send(http.post(url).body(body)).await.expect("the page responds")
     }
 
     fn child(&self) -> std::sync::MutexGuard<'_, Option<Child>> {

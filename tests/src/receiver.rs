@@ -60,19 +60,19 @@ impl Receiver {
     }
 
     /// Changes the status of the responses.
-    pub fn answer(&self, status: u16) {
+    pub fn set_status(&self, status: u16) {
         self.heard.status.store(status, Ordering::SeqCst);
     }
 
     /// All requests so far.
-    pub fn heard(&self) -> Vec<Message> {
+    pub fn requests(&self) -> Vec<Message> {
         self.heard.messages.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// The accepted requests, in order. Of several with the same id in their body, only the first one.
-    pub fn taken(&self) -> Vec<Message> {
+    pub fn accepted(&self) -> Vec<Message> {
         let mut taken: Vec<Message> = Vec::new();
-        for message in self.heard().into_iter().filter(|message| message.taken) {
+        for message in self.requests().into_iter().filter(|message| message.taken) {
             if taken.iter().all(|known| known.json()["id"] != message.json()["id"]) {
                 taken.push(message);
             }
@@ -86,7 +86,7 @@ fn header<'a>(head: &'a str, name: &str) -> &'a str {
     lines.find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim()).unwrap_or_default()
 }
 
-/// Answers the requests of a connection, one after the other.
+/// Responds to the requests of a connection, one after the other.
 async fn serve(mut stream: TcpStream, heard: Arc<Heard>) -> Option<()> {
     let mut bytes = Vec::new();
     loop {

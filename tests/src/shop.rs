@@ -115,7 +115,7 @@ pub async fn buy(buyer: &Client, event: &str, seat: u32) -> Value {
 ///
 /// # Panics
 /// When that takes too long.
-pub async fn insist(client: &Client, urls: &[String], path: &str, body: &Value) -> Reply {
+pub async fn post_until_definite(client: &Client, urls: &[String], path: &str, body: &Value) -> Reply {
     let key = new_key();
     let since = Instant::now();
     for url in urls.iter().cycle() {
@@ -214,7 +214,7 @@ pub fn applied(status: &Value, number: u32) -> u64 {
 ///
 /// # Panics
 /// When every attempt takes longer. `what` describes the operation.
-pub async fn is_quick(what: &str, within: Duration, mut attempt: impl AsyncFnMut()) {
+pub async fn assert_quick(what: &str, within: Duration, mut attempt: impl AsyncFnMut()) {
     const TRIES: usize = 10;
     let mut quickest = Duration::MAX;
     for _ in 0..TRIES {
@@ -236,8 +236,8 @@ pub async fn is_quick(what: &str, within: Duration, mut attempt: impl AsyncFnMut
 pub async fn eventually<T>(what: &str, timeout: Duration, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
     let since = Instant::now();
     loop {
-        if let Some(answer) = ask().await {
-            return answer;
+        if let Some(response) = ask().await {
+            return response;
         }
         assert!(since.elapsed() < timeout, "waited {timeout:?} for: {what}");
         tokio::time::sleep(Duration::from_millis(20)).await;

@@ -140,7 +140,7 @@ async fn extend(State(app): State<App>, write: WriteContext, Path((event, hold))
 /// A promo code in its normal form. A malformed code is refused like an unknown one.
 fn promo(app: &AppState, from: IpAddr, text: &str) -> HttpResult<String> {
     app.limits.promo(from)?;
-    promos::normal(text).ok_or_else(|| promo_refused(PromoReason::Unknown))
+    promos::normalize(text).ok_or_else(|| promo_refused(PromoReason::Unknown))
 }
 
 fn sale_round(text: &str) -> HttpResult<SaleRound> {

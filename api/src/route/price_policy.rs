@@ -236,7 +236,7 @@ impl PricePolicyBody {
             check.wrong(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
         } else if demand && policy.into_str() != "demand" {
             check.wrong(pointer, "conflict", "curve, bounds and steps are allowed only for the type demand");
-        } else if let Some((below, detail)) = policy.fault(price) {
+        } else if let Some((below, detail)) = policy.invalid_field(price) {
             check.wrong(format!("{pointer}{below}"), "invalid", detail);
         }
         policy

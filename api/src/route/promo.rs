@@ -3,7 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PRICE_MAX;
-use boxoffice_ledger::promos::{ALLOCATION_BYTES_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normal};
+use boxoffice_ledger::promos::{ALLOCATION_BYTES_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -57,7 +57,7 @@ impl PathParam for PromoCode {
     const OBJECT: &str = "code";
 
     fn parse(text: &str) -> Option<Self> {
-        normal(text).map(Self)
+        normalize(text).map(Self)
     }
 
     fn describe() -> (String, Value) {
@@ -116,7 +116,7 @@ async fn change(
 
 fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
     let mut check = Check::default();
-    let code = normal(&body.code).unwrap_or_else(|| {
+    let code = normalize(&body.code).unwrap_or_else(|| {
         check.wrong("/code", "invalid", "must have 3 to 40 letters, digits, hyphens or underscores");
         String::new()
     });

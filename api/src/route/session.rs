@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use boxoffice_ledger::accounts::{AGENT_BYTES_MAX, SESSION_LIFE};
+use boxoffice_ledger::accounts::{AGENT_BYTES_MAX, SESSION_TTL};
 use boxoffice_ledger::ids::SessionId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -184,7 +184,7 @@ pub fn token_response(
 pub fn session_response(app: &AppState, opened: &Opened, in_body: bool) -> JsonResult<SessionOut<'static>> {
     let mut response = token_response(app, &opened.account, Some(opened.session), in_body.then_some(opened))?;
     if !in_body {
-        set_cookie(app, response.headers_mut(), REFRESH_COOKIE, "/session", &opened.refresh_token, SESSION_LIFE.0 / 1000);
+        set_cookie(app, response.headers_mut(), REFRESH_COOKIE, "/session", &opened.refresh_token, SESSION_TTL.0 / 1000);
     }
     if let Some(device) = &opened.device {
         set_device(app, response.headers_mut(), device);

@@ -46,11 +46,11 @@ impl Client {
     }
 
     async fn call(&mut self, method: &str, path: &str, body: Option<&Value>) -> anyhow::Result<Value> {
-        let answer = self.exchange(method, path, body).await?;
-        if answer.is_empty() {
+        let response = self.exchange(method, path, body).await?;
+        if response.is_empty() {
             return Ok(Value::Null);
         }
-        serde_json::from_slice(&answer).with_context(|| format!("cannot read the response to {method} {path}"))
+        serde_json::from_slice(&response).with_context(|| format!("cannot read the response to {method} {path}"))
     }
 
     /// Repeats a request with the same key until the response is definite or `TIMEOUT` is over.

@@ -119,10 +119,10 @@ impl Bench {
 
     fn measure(&mut self, name: &'static str, path: &str) -> anyhow::Result<Compared> {
         let [request, bare_request] = [path, "/"].map(|path| format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", self.node));
-        let answer = self.generator.block_on(fetch(&self.node, &request))?;
-        let (bytes, listener) = (answer.body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);
+        let response = self.generator.block_on(fetch(&self.node, &request))?;
+        let (bytes, listener) = (response.body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);
         let address = listener.local_addr()?.to_string();
-        let serving = self.bare_runtime.spawn(async move { bare_handler::serve(TcpListener::from_std(listener)?, answer).await });
+        let serving = self.bare_runtime.spawn(async move { bare_handler::serve(TcpListener::from_std(listener)?, response).await });
         let (mut node, mut bare) = (Side::default(), Side::default());
         let operator = std::slice::from_mut(&mut self.operator);
         for round in 0..self.rounds {

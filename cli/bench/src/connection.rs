@@ -24,7 +24,7 @@ pub enum Lost {
     /// The request was not sent: nothing happened.
     NotSent,
     /// The request was sent, but no response came: it may have happened.
-    NoAnswer,
+    NoResponse,
 }
 
 /// A response. The body stays in the connection's buffer until the next exchange.
@@ -65,7 +65,7 @@ impl Connection {
             Ok(Ok(head)) => Ok(Reply { status: head.status, body: &self.inbox[head.bytes..head.bytes + head.body] }),
             _ => {
                 self.stream = None;
-                Err(Lost::NoAnswer)
+                Err(Lost::NoResponse)
             }
         }
     }
@@ -193,15 +193,15 @@ mod tests {
 
     #[test]
     fn a_head_is_parsed_once_it_is_complete() {
-        let answer = b"HTTP/1.1 409 Conflict\r\nContent-Length: 2\r\nconnection: close\r\n\r\n{}";
-        assert_eq!(Head::parse(&answer[..30]).unwrap(), None);
-        let head = Head::parse(answer).unwrap().unwrap();
+        let response = b"HTTP/1.1 409 Conflict\r\nContent-Length: 2\r\nconnection: close\r\n\r\n{}";
+        assert_eq!(Head::parse(&response[..30]).unwrap(), None);
+        let head = Head::parse(response).unwrap().unwrap();
         assert_eq!((head.status, head.body, head.close), (409, 2, true));
-        assert_eq!(&answer[head.bytes..], b"{}");
+        assert_eq!(&response[head.bytes..], b"{}");
     }
 
     #[test]
-    fn an_answer_without_a_length_is_refused_unless_it_has_no_body() {
+    fn a_response_without_a_length_is_refused_unless_it_has_no_body() {
         assert!(Head::parse(b"HTTP/1.1 200 OK\r\nx: y\r\n\r\n").is_err());
         assert_eq!(Head::parse(b"HTTP/1.1 204 No Content\r\n\r\n").unwrap().unwrap().body, 0);
     }

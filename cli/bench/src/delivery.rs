@@ -43,15 +43,15 @@ pub async fn measure(cluster: &Cluster, event: &str, seats: u32, progress: &Prog
         nodes[first].post(&format!("/event/{event}/hold/{hold}/pay"), &json!({"payment_method": "pm_test_ok"})).await?;
         sales.push(Sale { seat, begun, held, at: progress.elapsed() });
         let paid = Instant::now();
-        delays.ticket = delays.ticket.max(listed(&mut nodes[second], "/user/ticket", paid).await?);
-        delays.order = delays.order.max(listed(&mut nodes[second], "/user/order", paid).await?);
+        delays.ticket = delays.ticket.max(wait_until_listed(&mut nodes[second], "/user/ticket", paid).await?);
+        delays.order = delays.order.max(wait_until_listed(&mut nodes[second], "/user/order", paid).await?);
         sleep(BUYERS_APART).await;
     }
     Ok((Delays { samples: sales.len(), ..delays }, sales))
 }
 
 /// Waits until a list is not empty. Returns the time since the payment.
-async fn listed(client: &mut Client, path: &str, paid: Instant) -> anyhow::Result<Duration> {
+async fn wait_until_listed(client: &mut Client, path: &str, paid: Instant) -> anyhow::Result<Duration> {
     while client.get(path).await?["data"][0].is_null() {
         ensure!(paid.elapsed() < TIMEOUT, "a purchase does not appear in {path}");
         sleep(READS_APART).await;

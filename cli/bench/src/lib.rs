@@ -63,11 +63,11 @@ const EXIT_VIOLATION: u8 = 8;
 #[derive(Args, Debug)]
 pub struct BenchArgs {
     #[command(subcommand)]
-    what: What,
+    what: Benchmark,
 }
 
 #[derive(Subcommand, Debug)]
-enum What {
+enum Benchmark {
     /// Sell every seat of an event, one seat for each booking.
     #[command(after_help = "Example:\n  boxoffice bench book --config node.toml --seats 50000 --clients 64,256")]
     Book(BookArgs),
@@ -164,12 +164,12 @@ struct BookArgs {
 /// When the cluster cannot be reached or prepared.
 pub fn run(args: &BenchArgs) -> anyhow::Result<ExitCode> {
     match &args.what {
-        What::Book(args) => book(args),
-        What::Overload(args) => overload::run(args).map(|()| ExitCode::SUCCESS),
-        What::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
-        What::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
-        What::Live(args) => live::run(args).map(|clean| if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }),
-        What::Mix(args) => mix::run(args),
+        Benchmark::Book(args) => book(args),
+        Benchmark::Overload(args) => overload::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Live(args) => live::run(args).map(|clean| if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }),
+        Benchmark::Mix(args) => mix::run(args),
     }
 }
 

@@ -87,7 +87,7 @@ struct Readers {
 
 /// A delta, as the readers of a thread received it.
 #[derive(Default)]
-struct Seen {
+struct ReceivedDelta {
     sold: Vec<u32>,
     /// Arrival times, in milliseconds since the readers started; one per reader.
     arrivals: Vec<u32>,
@@ -96,7 +96,7 @@ struct Seen {
 /// The result of one thread of readers.
 #[derive(Default)]
 struct Part {
-    deltas: BTreeMap<u64, Seen>,
+    deltas: BTreeMap<u64, ReceivedDelta>,
     resyncs: u64,
     /// The number of readers whose map differs from the ledger.
     differing: usize,
@@ -269,7 +269,7 @@ fn take(map: &mut Watched, text: Option<&[u8]>, readers: &Readers, part: &RefCel
     let delta = map.take(text).map_err(|_| anyhow::anyhow!("a gap after revision {}: {}", map.rev, String::from_utf8_lossy(text)))?;
     if let Some(delta) = delta {
         let mut part = part.borrow_mut();
-        let seen = part.deltas.entry(delta.rev).or_insert_with(|| Seen { sold: delta.sold, arrivals: Vec::new() });
+        let seen = part.deltas.entry(delta.rev).or_insert_with(|| ReceivedDelta { sold: delta.sold, arrivals: Vec::new() });
         seen.arrivals.push(u32::try_from(readers.began.elapsed().as_millis()).unwrap_or(u32::MAX));
     }
     Ok(())

@@ -315,11 +315,11 @@ impl Client {
         loop {
             let round = self.round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
             let gives_up = matches!(self.workload.arrivals, Arrivals::OpenWithoutRetry(_));
-            let answer = self.send(&path, &format!("{{\"seats\":[{seat}]{round}}}"), gives_up).await?;
-            if answer.text != "sale_round_changed" {
-                return Some(answer);
+            let response = self.send(&path, &format!("{{\"seats\":[{seat}]{round}}}"), gives_up).await?;
+            if response.text != "sale_round_changed" {
+                return Some(response);
             }
-            self.round = answer.round;
+            self.round = response.round;
         }
     }
 
@@ -333,7 +333,7 @@ impl Client {
             return self.tally.borrow_mut().gave_up.push(self.progress.elapsed());
         }
         if held.status != 201 {
-            self.note_wrong("hold", &held);
+            self.count_unexpected("hold", &held);
             return;
         }
         let hold_us = micros(begun.elapsed());
@@ -345,7 +345,7 @@ impl Client {
             return;
         };
         if !matches!(paid.status, 200 | 201) {
-            self.note_wrong("pay", &paid);
+            self.count_unexpected("pay", &paid);
             return;
         }
         let mut tally = self.tally.borrow_mut();
@@ -363,12 +363,12 @@ impl Client {
     /// Tries to hold a sold seat. The request must be refused because of the seat, or because nothing is left.
     async fn try_taken(&mut self, seat: u32, begun: Instant) {
         match self.hold(seat).await {
-            Some(answer) if answer.status == 409 && matches!(answer.text.as_str(), "seat_unavailable" | "sold_out") => {
+            Some(response) if response.status == 409 && matches!(response.text.as_str(), "seat_unavailable" | "sold_out") => {
                 let mut tally = self.tally.borrow_mut();
                 tally.refused += 1;
                 tally.refuse.saturating_record(micros(begun.elapsed()));
             }
-            Some(answer) => self.note_wrong("hold of a sold seat", &answer),
+            Some(response) => self.count_unexpected("hold of a sold seat", &response),
             None => {}
         }
     }
@@ -391,9 +391,9 @@ impl Client {
             Definite { status: reply.status, text, round: round.map(str::to_owned) }
         };
         self.sender.gives_up = gives_up;
-        let answer = self.sender.send(&self.request, TIMEOUT, read).await;
+        let response = self.sender.send(&self.request, TIMEOUT, read).await;
         self.tally.borrow_mut().retries += std::mem::take(&mut self.sender.retries);
-        answer
+        response
     }
 
     fn some_sold_seat(&self) -> Option<u32> {
@@ -403,8 +403,8 @@ impl Client {
         Some(tally.sales[place as usize].seat)
     }
 
-    fn note_wrong(&self, what: &str, answer: &Definite) {
-        let what = format!("{what}: {} {}", answer.status, answer.text);
+    fn count_unexpected(&self, what: &str, response: &Definite) {
+        let what = format!("{what}: {} {}", response.status, response.text);
         *self.tally.borrow_mut().wrong.entry(what).or_default() += 1;
     }
 }

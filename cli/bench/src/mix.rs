@@ -142,7 +142,7 @@ pub fn run(args: &MixArgs) -> anyhow::Result<ExitCode> {
         Output::Table => println!("{}", run.table()),
         Output::Json => println!("{}", run.json()),
     }
-    Ok(if run.wrong().is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) })
+    Ok(if run.unexpected().is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) })
 }
 
 /// Creates the event and the workload of one part.
@@ -250,7 +250,7 @@ impl Run {
     }
 
     /// All unexpected responses.
-    fn wrong(&self) -> Vec<String> {
+    fn unexpected(&self) -> Vec<String> {
         let bookings = [&self.alone, &self.mix.0, &self.beside.0].into_iter().flat_map(|tally| &tally.wrong);
         let reads = [&self.mix.1, &self.beside.1].into_iter().flat_map(|reads| &reads.failed);
         bookings.chain(reads).map(|(what, count)| format!("{what}: {count} times")).collect()
@@ -274,7 +274,7 @@ impl Run {
             "sold_per_second_beside_reads": sold_per_second(&self.beside.0),
             "reads_beside": self.beside.1.count(),
             "ratio": self.ratio(),
-            "wrong": self.wrong(),
+            "wrong": self.unexpected(),
         })
     }
 
@@ -293,7 +293,7 @@ impl Run {
         }
         let (alone, beside) = (sold_per_second(&self.alone), sold_per_second(&self.beside.0));
         line("bookings alone, during reads", format!("{alone:.0}/s, {beside:.0}/s: ratio {:.2}", self.ratio()));
-        for wrong in self.wrong() {
+        for wrong in self.unexpected() {
             line("UNEXPECTED", wrong);
         }
         text

@@ -44,7 +44,7 @@ use super::report::own_cpu_us;
 use super::setup::Cluster;
 use boxoffice_node::new_id;
 use crowd::Crowd;
-use examination::{Course, examine};
+use examination::{SaleObservations, examine};
 use faults::{During, Fault, Machines, Plan, Program};
 use observer::{Nodes, Observer};
 use people::Draw;
@@ -166,7 +166,7 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     crowd::join(&crowd, 0..sale.early, connections, None).await?;
     let after = nodes.settled().await;
     timeline.mark("everyone who comes early has joined");
-    let draw = be_drawn(&crowd, &api, sale.early..sale.people, connections).await?;
+    let draw = wait_for_draw(&crowd, &api, sale.early..sale.people, connections).await?;
     timeline.mark("the draw has taken place, and the others have joined");
     let line = crowd.people.first_in_line(&draw, sale.seats as usize * LINE_PER_SEAT + LINE_MIN);
     timeline.mark("people look for their turn, enter and buy");
@@ -176,10 +176,10 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
         Some(faults) => faults.await??,
         None => 0,
     };
-    nodes.ready().await?;
+    nodes.wait_until_ready().await?;
 
     let joining = before.iter().zip(&after).map(|(before, after)| after.used.since(before.used)).collect();
-    let course = Course { draw, promised, joining, seen: observer.seen.take() };
+    let course = SaleObservations { draw, promised, joining, seen: observer.seen.take() };
     let mut checks = examine(&crowd, &sale, &api, &nodes, &course).await?;
     checks.extend(faults::skipped(skipped));
     timeline.mark("everything is checked");
@@ -188,7 +188,7 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
 }
 
 /// Waits for the draw, and lets the others join as soon as the list of those who came early is closed.
-async fn be_drawn(crowd: &Rc<Crowd>, api: &Api, late: Range<u32>, connections: usize) -> anyhow::Result<Draw> {
+async fn wait_for_draw(crowd: &Rc<Crowd>, api: &Api, late: Range<u32>, connections: usize) -> anyhow::Result<Draw> {
     let since = Instant::now();
     while matches!(crowd.situation.borrow().queue.as_str(), "" | "joining") {
         ensure!(since.elapsed() < DRAW_MAX, "the join list was not closed");
@@ -198,8 +198,8 @@ async fn be_drawn(crowd: &Rc<Crowd>, api: &Api, late: Range<u32>, connections: u
     let path = format!("/event/{}/queue/draw", crowd.event);
     loop {
         // While a group has no leader, there may be no response.
-        if let Ok(answer) = api.get(&path).await
-            && let Some(draw) = Draw::read(&answer)?
+        if let Ok(response) = api.get(&path).await
+            && let Some(draw) = Draw::read(&response)?
         {
             return Ok(draw);
         }

@@ -50,7 +50,7 @@ impl Schedule {
                     None => return,
                 },
             };
-            // Clients wait until they get an answer.
+            // Clients wait until they get a response.
             let _ = client.send(due);
         }
     }

@@ -38,7 +38,7 @@ impl Sender {
             let is_unavailable = match self.connections[self.current].exchange(request, TRY_TIMEOUT).await {
                 Ok(reply) if !is_retryable(reply.status, reply.body) || (gives_up && reply.status == 503) => return Some(read(reply)),
                 Ok(reply) => reply.status == 503,
-                Err(Lost::NotSent | Lost::NoAnswer) => true,
+                Err(Lost::NotSent | Lost::NoResponse) => true,
             };
             if since.elapsed() > timeout {
                 return None;

@@ -20,7 +20,7 @@ use boxoffice_node::new_id;
 use boxoffice_node::secret;
 
 /// The validity of the run's tokens.
-const TOKEN_LIFE: Duration = Duration::from_secs(24 * 3600);
+const TOKEN_TTL: Duration = Duration::from_secs(24 * 3600);
 
 /// The addresses of a cluster, and the key to sign tokens for any account.
 pub struct Cluster {
@@ -66,7 +66,7 @@ impl Cluster {
 
     /// A token for an account id.
     pub fn token(&self, user: UserId, role: Role) -> anyhow::Result<String> {
-        Ok(self.tokens.issue(Caller { user, role }, TOKEN_LIFE, new_id::now_ms() * 1000)?)
+        Ok(self.tokens.issue(Caller { user, role }, TOKEN_TTL, new_id::now_ms() * 1000)?)
     }
 }
 

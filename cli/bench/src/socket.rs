@@ -58,7 +58,7 @@ impl Socket {
         self.write(TEXT, text.as_bytes()).await
     }
 
-    /// The next text message. Pings are answered meanwhile. `None` when the server closes the socket.
+    /// The next text message. Pings get their pong meanwhile. `None` when the server closes the socket.
     ///
     /// # Errors
     /// When the connection is broken, or the data is not a valid frame.

@@ -22,7 +22,7 @@ struct House {
 
 impl House {
     /// The outcome of a request. A repeated key returns the first one.
-    fn answer(&mut self, path: &str, key: &str, body: &str) -> (u16, String) {
+    fn respond(&mut self, path: &str, key: &str, body: &str) -> (u16, String) {
         if let Some(first) = self.outcomes.get(key) {
             return first.clone();
         }
@@ -77,13 +77,13 @@ fn serve(mut stream: TcpStream, house: &Mutex<House>, fault: u64) {
         let mut house = house.lock().unwrap();
         house.requests += 1;
         let turn = house.requests % fault;
-        let (status, body) = if turn == fault - 1 { (503, r#"{"code":"no_quorum"}"#.to_owned()) } else { house.answer(&path, &key, body) };
+        let (status, body) = if turn == fault - 1 { (503, r#"{"code":"no_quorum"}"#.to_owned()) } else { house.respond(&path, &key, body) };
         drop(house);
         if turn == 0 {
             return; // The request was executed, but the client gets no response.
         }
-        let answer = format!("HTTP/1.1 {status} X\r\ncontent-length: {}\r\n\r\n{body}", body.len());
-        stream.write_all(answer.as_bytes()).unwrap();
+        let response = format!("HTTP/1.1 {status} X\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+        stream.write_all(response.as_bytes()).unwrap();
         inbox.clear();
     }
 }

@@ -19,15 +19,15 @@ use clap::Args;
 use futures::FutureExt;
 use serde_json::{Value, json};
 
-use super::{Output, tell};
+use super::{Output, print_progress};
 use crate::connection::Connection;
-use boxoffice_node::backup::chain::{self, About, Cut, Reach, Reading};
+use boxoffice_node::backup::chain::{self, ClusterInfo, Cut, GroupHistory, Reading};
 use boxoffice_node::backup::lists::{self, Queue};
 use boxoffice_node::backup::media;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
-use boxoffice_node::backup::restore::moment;
-use boxoffice_node::backup::status::Standing;
+use boxoffice_node::backup::restore::format_time;
+use boxoffice_node::backup::status::SharedStatus;
 use boxoffice_node::backup::target::{Target, read_key};
 use boxoffice_node::fresh_backup_id;
 use boxoffice_node::new_id;
@@ -107,7 +107,7 @@ async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
             _ => format!("{id}: waiting to start"),
         };
         if line != told {
-            tell(line.clone());
+            print_progress(line.clone());
             told = line;
         }
         tokio::time::sleep(LOOK).await;
@@ -115,7 +115,7 @@ async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
 }
 
 /// The history of each group and the cluster's id: from one node, as it would start, or combined from several.
-fn past(config: &Config, others: &[Config]) -> anyhow::Result<(ClusterId, BTreeMap<GroupId, History>)> {
+fn read_histories(config: &Config, others: &[Config]) -> anyhow::Result<(ClusterId, BTreeMap<GroupId, History>)> {
     if others.is_empty() {
         let node = StoppedNode::open(&config.data_dir, config.groups.all())
             .with_context(|| format!("cannot open the data of node {} in {}", config.node.0, config.data_dir.display()))?;
@@ -124,19 +124,19 @@ fn past(config: &Config, others: &[Config]) -> anyhow::Result<(ClusterId, BTreeM
     let dirs: Vec<PathBuf> = std::iter::once(config).chain(others).map(|config| config.data_dir.clone()).collect();
     let found = Rescue::open(&dirs, config.groups.all())?;
     for (node, bad_frames) in &found.nodes {
-        tell(format!("node {node}: {bad_frames} damaged frames in its log"));
+        print_progress(format!("node {node}: {bad_frames} damaged frames in its log"));
     }
     let members = config.members.len();
     if dirs.len() * 2 <= members {
-        tell(format!("warning: {} of {members} nodes are not a majority; the most recent writes may be missing", dirs.len()));
+        print_progress(format!("warning: {} of {members} nodes are not a majority; the most recent writes may be missing", dirs.len()));
     }
     Ok((found.cluster, found.groups))
 }
 
 /// Reads an image from the first node that has it.
-async fn take_image(configs: &[Config], image: MediaHash) -> Option<Bytes> {
+async fn read_image(configs: &[Config], image: MediaHash) -> Option<Bytes> {
     for config in configs {
-        if let Ok(Some(found)) = boxoffice_node::media::take_out(&config.media, &config.data_dir, image).await {
+        if let Ok(Some(found)) = boxoffice_node::media::read_offline(&config.media, &config.data_dir, image).await {
             return Some(found);
         }
     }
@@ -148,17 +148,17 @@ async fn add_lists(target: &Target, backup: BackupId, configs: &[Config], queues
     for queue in queues.iter().filter(|queue| queue.before() > 0) {
         let mut is_added = false;
         for config in configs {
-            is_added = is_added || lists::take_out(target, backup, queue, &config.data_dir).await.is_ok();
+            is_added = is_added || lists::add_from_data_dir(target, backup, queue, &config.data_dir).await.is_ok();
         }
         if !is_added {
-            tell(format!("warning: the join list of {} was not found or is damaged, and is not in the backup", queue.event));
+            print_progress(format!("warning: the join list of {} was not found or is damaged, and is not in the backup", queue.event));
         }
     }
 }
 
 async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value> {
     let (config, others) = configs.split_first().context("--offline needs --config")?;
-    let (cluster, histories) = past(config, others)?;
+    let (cluster, histories) = read_histories(config, others)?;
     ensure!(cluster == config.cluster, "the data belongs to cluster {cluster}, not to {}", config.cluster);
     let target = match &args.to {
         Some(dir) => {
@@ -172,27 +172,27 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
     for (group, history) in histories {
         last_us = last_us.max(history.last_stamp_us().with_context(|| format!("cannot read the log of group {group}"))?);
         let end = history.last();
-        tell(format!("group {group}: entries up to {end}"));
-        groups.insert(group, Reach { history, end, digest: None });
+        print_progress(format!("group {group}: entries up to {end}"));
+        groups.insert(group, GroupHistory { history, end, digest: None });
     }
     let until_us = last_us + AFTER_LAST_US;
     let cut = Cut { until_us, read_us: until_us, groups };
-    let about = About { cluster: config.cluster.clone(), incarnation, counts: config.groups };
-    let reading = Reading { standing: Arc::new(Standing::default()), mib_per_second: OFFLINE_MIB_PER_SECOND };
+    let about = ClusterInfo { cluster: config.cluster.clone(), incarnation, counts: config.groups };
+    let reading = Reading { standing: Arc::new(SharedStatus::default()), mib_per_second: OFFLINE_MIB_PER_SECOND };
     let chain = chain::make(&target, &about, fresh_backup_id(new_id::now_ms()), &cut, &reading).await?;
     // Replays the backup as a restore would, so that damage is found now.
     let stored = Stored::open(&target, chain.backup).await?;
-    let state = Replayed::build(&target, &stored, u64::MAX, &mut tell).await?;
+    let state = Replayed::build(&target, &stored, u64::MAX, &mut print_progress).await?;
     state.check()?;
     let images: Vec<MediaHash> = state.images().into_iter().collect();
-    let get = |image| async move { take_image(configs, image).await }.boxed();
+    let get = |image| async move { read_image(configs, image).await }.boxed();
     let missing = media::add(&target, images, &mut HashSet::new(), &get).await?;
     if missing > 0 {
-        tell(format!("warning: {missing} images of events were not found and are not in the backup"));
+        print_progress(format!("warning: {missing} images of events were not found and are not in the backup"));
     }
     add_lists(&target, chain.backup, configs, &state.queues(Timestamp(until_us))).await;
     Ok(json!({
         "object": "backup", "id": chain.backup.to_string(), "state": "done", "bytes": chain.bytes(),
-        "nodes": configs.iter().map(|config| config.node.0).collect::<Vec<_>>(), "until": moment(chain.until_us()),
+        "nodes": configs.iter().map(|config| config.node.0).collect::<Vec<_>>(), "until": format_time(chain.until_us()),
     }))
 }

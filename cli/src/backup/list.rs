@@ -5,16 +5,16 @@ use std::process::ExitCode;
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::{Output, Place};
+use super::{LocationArgs, Output};
 use crate::output::table;
 use boxoffice_node::backup::reading::{self, Listed, Stored};
-use boxoffice_node::backup::restore::moment;
+use boxoffice_node::backup::restore::format_time;
 
 /// Arguments.
 #[derive(Args)]
 pub struct ListArgs {
     #[command(flatten)]
-    place: Place,
+    place: LocationArgs,
     /// How to print the list.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -40,7 +40,7 @@ fn row(listed: &Listed) -> Vec<String> {
     let id = listed.backup.to_string();
     match &listed.stored {
         Ok(Stored { manifest, head, .. }) => {
-            let (begins, until) = (moment(manifest.began_us), moment(head.until_us));
+            let (begins, until) = (format_time(manifest.began_us), format_time(head.until_us));
             vec![id, manifest.cluster.clone(), begins, until, (head.round + 1).to_string(), head.bytes.to_string(), "ok".into()]
         }
         Err(error) => {
@@ -55,7 +55,7 @@ fn value(listed: &Listed) -> Value {
     match &listed.stored {
         Ok(Stored { manifest, head, .. }) => json!({
             "object": "backup", "id": id, "cluster": manifest.cluster, "incarnation": manifest.incarnation,
-            "began_at": moment(manifest.began_us), "until": moment(head.until_us), "rounds": head.round + 1, "bytes": head.bytes,
+            "began_at": format_time(manifest.began_us), "until": format_time(head.until_us), "rounds": head.round + 1, "bytes": head.bytes,
             "groups": {"events": manifest.event_groups, "users": manifest.user_groups}, "program": manifest.program, "failure": null,
         }),
         Err(error) => json!({"object": "backup", "id": id, "failure": format!("{error:#}")}),

@@ -42,7 +42,7 @@ pub enum BackupCommand {
 
 /// The location of backups.
 #[derive(Args)]
-struct Place {
+struct LocationArgs {
     /// The directory with the backups.
     #[arg(long, value_name = "DIR", required_unless_present = "config", conflicts_with = "config")]
     from: Option<PathBuf>,
@@ -54,7 +54,7 @@ struct Place {
     config: Option<PathBuf>,
 }
 
-impl Place {
+impl LocationArgs {
     fn open(&self) -> anyhow::Result<Target> {
         match (&self.from, &self.config) {
             (Some(dir), _) => Target::at(dir, self.key_file.as_deref().map(read_key).transpose()?),
@@ -68,7 +68,7 @@ impl Place {
 }
 
 /// The backup with this id, or the newest that covers the time.
-async fn chosen(target: &Target, backup: Option<BackupId>, until_us: Option<u64>) -> anyhow::Result<Stored> {
+async fn select_backup(target: &Target, backup: Option<BackupId>, until_us: Option<u64>) -> anyhow::Result<Stored> {
     match backup {
         Some(backup) => Stored::open(target, backup).await,
         None => Stored::newest(target, until_us).await,
@@ -76,13 +76,13 @@ async fn chosen(target: &Target, backup: Option<BackupId>, until_us: Option<u64>
 }
 
 /// Parses an RFC 3339 time into microseconds since the Unix epoch.
-fn moment(text: &str) -> Result<u64, String> {
+fn parse_time(text: &str) -> Result<u64, String> {
     let at: jiff::Timestamp = text.parse().map_err(|error| format!("expected a time such as 2026-11-26T10:00:00Z: {error}"))?;
     u64::try_from(at.as_microsecond()).map_err(|_| "the time must be after 1970".to_owned())
 }
 
 /// Reports progress.
-fn tell(line: String) {
+fn print_progress(line: String) {
     eprintln!("{line}");
 }
 

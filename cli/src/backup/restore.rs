@@ -8,22 +8,22 @@ use boxoffice_ledger::ids::BackupId;
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::{Output, Place, chosen, tell};
+use super::{LocationArgs, Output, print_progress, select_backup};
 use crate::output::table;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
-use boxoffice_node::backup::restore::{Plan, moment};
+use boxoffice_node::backup::restore::{Plan, format_time};
 
 /// Arguments.
 #[derive(Args)]
 pub struct RestoreArgs {
     #[command(flatten)]
-    place: Place,
+    place: LocationArgs,
     /// The backup's id. Default: the newest that covers --until.
     #[arg(long, value_name = "ID")]
     backup: Option<BackupId>,
     /// Restore the state at this time (RFC 3339). Default: the latest in the backup.
-    #[arg(long, value_name = "TIME", value_parser = super::moment)]
+    #[arg(long, value_name = "TIME", value_parser = super::parse_time)]
     until: Option<u64>,
     /// The configurations of all nodes of the new cluster, comma separated. Their number can differ from the old cluster's.
     #[arg(long, value_name = "FILE", value_delimiter = ',', required = true)]
@@ -42,11 +42,11 @@ pub struct RestoreArgs {
 /// When the backup is damaged, the configurations do not fit, or a directory is not empty. Nothing is written in these cases.
 pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
     let target = args.place.open()?;
-    let stored = chosen(&target, args.backup, args.until).await?;
+    let stored = select_backup(&target, args.backup, args.until).await?;
     let configs = args.into.iter().map(|path| crate::serve::read_config(path)).collect::<anyhow::Result<_>>()?;
     let plan = Plan::new(&stored, configs, args.until)?;
     let begun = Instant::now();
-    let mut state = Replayed::build(&target, &stored, plan.cut_us, &mut tell).await?;
+    let mut state = Replayed::build(&target, &stored, plan.cut_us, &mut print_progress).await?;
     state.check()?;
     let speed = Speed::of(&state, &stored, begun);
     let groups = value_of_groups(&state);
@@ -55,14 +55,14 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
         speed.print();
     }
     if !args.dry_run {
-        plan.carry_out(&target, &stored, &mut state, &mut tell).await?;
-        tell(format!("restored in {:.1} s", begun.elapsed().as_secs_f64()));
+        plan.execute(&target, &stored, &mut state, &mut print_progress).await?;
+        print_progress(format!("restored in {:.1} s", begun.elapsed().as_secs_f64()));
     }
     let nodes: Vec<u64> = plan.configs.iter().map(|config| config.node.0).collect();
     match args.output {
         Output::Table => {
             let what = if args.dry_run { "would be restored" } else { "restored" };
-            println!("{} {what} as of {} for nodes {nodes:?}", stored.backup, moment(plan.cut_us));
+            println!("{} {what} as of {} for nodes {nodes:?}", stored.backup, format_time(plan.cut_us));
             if !args.dry_run {
                 println!(
                     "Start the nodes. Sales reopen after all open payments are checked with the payment provider. To see the progress:"
@@ -71,7 +71,7 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
             }
         }
         output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({
-            "object": "restore", "backup": stored.backup.to_string(), "cut_at": moment(plan.cut_us), "incarnation": plan.incarnation,
+            "object": "restore", "backup": stored.backup.to_string(), "cut_at": format_time(plan.cut_us), "incarnation": plan.incarnation,
             "dry_run": args.dry_run, "nodes": nodes, "groups": groups,
             "commands": speed.commands, "bytes": speed.bytes, "seconds": speed.seconds,
         })),
@@ -108,7 +108,7 @@ pub fn value_of_groups(state: &Replayed) -> Value {
     let line = |(group, replay): (&boxoffice_cluster_config::ids::GroupId, &&dyn boxoffice_node::backup::replay::Replay)| {
         let at = replay.progress();
         json!({
-            "group": group.0, "index": at.index, "at": moment(at.stamp.at_us), "entries": at.entries, "commands": at.commands,
+            "group": group.0, "index": at.index, "at": format_time(at.stamp.at_us), "entries": at.entries, "commands": at.commands,
             "digest": format!("{:032x}", replay.digest()),
         })
     };
@@ -119,7 +119,13 @@ pub fn value_of_groups(state: &Replayed) -> Value {
 pub fn print_groups(state: &Replayed) {
     let line = |(group, replay): (boxoffice_cluster_config::ids::GroupId, &dyn boxoffice_node::backup::replay::Replay)| {
         let at = replay.progress();
-        vec![group.0.to_string(), at.index.to_string(), moment(at.stamp.at_us), at.entries.to_string(), format!("{:032x}", replay.digest())]
+        vec![
+            group.0.to_string(),
+            at.index.to_string(),
+            format_time(at.stamp.at_us),
+            at.entries.to_string(),
+            format!("{:032x}", replay.digest()),
+        ]
     };
     let rows: Vec<Vec<String>> = state.groups().into_iter().map(line).collect();
     print!("{}", table(&["group", "index", "time", "entries", "digest"], &rows));

@@ -9,11 +9,11 @@ use clap::Args;
 use serde_json::json;
 
 use super::restore::{Speed, print_groups, value_of_groups};
-use super::{Output, Place, chosen, tell};
+use super::{LocationArgs, Output, print_progress, select_backup};
 use crate::exit::VIOLATION;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
-use boxoffice_node::backup::restore::moment;
+use boxoffice_node::backup::restore::format_time;
 use boxoffice_node::backup::target::Target;
 use boxoffice_node::backup::{lists, media};
 
@@ -21,7 +21,7 @@ use boxoffice_node::backup::{lists, media};
 #[derive(Args)]
 pub struct VerifyArgs {
     #[command(flatten)]
-    place: Place,
+    place: LocationArgs,
     /// The backup's id. Default: the newest.
     #[arg(long, value_name = "ID")]
     backup: Option<BackupId>,
@@ -36,7 +36,7 @@ pub struct VerifyArgs {
 /// When the location cannot be opened.
 pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
     let target = args.place.open()?;
-    let stored = match chosen(&target, args.backup, None).await {
+    let stored = match select_backup(&target, args.backup, None).await {
         Ok(stored) => stored,
         Err(error) => return Ok(violation(&error)),
     };
@@ -50,10 +50,10 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
         Output::Table => {
             speed.print();
             print_groups(&state);
-            println!("{} is valid and complete up to {}", stored.backup, moment(stored.head.until_us));
+            println!("{} is valid and complete up to {}", stored.backup, format_time(stored.head.until_us));
         }
         output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({
-            "object": "verified_backup", "id": stored.backup.to_string(), "until": moment(stored.head.until_us),
+            "object": "verified_backup", "id": stored.backup.to_string(), "until": format_time(stored.head.until_us),
             "groups": value_of_groups(&state), "commands": speed.commands, "bytes": speed.bytes, "seconds": speed.seconds,
         })),
     }
@@ -61,16 +61,16 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
 }
 
 async fn check(target: &Target, stored: &Stored) -> anyhow::Result<Replayed> {
-    let state = Replayed::build(target, stored, stored.head.until_us, &mut tell).await?;
+    let state = Replayed::build(target, stored, stored.head.until_us, &mut print_progress).await?;
     state.check()?;
     for image in state.images() {
         if media::read(target, image).await?.is_none() {
-            tell(format!("image {image} is not in the backup"));
+            print_progress(format!("image {image} is not in the backup"));
         }
     }
     for queue in state.queues(Timestamp(stored.head.until_us)) {
         if lists::read(target, stored.backup, &queue).await?.is_none() {
-            tell(format!("the join list of {} is not in the backup", queue.event));
+            print_progress(format!("the join list of {} is not in the backup", queue.event));
         }
     }
     Ok(state)

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::connection::Connection;
 use crate::output::Output;
-use crate::write::{Attempt, settled};
+use crate::write::{Attempt, definite_result};
 
 /// Arguments.
 #[derive(Args)]
@@ -46,7 +46,7 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     let cluster = client.get("/status").await?["cluster"].as_str().unwrap_or_default().to_owned();
     let key = args.attempt.key();
     let body = json!({"peer": args.peer, "http": args.http, "ttl_s": args.hours * 3600});
-    let invited = settled(&key, client.post("/cluster/member", &body, &key).await)?;
+    let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;
     let number = invited["node"].as_u64().ok_or_else(|| ClientError::Answer("it has no node number".into()))?;
     match args.output {
         Output::Table => {

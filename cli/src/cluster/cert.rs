@@ -32,7 +32,7 @@ pub enum CertCommand {
 }
 
 #[derive(Args)]
-struct Place {
+struct FolderArgs {
     /// The directory with the CA and the certificates.
     #[arg(long, value_name = "DIR")]
     dir: PathBuf,
@@ -48,7 +48,7 @@ struct Place {
 #[derive(Args)]
 pub struct CaArgs {
     #[command(flatten)]
-    place: Place,
+    place: FolderArgs,
     /// How long it is valid, in days.
     #[arg(long, default_value_t = CA_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
     days: u32,
@@ -61,7 +61,7 @@ pub struct CaArgs {
 #[derive(Args)]
 pub struct NodeArgs {
     #[command(flatten)]
-    place: Place,
+    place: FolderArgs,
     /// The node's number.
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
@@ -80,7 +80,7 @@ pub struct NodeArgs {
 #[derive(Args)]
 pub struct RenewArgs {
     #[command(flatten)]
-    place: Place,
+    place: FolderArgs,
     /// The node's number.
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
@@ -113,7 +113,7 @@ fn make_ca(args: &CaArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn make_node(place: &Place, node: u64, names: &[String], days: u32, existing: Existing) -> anyhow::Result<ExitCode> {
+fn make_node(place: &FolderArgs, node: u64, names: &[String], days: u32, existing: Existing) -> anyhow::Result<ExitCode> {
     let folder = folder(place)?;
     folder.make_node(node, names, Validity::days(days), existing).context(REPLACE_HINT)?;
     print(place, Some(node), &folder.node(node).own, &folder.read_node(node)?);
@@ -144,19 +144,19 @@ fn existing(replace: bool) -> Existing {
     if replace { Existing::Replace } else { Existing::Keep }
 }
 
-fn folder(place: &Place) -> anyhow::Result<Folder> {
+fn folder(place: &FolderArgs) -> anyhow::Result<Folder> {
     if !ClusterId(place.cluster.clone()).is_valid() {
         bail!("--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", place.cluster);
     }
     Ok(Folder::at(&place.dir, &place.cluster))
 }
 
-fn names(place: &Place, node: u64, hosts: &[String]) -> anyhow::Result<Vec<String>> {
+fn names(place: &FolderArgs, node: u64, hosts: &[String]) -> anyhow::Result<Vec<String>> {
     folder(place)?;
     Ok([peer_name(&ClusterId(place.cluster.clone()), NodeId(node))].into_iter().chain(hosts.iter().cloned()).collect())
 }
 
-fn print(place: &Place, node: Option<u64>, files: &KeyFiles, made: &Certificate) {
+fn print(place: &FolderArgs, node: Option<u64>, files: &KeyFiles, made: &Certificate) {
     match place.output {
         output @ (Output::Json | Output::Jsonl) => output.print_json(&to_json(place, node, files, made)),
         Output::Table => {
@@ -172,7 +172,7 @@ fn print(place: &Place, node: Option<u64>, files: &KeyFiles, made: &Certificate)
     }
 }
 
-fn to_json(place: &Place, node: Option<u64>, files: &KeyFiles, made: &Certificate) -> Value {
+fn to_json(place: &FolderArgs, node: Option<u64>, files: &KeyFiles, made: &Certificate) -> Value {
     json!({
         "object": "certificate",
         "cluster": place.cluster,

@@ -6,10 +6,10 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use super::{member, settle};
+use super::{member, wait_for_member};
 use crate::connection::Connection;
 use crate::output::Output;
-use crate::write::{Attempt, Consent, settled};
+use crate::write::{Attempt, Consent, definite_result};
 
 /// Arguments.
 #[derive(Args)]
@@ -44,15 +44,15 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
     let (wanted, verb) = if args.undo { ("active", "undrain") } else { ("draining", "drain") };
     if now.state.0.into_str() != wanted {
         let what = format!("{verb} n{node}, which leads {} groups and votes in {}", now.leads, now.votes);
-        if !args.consent.given(&what)? {
+        if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);
         }
         let key = args.attempt.key();
-        settled(&key, client.post(&format!("/cluster/member/{node}/{verb}"), &json!({}), &key).await)?;
+        definite_result(&key, client.post(&format!("/cluster/member/{node}/{verb}"), &json!({}), &key).await)?;
     }
     if !args.undo {
         let timeout = Duration::from_secs(args.wait_s);
-        settle(&client, node, timeout, |member| member.leads == 0 && member.votes == 0).await?;
+        wait_for_member(&client, node, timeout, |member| member.leads == 0 && member.votes == 0).await?;
     }
     match args.output {
         Output::Table => println!("n{node} is {wanted}"),

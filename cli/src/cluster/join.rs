@@ -16,7 +16,7 @@ use serde_json::json;
 
 use crate::output::Output;
 use crate::serve::read_config;
-use crate::write::{Attempt, settled};
+use crate::write::{Attempt, definite_result};
 use boxoffice_node::secret;
 
 /// The environment variable with the token, if there is no file.
@@ -69,7 +69,7 @@ pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
     }
     let token = token(args)?;
     let key = args.attempt.key();
-    let joined = settled(&key, Client::new(endpoints, None)?.join(config.node.0, Level::newest().0, &token, &key).await)?;
+    let joined = definite_result(&key, Client::new(endpoints, None)?.join(config.node.0, Level::newest().0, &token, &key).await)?;
     prepare(&config, &joined)?;
     if args.output != Output::Table {
         args.output.print_json(&json!({"object": "membership", "cluster": joined.cluster, "node": joined.node}));

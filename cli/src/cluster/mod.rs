@@ -110,7 +110,12 @@ async fn member(client: &Client, node: u64) -> anyhow::Result<MemberView> {
 }
 
 /// Waits until `is_settled` is true for a node. Prints the number of its groups to stderr whenever it changes.
-async fn settle(client: &Client, node: u64, timeout: Duration, is_settled: impl Fn(&MemberView) -> bool) -> anyhow::Result<MemberView> {
+async fn wait_for_member(
+    client: &Client,
+    node: u64,
+    timeout: Duration,
+    is_settled: impl Fn(&MemberView) -> bool,
+) -> anyhow::Result<MemberView> {
     let (begun, mut told) = (Instant::now(), String::new());
     loop {
         let now = member(client, node).await?;

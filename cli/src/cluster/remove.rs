@@ -10,10 +10,10 @@ use boxoffice_ledger::members::MemberState;
 use clap::Args;
 use serde_json::json;
 
-use super::{member, settle};
+use super::{member, wait_for_member};
 use crate::connection::Connection;
 use crate::output::Output;
-use crate::write::{Attempt, Consent, settled};
+use crate::write::{Attempt, Consent, definite_result};
 
 /// Arguments.
 #[derive(Args)]
@@ -45,15 +45,15 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     if now.state.0 != MemberState::Removed {
         let health = if now.reachable { "reachable" } else { "unreachable" };
         let what = format!("permanently remove n{node} ({}, {health}); its number and its data cannot be used again", now.peer);
-        if !args.consent.given(&what)? {
+        if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);
         }
         let key = args.attempt.key();
-        settled(&key, client.remove_member(node, &key).await)?;
+        definite_result(&key, client.remove_member(node, &key).await)?;
     }
     // The removed node no longer learns about changes of its groups, so the others are asked.
-    let client = without(args, &client, &now).await?;
-    settle(&client, node, Duration::from_secs(args.wait_s), |member| member.votes == 0 && member.learns == 0).await?;
+    let client = client_without(args, &client, &now).await?;
+    wait_for_member(&client, node, Duration::from_secs(args.wait_s), |member| member.votes == 0 && member.learns == 0).await?;
     match args.output {
         Output::Table => println!("n{node} is removed"),
         output => output.print_json(&json!({"object": "member", "node": node, "state": "removed"})),
@@ -62,7 +62,7 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// A client for all nodes but the removed one.
-async fn without(args: &RemoveArgs, client: &Client, gone: &MemberView) -> anyhow::Result<Client> {
+async fn client_without(args: &RemoveArgs, client: &Client, gone: &MemberView) -> anyhow::Result<Client> {
     let members = client.members().await?;
     let others =
         members.iter().filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining)).map(|member| &member.http);

@@ -13,28 +13,28 @@ use tokio::time::timeout;
 use super::NodesArgs;
 use crate::output::{Output, level, table};
 
-/// The timeout of each node. A slower one counts as not answering.
+/// The timeout of each node. A slower one counts as not responding.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Queries all nodes, and prints their status.
 ///
 /// # Errors
-/// When no node of the cluster answers.
+/// When no node of the cluster responds.
 pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let token = args.connection.target()?.token;
     let members = args.connection.client()?.members().await?;
     let members: Vec<MemberView> =
         members.into_iter().filter(|member| !matches!(member.state.0, MemberState::Removed | MemberState::Invited)).collect();
     let asked = members.iter().map(|member| ask(&member.http, token.clone()));
-    let answers: Vec<Option<Value>> = futures::future::join_all(asked).await;
+    let responses: Vec<Option<Value>> = futures::future::join_all(asked).await;
     // Every node has the backup status, because it is replicated. The command works without it, too.
     let backup = args.connection.client()?.get("/backup").await.unwrap_or_default();
-    let newest = newest(&answers);
-    let lines: Vec<Value> = members.iter().zip(&answers).map(|(member, answer)| line(member, answer.as_ref(), &newest)).collect();
-    let cluster = answers.iter().flatten().find_map(|answer| answer["cluster"].as_str()).unwrap_or_default();
+    let newest = newest(&responses);
+    let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &newest)).collect();
+    let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
     match args.output {
         Output::Table => {
-            println!("cluster {cluster}, {} nodes, {} reachable", lines.len(), answers.iter().flatten().count());
+            println!("cluster {cluster}, {} nodes, {} reachable", lines.len(), responses.iter().flatten().count());
             println!("{}", backup_line(&backup));
             let rows: Vec<Vec<String>> = lines.iter().map(row).collect();
             print!("{}", table(&COLUMNS, &rows));
@@ -67,36 +67,36 @@ async fn ask(url: &str, token: Option<String>) -> Option<Value> {
 }
 
 /// The newest log index of each group on any node.
-fn newest(answers: &[Option<Value>]) -> BTreeMap<u64, u64> {
+fn newest(responses: &[Option<Value>]) -> BTreeMap<u64, u64> {
     let mut newest = BTreeMap::new();
-    for (group, last) in answers.iter().flatten().flat_map(|answer| groups(answer, "last")) {
+    for (group, last) in responses.iter().flatten().flat_map(|response| groups(response, "last")) {
         let known = newest.entry(group).or_insert(0);
         *known = last.max(*known);
     }
     newest
 }
 
-/// The value of a field for each group in a node's answer.
-fn groups<'a>(answer: &'a Value, field: &'a str) -> impl Iterator<Item = (u64, u64)> + 'a {
-    let groups = answer["groups"].as_array().into_iter().flatten();
+/// The value of a field for each group in a node's response.
+fn groups<'a>(response: &'a Value, field: &'a str) -> impl Iterator<Item = (u64, u64)> + 'a {
+    let groups = response["groups"].as_array().into_iter().flatten();
     groups.filter_map(move |group| Some((group["group"].as_u64()?, group[field].as_u64()?)))
 }
 
-fn line(member: &MemberView, answer: Option<&Value>, newest: &BTreeMap<u64, u64>) -> Value {
+fn line(member: &MemberView, response: Option<&Value>, newest: &BTreeMap<u64, u64>) -> Value {
     let mut line =
-        json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "answers": answer.is_some()});
-    let Some(answer) = answer else { return line };
-    let behind = groups(answer, "applied").map(|(group, applied)| newest.get(&group).map_or(0, |last| last.saturating_sub(applied)));
-    let roles = |role: &str| answer["groups"].as_array().map_or(0, |groups| groups.iter().filter(|group| group["role"] == role).count());
+        json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "answers": response.is_some()});
+    let Some(response) = response else { return line };
+    let behind = groups(response, "applied").map(|(group, applied)| newest.get(&group).map_or(0, |last| last.saturating_sub(applied)));
+    let roles = |role: &str| response["groups"].as_array().map_or(0, |groups| groups.iter().filter(|group| group["role"] == role).count());
     line["leads"] = roles("leader").into();
     line["votes"] = (roles("leader") + roles("follower") + roles("candidate")).into();
     line["follows"] = roles("learner").into();
     line["lag"] = behind.max().into();
-    line["writable"] = answer["writable"].clone();
+    line["writable"] = response["writable"].clone();
     for field in ["version", "feature_level", "feature_level_supported"] {
-        line[field] = answer[field].clone();
+        line[field] = response[field].clone();
     }
-    line["expelled"] = answer["expelled"].clone();
+    line["expelled"] = response["expelled"].clone();
     line
 }
 
@@ -115,9 +115,9 @@ fn row(line: &Value) -> Vec<String> {
         (Some(now), Some(supported)) => level(now, supported),
         _ => "-".to_owned(),
     };
-    let answers = if line["answers"] == true { "yes" } else { "no" };
+    let responses = if line["answers"] == true { "yes" } else { "no" };
     let numbers = ["leads", "votes", "follows", "lag"].map(text);
-    [text("node"), text("state"), answers.to_owned()]
+    [text("node"), text("state"), responses.to_owned()]
         .into_iter()
         .chain(numbers)
         .chain([disk.to_owned(), text("version"), level, text("http")])
@@ -146,9 +146,9 @@ mod tests {
         };
         let good = status([group(0, "leader", 40), group(1, "follower", 7)], true, "0.2.0", 2);
         let slow = status([group(0, "follower", 10), group(1, "learner", 7)], false, "0.1.0", 1);
-        let answers = [Some(good), None, Some(slow)];
-        let newest = newest(&answers);
-        let lines: Vec<Value> = (1..=3).zip(&answers).map(|(number, answer)| line(&node(number), answer.as_ref(), &newest)).collect();
+        let responses = [Some(good), None, Some(slow)];
+        let newest = newest(&responses);
+        let lines: Vec<Value> = (1..=3).zip(&responses).map(|(number, response)| line(&node(number), response.as_ref(), &newest)).collect();
         let rows: Vec<Vec<String>> = lines.iter().map(row).collect();
         let expected = "\
 node  state   answers  leads  votes  follows  lag  disk  version   level  http

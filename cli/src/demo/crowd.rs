@@ -75,7 +75,7 @@ impl<'a> Crowd<'a> {
     }
 
     /// Buys a few tickets of an event every few seconds, so that its seat map changes. Returns when it is sold out.
-    pub async fn go_on(&self, event: &DemoEvent) {
+    pub async fn keep_buying(&self, event: &DemoEvent) {
         for number in 1_u32.. {
             tokio::time::sleep(PACE).await;
             let Ok(buyer) = self.buyer() else { return };

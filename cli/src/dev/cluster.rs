@@ -62,7 +62,7 @@ impl LocalCluster {
         let begun = Instant::now();
         for url in self.urls() {
             while !boxoffice_api::client::Client::new(vec![url.clone()], None)?.is_ready().await {
-                if let Some((node, status)) = self.nodes.ended() {
+                if let Some((node, status)) = self.nodes.first_exited() {
                     bail!("node {} did not start ({status}); see n{}.log in the data directory", node.0, node.0);
                 }
                 if begun.elapsed() > START_MAX {
@@ -199,7 +199,7 @@ impl Nodes {
     }
 
     /// The first node that has exited, if any.
-    fn ended(&mut self) -> Option<(NodeId, ExitStatus)> {
+    fn first_exited(&mut self) -> Option<(NodeId, ExitStatus)> {
         self.children.iter_mut().find_map(|(node, child)| child.try_wait().ok().flatten().map(|status| (*node, status)))
     }
 
@@ -221,7 +221,7 @@ impl Nodes {
                         has_provider = false;
                         eprintln!("the sandbox provider exited ({status}); payments stay pending. See provider.log in the data directory.");
                     }
-                    if let Some((node, status)) = self.ended() {
+                    if let Some((node, status)) = self.first_exited() {
                         eprintln!("node {} exited ({status}); the other nodes keep running. See its log in the data directory.", node.0);
                         self.children.retain(|(id, _)| *id != node);
                         if self.children.is_empty() {

@@ -39,7 +39,7 @@ const REQUESTS_PER_SEAT: f64 = 1.5;
 ///
 /// # Errors
 /// When there is no such context, or no client can be created for the addresses.
-pub async fn look(connection: &Connection, payments_max: Option<u32>) -> anyhow::Result<Vec<Finding>> {
+pub async fn check_cluster(connection: &Connection, payments_max: Option<u32>) -> anyhow::Result<Vec<Finding>> {
     let target = connection.target()?;
     let first = connection.client()?;
     let members = match timeout(TIMEOUT, first.members()).await {
@@ -55,49 +55,49 @@ pub async fn look(connection: &Connection, payments_max: Option<u32>) -> anyhow:
             Err(error) => (name, Err(error.to_string())),
         }
     });
-    let answers = join_all(asked).await;
+    let responses = join_all(asked).await;
     let mut findings = Vec::new();
-    for (name, answer) in &answers {
-        match answer {
-            Ok(answer) => findings.extend(of_node(name, answer)),
+    for (name, response) in &responses {
+        match response {
+            Ok(response) => findings.extend(check_node(name, response)),
             Err(why) => findings.push(unreachable(name, why)),
         }
     }
-    let answered: Vec<&Answer> = answers.iter().filter_map(|(_, answer)| answer.as_ref().ok()).collect();
-    findings.extend(of_all(&answered));
-    findings.push(backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
+    let responded: Vec<&NodeResponses> = responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
+    findings.extend(check_all(&responded));
+    findings.push(check_backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
     if let Some(per_second) = payments_max {
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
-        findings.push(payments(events.ok().and_then(Result::ok).as_ref(), per_second));
+        findings.push(check_payments(events.ok().and_then(Result::ok).as_ref(), per_second));
     }
     Ok(findings)
 }
 
-/// The answers of a node.
-struct Answer {
+/// The responses of a node.
+struct NodeResponses {
     /// Why the node is not ready; `None` if it is.
     unready: Option<String>,
     status: Value,
     sample: Sample,
 }
 
-async fn ask(client: &Client) -> Result<Answer, String> {
+async fn ask(client: &Client) -> Result<NodeResponses, String> {
     let unready = client.readiness().await.err().map(|error| match error {
         ClientError::Refused { detail, .. } => detail,
         other => other.to_string(),
     });
     let status = client.get("/status").await.map_err(|error| error.to_string())?;
     let sample = Sample::of(client).await.map_err(|error| error.to_string())?;
-    Ok(Answer { unready, status, sample })
+    Ok(NodeResponses { unready, status, sample })
 }
 
 fn unreachable(place: &str, why: &str) -> Finding {
     Finding::new(Verdict::Fail, "reachable", place, why, "check that it is running, and that the address and the token are right")
 }
 
-fn of_node(name: &str, answer: &Answer) -> Vec<Finding> {
-    let (sample, mut findings) = (&answer.sample, Vec::new());
-    findings.push(match &answer.unready {
+fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
+    let (sample, mut findings) = (&response.sample, Vec::new());
+    findings.push(match &response.unready {
         None => Finding::new(Verdict::Ok, "ready", name, "yes", ""),
         Some(why) => Finding::new(Verdict::Fail, "ready", name, why, "see BoxofficeNotReady in docs/operations.md"),
     });
@@ -106,10 +106,10 @@ fn of_node(name: &str, answer: &Answer) -> Vec<Finding> {
         let detail = format!("`{setting}` differs between nodes");
         findings.push(Finding::new(Verdict::Warn, "settings", name, detail, "correct the wrong configuration, and restart that node"));
     }
-    if let Some(why) = answer.status["expelled"].as_str() {
+    if let Some(why) = response.status["expelled"].as_str() {
         findings.push(Finding::new(Verdict::Fail, "member", name, why, "see \"A dead node\" in docs/members.md"));
     }
-    if answer.status["writable"] == false {
+    if response.status["writable"] == false {
         findings.push(Finding::new(
             Verdict::Fail,
             "disk",
@@ -159,15 +159,15 @@ fn percentile(steps: &[(f64, f64)], share: f64) -> Option<f64> {
     (all > 0.0).then_some(found)
 }
 
-fn of_all(answers: &[&Answer]) -> Vec<Finding> {
+fn check_all(responses: &[&NodeResponses]) -> Vec<Finding> {
     const ALL: &str = "the cluster";
     const ADVICE: &str = "start more nodes, or repair the network: a majority of each group's nodes must be connected";
-    if answers.is_empty() {
+    if responses.is_empty() {
         return vec![Finding::new(Verdict::Fail, "leaders", ALL, "no node reports its groups", ADVICE)];
     }
     let mut findings = Vec::new();
     let mut leaders: BTreeMap<u64, BTreeSet<u64>> = BTreeMap::new();
-    for group in answers.iter().flat_map(|answer| answer.status["groups"].as_array().into_iter().flatten()) {
+    for group in responses.iter().flat_map(|response| response.status["groups"].as_array().into_iter().flatten()) {
         leaders.entry(group["group"].as_u64().unwrap_or(0)).or_default().extend(group["leader"].as_u64());
     }
     let without: Vec<String> = leaders.iter().filter(|(_, leaders)| leaders.is_empty()).map(|(group, _)| format!("g{group}")).collect();
@@ -176,8 +176,8 @@ fn of_all(answers: &[&Answer]) -> Vec<Finding> {
         false => (Verdict::Fail, format!("no leader for {}", without.join(" "))),
     };
     findings.push(Finding::new(verdict, "leaders", ALL, detail, ADVICE));
-    findings.push(versions(answers));
-    let clocks = answers.iter().filter_map(|answer| answer.sample.value("clock_offset_seconds")).map(f64::abs).fold(0.0, f64::max);
+    findings.push(check_versions(responses));
+    let clocks = responses.iter().filter_map(|response| response.sample.value("clock_offset_seconds")).map(f64::abs).fold(0.0, f64::max);
     let verdict = Verdict::above(clocks, SKEW_WARN_S, SKEW_FAIL_S);
     findings.push(Finding::new(
         verdict,
@@ -186,14 +186,14 @@ fn of_all(answers: &[&Answer]) -> Vec<Finding> {
         format!("at most {clocks:.1} s off the cluster's time"),
         "synchronize the clocks with NTP, for example with chrony",
     ));
-    findings.push(group_times(answers));
-    findings.extend(draws(answers));
+    findings.push(check_group_times(responses));
+    findings.extend(check_draws(responses));
     findings
 }
 
 /// Reports queues whose draw waits for a public random value.
-fn draws(answers: &[&Answer]) -> Option<Finding> {
-    let late = answers.iter().flat_map(|answer| answer.sample.with_labels("queue_beacon_is_late"));
+fn check_draws(responses: &[&NodeResponses]) -> Option<Finding> {
+    let late = responses.iter().flat_map(|response| response.sample.with_labels("queue_beacon_is_late"));
     let events: BTreeSet<&str> = late.filter_map(|(labels, _)| labels.split('"').nth(1)).collect();
     let names = events.into_iter().collect::<Vec<_>>().join(" ");
     let detail = format!("the draw for {names} waits for the value of its beacon, which is late");
@@ -202,8 +202,8 @@ fn draws(answers: &[&Answer]) -> Option<Finding> {
 }
 
 /// Checks for groups whose entries were stamped while clocks were ahead.
-fn group_times(answers: &[&Answer]) -> Finding {
-    let groups = answers.iter().flat_map(|answer| answer.status["groups"].as_array().into_iter().flatten());
+fn check_group_times(responses: &[&NodeResponses]) -> Finding {
+    let groups = responses.iter().flat_map(|response| response.status["groups"].as_array().into_iter().flatten());
     let ahead: BTreeMap<u64, u64> =
         groups.filter_map(|group| Some((group["group"].as_u64()?, group["ahead_ms"].as_u64()? / 1000))).collect();
     let detail = match ahead.values().max() {
@@ -218,9 +218,9 @@ fn group_times(answers: &[&Answer]) -> Finding {
 }
 
 /// Checks that all nodes run the same version, and that the cluster uses its newest feature level.
-fn versions(answers: &[&Answer]) -> Finding {
-    let versions: BTreeSet<&str> = answers.iter().filter_map(|answer| answer.status["version"].as_str()).collect();
-    let levels = |field: &str| answers.iter().filter_map(|answer| answer.status[field].as_u64()).max().unwrap_or(0);
+fn check_versions(responses: &[&NodeResponses]) -> Finding {
+    let versions: BTreeSet<&str> = responses.iter().filter_map(|response| response.status["version"].as_str()).collect();
+    let levels = |field: &str| responses.iter().filter_map(|response| response.status[field].as_u64()).max().unwrap_or(0);
     let (level, supported) = (levels("feature_level"), levels("feature_level_supported"));
     let mut detail = versions.iter().copied().collect::<Vec<_>>().join(" ");
     if level < supported {
@@ -230,7 +230,7 @@ fn versions(answers: &[&Answer]) -> Finding {
     Finding::new(verdict, "version", "the cluster", detail, "upgrade the remaining nodes")
 }
 
-fn backup(status: Option<&Value>) -> Finding {
+fn check_backup(status: Option<&Value>) -> Finding {
     const ALL: &str = "the cluster";
     let advice = "see docs/backup.md";
     let Some(status) = status else { return Finding::new(Verdict::Warn, "backup", ALL, "status unknown", advice) };
@@ -253,7 +253,7 @@ fn backup(status: Option<&Value>) -> Finding {
 
 /// Checks how fast the payment provider lets an event sell. `events` are those with the highest demand; the one with the most free seats
 /// counts.
-fn payments(events: Option<&Value>, per_second: u32) -> Finding {
+fn check_payments(events: Option<&Value>, per_second: u32) -> Finding {
     let (check, place) = ("payments", "the cluster");
     let Some(events) = events.and_then(|events| events["data"].as_array()) else {
         return Finding::new(Verdict::Warn, check, place, "free seats unknown", "check that the cluster is reachable");
@@ -276,8 +276,8 @@ mod tests {
     use crate::top::sample::tests::sample;
     use serde_json::json;
 
-    fn answer(unready: Option<&str>, status: Value, metrics: &str) -> Answer {
-        Answer { unready: unready.map(str::to_owned), status, sample: sample(1, json!([]), metrics) }
+    fn node_responses(unready: Option<&str>, status: Value, metrics: &str) -> NodeResponses {
+        NodeResponses { unready: unready.map(str::to_owned), status, sample: sample(1, json!([]), metrics) }
     }
 
     fn words(findings: &[Finding]) -> Vec<String> {
@@ -291,7 +291,7 @@ mod tests {
                        boxoffice_group_digest_mismatches_total{group=\"3\"} 2\n\
                        boxoffice_certificate_seconds_left{of=\"peers\"} 864000\nboxoffice_setting_differs{setting=\"tickets\"} 2\n\
                        boxoffice_setting_differs{setting=\"groups\"} 0\n";
-        let found = of_node("n1", &answer(Some("the disk is full"), json!({"writable": false}), metrics));
+        let found = check_node("n1", &node_responses(Some("the disk is full"), json!({"writable": false}), metrics));
         assert_eq!(
             words(&found),
             [
@@ -310,9 +310,9 @@ mod tests {
     #[test]
     fn groups_without_a_leader_and_wrong_clocks_are_reported() {
         let groups = |leader: Value| json!({"groups": [{"group": 0, "leader": 1}, {"group": 3, "leader": leader}], "version": "0.1.0"});
-        let late = answer(None, groups(Value::Null), "boxoffice_clock_offset_seconds -12\n");
+        let late = node_responses(None, groups(Value::Null), "boxoffice_clock_offset_seconds -12\n");
         assert_eq!(
-            words(&of_all(&[&late])),
+            words(&check_all(&[&late])),
             [
                 "fail leaders no leader for g3",
                 "ok version 0.1.0",
@@ -320,21 +320,21 @@ mod tests {
                 "ok group time no group is ahead of the cluster's time"
             ]
         );
-        let ahead = answer(None, json!({"groups": [{"group": 0}, {"group": 3, "ahead_ms": 28_800_500}]}), "");
-        assert_eq!(words(&of_all(&[&ahead]))[3], "fail group time g3 have timestamps from the future, up to 28800 s ahead");
-        let good = answer(None, groups(2.into()), "");
-        let mut newer = answer(None, groups(2.into()), "");
+        let ahead = node_responses(None, json!({"groups": [{"group": 0}, {"group": 3, "ahead_ms": 28_800_500}]}), "");
+        assert_eq!(words(&check_all(&[&ahead]))[3], "fail group time g3 have timestamps from the future, up to 28800 s ahead");
+        let good = node_responses(None, groups(2.into()), "");
+        let mut newer = node_responses(None, groups(2.into()), "");
         (newer.status["feature_level"], newer.status["feature_level_supported"]) = (1.into(), 2.into());
-        let found = versions(&[&late, &newer]);
+        let found = check_versions(&[&late, &newer]);
         assert_eq!(
             (found.verdict, found.detail.as_str()),
             (Verdict::Warn, "0.1.0, at feature level 1 of 2 until all nodes run the newest version")
         );
-        assert_eq!(words(&of_all(&[&late, &good]))[0], "ok leaders all 2 groups have a leader");
-        let waits = answer(None, groups(2.into()), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");
-        let found = words(&of_all(&[&waits, &waits, &good]));
+        assert_eq!(words(&check_all(&[&late, &good]))[0], "ok leaders all 2 groups have a leader");
+        let waits = node_responses(None, groups(2.into()), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");
+        let found = words(&check_all(&[&waits, &waits, &good]));
         assert_eq!(found[4..], ["fail draw the draw for evt_7 waits for the value of its beacon, which is late"]);
-        assert_eq!(words(&of_all(&[])), ["fail leaders no node reports its groups"]);
+        assert_eq!(words(&check_all(&[])), ["fail leaders no node reports its groups"]);
     }
 
     #[test]
@@ -342,22 +342,22 @@ mod tests {
         let event = |name: &str, available: u32| json!({"name": name, "sale": {"available": available}});
         let events = json!({"data": [event("Small", 300), event("Large", 94_000), {"name": "Not ready"}]});
         assert_eq!(
-            words(&[payments(Some(&events), 25), payments(Some(&events), 100)]),
+            words(&[check_payments(Some(&events), 25), check_payments(Some(&events), 100)]),
             [
                 "warn payments 25 requests per second: selling the 94000 free seats of \"Large\" takes at least 94 minutes",
                 "ok payments 100 requests per second: selling the 94000 free seats of \"Large\" takes at least 24 minutes"
             ]
         );
-        assert_eq!(payments(Some(&json!({"data": []})), 25).verdict, Verdict::Ok);
-        assert_eq!(payments(None, 25).verdict, Verdict::Warn);
+        assert_eq!(check_payments(Some(&json!({"data": []})), 25).verdict, Verdict::Ok);
+        assert_eq!(check_payments(None, 25).verdict, Verdict::Warn);
     }
 
     #[test]
     fn a_good_backup_is_recent_and_not_on_a_nodes_own_disk() {
-        assert_eq!(backup(Some(&json!({"last": null}))).verdict, Verdict::Fail);
+        assert_eq!(check_backup(Some(&json!({"last": null}))).verdict, Verdict::Fail);
         let now = jiff::Timestamp::now().to_string();
-        assert_eq!(backup(Some(&json!({"last": {"until": now}}))).verdict, Verdict::Ok);
-        assert_eq!(backup(Some(&json!({"last": {"until": now}, "on_own_disk": true}))).verdict, Verdict::Warn);
-        assert_eq!(backup(Some(&json!({"last": {"until": "2020-01-01T00:00:00Z"}}))).verdict, Verdict::Fail);
+        assert_eq!(check_backup(Some(&json!({"last": {"until": now}}))).verdict, Verdict::Ok);
+        assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "on_own_disk": true}))).verdict, Verdict::Warn);
+        assert_eq!(check_backup(Some(&json!({"last": {"until": "2020-01-01T00:00:00Z"}}))).verdict, Verdict::Fail);
     }
 }

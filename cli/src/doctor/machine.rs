@@ -23,7 +23,7 @@ const SYNC_FAIL_MS: f64 = 200.0;
 const SYNCS: u32 = 20;
 
 /// Runs all checks.
-pub fn look(path: &Path) -> Vec<Finding> {
+pub fn check_machine(path: &Path) -> Vec<Finding> {
     let config = match read_config(path) {
         Ok(config) => config,
         Err(error) => return vec![Finding::new(Verdict::Fail, "configuration", HERE, format!("{error:#}"), "correct the file")],

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::connection::Connection;
 use crate::list::{Columns, Page, percent, print_list, print_object, read};
 use crate::output::{Output, cell};
-use crate::write::{Attempt, Consent, settled};
+use crate::write::{Attempt, Consent, definite_result};
 
 const EVENTS: Columns = &[
     ("id", "/id"),
@@ -199,7 +199,7 @@ pub(super) async fn create(args: CreateArgs) -> anyhow::Result<ExitCode> {
     let members = body.as_object_mut().context("the event must be a JSON object")?;
     members.extend(fields.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))));
     let key = args.attempt.key();
-    let made = settled(&key, args.common.connection.client()?.post("/event", &body, &key).await)?;
+    let made = definite_result(&key, args.common.connection.client()?.post("/event", &body, &key).await)?;
     print_object(args.common.output, &made);
     eprintln!("next: boxoffice event seats {}", cell(&made["id"]));
     Ok(ExitCode::SUCCESS)
@@ -271,11 +271,11 @@ pub(super) async fn cancel(args: CancelArgs) -> anyhow::Result<ExitCode> {
         cell(&event["name"]),
         cell(&event["sale"]["sold"])
     );
-    if !args.consent.given(&what)? {
+    if !args.consent.confirm(&what)? {
         return Ok(ExitCode::SUCCESS);
     }
     let key = args.attempt.key();
-    let done = settled(&key, client.post(&format!("{path}/cancel"), &json!({}), &key).await)?;
+    let done = definite_result(&key, client.post(&format!("{path}/cancel"), &json!({}), &key).await)?;
     print_object(args.common.output, &done);
     eprintln!("the refunds continue in the background; GET {path}/sale shows their progress");
     Ok(ExitCode::SUCCESS)

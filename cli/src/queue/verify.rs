@@ -11,7 +11,7 @@ use boxoffice_ledger::ids::PersonId;
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::{Common, wanted};
+use super::{Common, beacon_round};
 use crate::exit;
 use crate::input;
 use crate::output::Output;
@@ -91,7 +91,7 @@ impl Meaning {
             meaning.compare.push(format!("{commitment}: {}", draw.commitment));
             match draw.beacon.as_ref().zip(result.beacon_value.as_ref()) {
                 Some((beacon, value)) => {
-                    meaning.compare.push(format!("The value {value} must be {}", wanted(beacon, closing.at)));
+                    meaning.compare.push(format!("The value {value} must be {}", beacon_round(beacon, closing.at)));
                     if audit.was_public {
                         let public =
                             "The list of early joins was public before the beacon's value, so nobody could choose a list that suited them.";

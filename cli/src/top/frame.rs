@@ -60,7 +60,7 @@ impl Frame {
         let rate = |name: &str| pairs.iter().map(|(old, new)| per_s(old, new, name)).sum::<f64>();
         // Every replica counts the entries it applies, so the cluster's rate is that of the fastest one.
         let seen = |name: &str| pairs.iter().map(|(old, new)| per_s(old, new, name)).fold(0.0, f64::max);
-        let writes: Vec<(f64, f64)> = moved(&pairs, "http_write_seconds");
+        let writes: Vec<(f64, f64)> = bucket_increases(&pairs, "http_write_seconds");
         Self {
             cluster: now.first().map_or_else(String::new, |first| first.node.cluster.clone()),
             silent: Vec::new(),
@@ -71,7 +71,7 @@ impl Frame {
             groups: group_lines(&pairs, now),
             commits_per_s: rate("group_batches_total"),
             commands_per_s: rate("group_batched_commands_total"),
-            commit_p99_ms: p99_ms(&moved(&pairs, "commit_seconds")),
+            commit_p99_ms: p99_ms(&bucket_increases(&pairs, "commit_seconds")),
             write_p99_ms: p99_ms(&writes),
             holds_per_s: seen("holds_total{state=\"active\"}"),
             sold_per_s: seen("tickets_sold_total"),
@@ -224,7 +224,7 @@ fn per_s(old: &Sample, new: &Sample, name: &str) -> f64 {
 }
 
 /// The increase of each bucket of a histogram between the samples, over all nodes.
-fn moved(pairs: &[(&Sample, &Sample)], name: &str) -> Vec<(f64, f64)> {
+fn bucket_increases(pairs: &[(&Sample, &Sample)], name: &str) -> Vec<(f64, f64)> {
     let mut sums: Vec<(f64, f64)> = Vec::new();
     let mut add = |steps: Vec<(f64, f64)>, sign: f64| {
         let mut before = 0.0;

@@ -24,7 +24,7 @@ pub struct View {
 
 impl View {
     /// Handles a key. Returns whether it closes the view.
-    pub fn press(&mut self, key: u8) -> bool {
+    pub fn handle_key(&mut self, key: u8) -> bool {
         const ESCAPE: u8 = 0x1b;
         const BACKSPACE: u8 = 0x7f;
         const INTERRUPT: u8 = 0x03;
@@ -73,14 +73,14 @@ mod tests {
     fn keys_end_explain_and_pick() {
         let mut view = View::default();
         let last = |view: &View| view.lines(&Frame::default()).pop().unwrap_or_default();
-        assert!(!view.press(b'?') && view.lines(&Frame::default()).iter().any(|line| line.starts_with("queue")));
+        assert!(!view.handle_key(b'?') && view.lines(&Frame::default()).iter().any(|line| line.starts_with("queue")));
         for key in *b"/n2q" {
-            assert!(!view.press(key), "while typing, q is a letter");
+            assert!(!view.handle_key(key), "while typing, q is a letter");
         }
         assert_eq!(last(&view), "/n2q_");
-        assert!(!view.press(0x7f) && !view.press(b'\r'));
+        assert!(!view.handle_key(0x7f) && !view.handle_key(b'\r'));
         assert_eq!(last(&view), "groups: n2   Esc clears the filter");
-        assert!(!view.press(0x1b) && last(&view).starts_with("q quits"));
-        assert!(view.press(b'q'));
+        assert!(!view.handle_key(0x1b) && last(&view).starts_with("q quits"));
+        assert!(view.handle_key(b'q'));
     }
 }

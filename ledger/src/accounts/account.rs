@@ -81,7 +81,7 @@ pub struct Session {
     /// Hash of the current refresh token.
     #[n(1)]
     pub token: SecretHash,
-    /// Hash of the previous refresh token. It can be used again for a short time, because the answer may have been lost.
+    /// Hash of the previous refresh token. It can be used again for a short time, because the reply may have been lost.
     #[n(2)]
     pub previous: Option<SecretHash>,
     /// When the user logged in.

@@ -7,7 +7,7 @@ use super::AccountLedger;
 use crate::audit::AuditAction;
 use crate::command::ClusterCommand;
 use crate::ids::{Slot, UserId, text};
-use crate::outcome::{AccountOutcome, Answer, Rejection};
+use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
@@ -62,15 +62,15 @@ impl ClusterIdentity {
 }
 
 impl AccountLedger {
-    pub(super) fn cluster(&mut self, command: &ClusterCommand) -> Answer<AccountOutcome> {
+    pub(super) fn cluster(&mut self, command: &ClusterCommand) -> Reply<AccountOutcome> {
         match command {
-            ClusterCommand::Claim { user } => super::answer(self.claim(*user)),
-            ClusterCommand::EndClaim { request } => self.once(request.creates(Slot::new(0)), Ok(()), Self::end_claim),
-            ClusterCommand::RotateKey { request, actor, overlap } => self.once(request.creates(Slot::new(0)), Ok(()), |ledger| {
+            ClusterCommand::Claim { user } => super::reply_of(self.claim(*user)),
+            ClusterCommand::EndClaim { request } => self.run_once(request.creates(Slot::new(0)), Ok(()), Self::end_claim),
+            ClusterCommand::RotateKey { request, actor, overlap } => self.run_once(request.creates(Slot::new(0)), Ok(()), |ledger| {
                 let mut identity = ledger.identity.clone();
                 let number = identity.rotate(ledger.now.at, *overlap)?;
                 ledger.set_identity(identity);
-                ledger.note(Some(*actor), AuditAction::KeyRotated, number.to_string(), "");
+                ledger.add_audit_entry(Some(*actor), AuditAction::KeyRotated, number.to_string(), "");
                 Ok(AccountOutcome::VersionRaised { version: number })
             }),
         }
@@ -91,7 +91,7 @@ impl AccountLedger {
             Some(_) => Ok(AccountOutcome::Done),
             None => {
                 self.set_identity(ClusterIdentity { claimed_by: Some(user), ..self.identity.clone() });
-                self.note(Some(user), AuditAction::AdminClaimed, text(user), "");
+                self.add_audit_entry(Some(user), AuditAction::AdminClaimed, text(user), "");
                 Ok(AccountOutcome::Done)
             }
         }

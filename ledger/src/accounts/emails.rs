@@ -14,22 +14,22 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{AccountLedger, EmailChange, EmailStep, News, Pointer, no};
+use super::{AccountLedger, EmailChange, EmailStep, News, Pointer, not_found};
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::command::EmailCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
-use crate::outcome::{AccountOutcome, Answer, Rejection};
+use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::Millis;
 
 /// How long the link that confirms a new address is valid.
-pub const EMAIL_LINK_LIFE: Millis = Millis::from_mins(24 * 60);
+pub const EMAIL_LINK_TTL: Millis = Millis::from_mins(24 * 60);
 
 impl AccountLedger {
-    pub(super) fn email(&mut self, user: UserId, command: &EmailCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
-        super::answer(match command {
-            EmailCommand::Ask { email, token } => check::email(email).and_then(|()| self.ask(user, email, *token, changes)),
+    pub(super) fn email(&mut self, user: UserId, command: &EmailCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+        super::reply_of(match command {
+            EmailCommand::Ask { email, token } => check::email(email).and_then(|()| self.request_change(user, email, *token, changes)),
             EmailCommand::Confirm { token } => self.confirm(user, *token, changes),
             EmailCommand::Reserve { email, change } => check::email(email).and_then(|()| self.reserve(user, email, *change)),
             EmailCommand::Switch { change } => self.switch(user, *change, changes),
@@ -49,7 +49,13 @@ impl AccountLedger {
         })
     }
 
-    fn ask(&mut self, user: UserId, email: &str, token: SecretHash, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn request_change(
+        &mut self,
+        user: UserId,
+        email: &str,
+        token: SecretHash,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         let asked_at = self.now.at;
         let done = self.change(user, changes, |account| {
             let step = account.email_change.as_ref().map(|change| change.step);
@@ -62,7 +68,7 @@ impl AccountLedger {
             account.email_change = Some(EmailChange { token, asked_at, email: email.into(), step: EmailStep::Asked });
             Ok(AccountOutcome::Done)
         })?;
-        self.notice_to_owner(user, News::EmailChangeAsked { email: email.into() });
+        self.queue_access_notice(user, News::EmailChangeAsked { email: email.into() });
         Ok(done)
     }
 
@@ -71,8 +77,8 @@ impl AccountLedger {
         let known = self.user(user).and_then(|account| account.email_change.as_ref()).filter(|change| change.token == token);
         match known {
             Some(change) if change.step != EmailStep::Asked => return Ok(AccountOutcome::Done),
-            Some(change) if at < change.asked_at.plus(EMAIL_LINK_LIFE) => {}
-            _ => return Err(no("link")),
+            Some(change) if at < change.asked_at.plus(EMAIL_LINK_TTL) => {}
+            _ => return Err(not_found("link")),
         }
         self.change(user, changes, |account| {
             account.email_changes = account.email_changes.saturating_add(1);
@@ -116,7 +122,7 @@ impl AccountLedger {
         if let Some(old) = first {
             self.emails.remove(&*old);
         }
-        self.note(Some(user), AuditAction::EmailChanged, text(user), "");
+        self.add_audit_entry(Some(user), AuditAction::EmailChanged, text(user), "");
         Ok(AccountOutcome::Done)
     }
 

@@ -6,31 +6,31 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{Account, AccountLedger, RESETS_MAX, Reset, hash_account, no};
+use super::{Account, AccountLedger, RESETS_MAX, Reset, hash_account, not_found};
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::command::{GuestCommand, Role};
 use crate::ids::SecretHash;
 use crate::ids::{SessionId, UserId, text};
-use crate::outcome::{AccountOutcome, Answer, Rejection};
+use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 
 /// How long a link to a guest's tickets is valid.
-pub const GUEST_LINK_LIFE: Millis = Millis::from_mins(400 * 24 * 60);
+pub const GUEST_LINK_TTL: Millis = Millis::from_mins(400 * 24 * 60);
 
 /// How long a guest who bought nothing is kept. No unused session and no payment lasts longer.
-pub const GUEST_LIFE: Millis = Millis::from_mins(30 * 24 * 60);
+pub const GUEST_TTL: Millis = Millis::from_mins(30 * 24 * 60);
 
 /// How long after an order its guest can correct the address. Later, nobody is still waiting for the e-mail, and a correction could serve
 /// to transfer tickets where the event does not allow it.
-pub const CORRECTION_LIFE: Millis = Millis::from_mins(24 * 60);
+pub const CORRECTION_TTL: Millis = Millis::from_mins(24 * 60);
 
-/// The number of guests without orders in a group above which they are kept for [`CROWDED_GUEST_LIFE`] only: anyone can create guests, and
+/// The number of guests without orders in a group above which they are kept for [`CROWDED_GUEST_TTL`] only: anyone can create guests, and
 /// every node has them in memory.
 pub(super) const IDLE_GUESTS_MAX: usize = 20_000;
 
 /// How long a guest who bought nothing is kept while there are too many. Guests who return later enter their address again.
-pub(super) const CROWDED_GUEST_LIFE: Millis = Millis::from_mins(24 * 60);
+pub(super) const CROWDED_GUEST_TTL: Millis = Millis::from_mins(24 * 60);
 
 /// The most guests that one command deletes. Greater than one, so that deletion keeps up with new guests.
 const FORGET_STEPS: usize = 4;
@@ -38,30 +38,33 @@ const FORGET_STEPS: usize = 4;
 impl Account {
     /// Whether this token belongs to a valid link to this guest's tickets.
     pub fn is_guest_link(&self, token: SecretHash, at: Timestamp) -> bool {
-        let good = |reset: &Reset| reset.token == token && at < reset.asked_at.plus(GUEST_LINK_LIFE);
+        let good = |reset: &Reset| reset.token == token && at < reset.asked_at.plus(GUEST_LINK_TTL);
         self.role == Role::Guest && self.resets.iter().any(good)
     }
 }
 
 impl AccountLedger {
-    pub(super) fn guest(&mut self, user: UserId, command: &GuestCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
+    pub(super) fn guest(&mut self, user: UserId, command: &GuestCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
             GuestCommand::Open { email, name } => {
-                super::answer(check::guest(email, name).and_then(|()| self.open_guest(user, email, name, changes)))
+                super::reply_of(check::guest(email, name).and_then(|()| self.open_guest(user, email, name, changes)))
             }
-            GuestCommand::Ask { token } => super::answer(self.ask_guest(user, *token, changes)),
-            GuestCommand::Invited { orders, change } => super::answer(self.change_guest(user, changes, |account| {
+            GuestCommand::Ask { token } => super::reply_of(self.request_guest_link(user, *token, changes)),
+            GuestCommand::Invited { orders, change } => super::reply_of(self.change_guest(user, changes, |account| {
                 if account.email_changes == *change {
                     account.invited = account.invited.max(*orders);
                 }
                 Ok(AccountOutcome::Done)
             })),
             GuestCommand::Correct { email, session } => {
-                super::answer(check::email(email).and_then(|()| self.correct_guest(user, email, *session, changes)))
+                super::reply_of(check::email(email).and_then(|()| self.correct_guest(user, email, *session, changes)))
             }
-            GuestCommand::Claim { request, token, hash } => self
-                .once(request.changes(user.slot()), check::password_hash(hash), |ledger| ledger.claim_guest(user, *token, hash, changes)),
-            GuestCommand::HandOver { token, heir } => super::answer(self.hand_over(user, *token, *heir, changes)),
+            GuestCommand::Claim { request, token, hash } => {
+                self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
+                    ledger.claim_guest(user, *token, hash, changes)
+                })
+            }
+            GuestCommand::HandOver { token, heir } => super::reply_of(self.hand_over(user, *token, *heir, changes)),
         }
     }
 
@@ -76,7 +79,7 @@ impl AccountLedger {
         Ok(AccountOutcome::Registered { user })
     }
 
-    fn ask_guest(&mut self, user: UserId, token: SecretHash, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn request_guest_link(&mut self, user: UserId, token: SecretHash, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
         let asked_at = self.now.at;
         self.change_guest(user, changes, |account| {
             account.resets.retain(|reset| reset.token != token);
@@ -98,12 +101,12 @@ impl AccountLedger {
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
-        if self.orders_of(user, None, usize::MAX).iter().any(|order| at > order.confirmed_at.plus(CORRECTION_LIFE)) {
+        if self.orders_of(user, None, usize::MAX).iter().any(|order| at > order.confirmed_at.plus(CORRECTION_TTL)) {
             return Err(Rejection::WrongState { detail: "the address can be corrected only within a day after an order".into() });
         }
         self.change_guest(user, changes, |account| {
             if account.heir.is_some() || account.sessions.first().is_none_or(|first| first.id != session) {
-                return Err(no("session"));
+                return Err(not_found("session"));
             }
             if *account.email == *email {
                 return Ok(AccountOutcome::VersionRaised { version: account.version });
@@ -120,7 +123,7 @@ impl AccountLedger {
     fn claim_guest(&mut self, user: UserId, token: SecretHash, hash: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
         let known = self.user(user).filter(|account| account.heir.is_none() && account.is_guest_link(token, at));
-        let email: Arc<str> = Arc::clone(&known.ok_or_else(|| no("link"))?.email);
+        let email: Arc<str> = Arc::clone(&known.ok_or_else(|| not_found("link"))?.email);
         let is_reserved = self.user(user).is_some_and(|account| account.moved);
         if !is_reserved && (self.emails.contains(&*email) || self.pointers.contains(&*email)) {
             return Err(Rejection::EmailTaken);
@@ -134,7 +137,7 @@ impl AccountLedger {
             account.version = account.version.saturating_add(1);
             Ok(AccountOutcome::VersionRaised { version: account.version })
         })?;
-        self.note(None, AuditAction::PasswordReset, text(user), "a guest's account was claimed");
+        self.add_audit_entry(None, AuditAction::PasswordReset, text(user), "a guest's account was claimed");
         Ok(done)
     }
 
@@ -142,7 +145,7 @@ impl AccountLedger {
         let at = self.now.at;
         self.change_guest(user, changes, |account| {
             if !account.is_guest_link(token, at) || account.heir.is_some_and(|known| known != heir) || account.id == heir {
-                return Err(no("link"));
+                return Err(not_found("link"));
             }
             if account.heir.is_none() {
                 account.heir = Some(heir);
@@ -164,13 +167,13 @@ impl AccountLedger {
         changes: &mut Vec<Change>,
         act: impl FnOnce(&mut Account) -> Result<AccountOutcome, Rejection>,
     ) -> Result<AccountOutcome, Rejection> {
-        if self.is_guest(user) { self.change(user, changes, act) } else { Err(no("user")) }
+        if self.is_guest(user) { self.change(user, changes, act) } else { Err(not_found("user")) }
     }
 
     /// Deletes the oldest guests who bought nothing.
     fn forget_guests(&mut self) {
-        let life = if self.guests.len() > IDLE_GUESTS_MAX { CROWDED_GUEST_LIFE } else { GUEST_LIFE };
-        let Some(before) = self.now.at.0.checked_sub(life.0.saturating_mul(1000)) else { return };
+        let ttl = if self.guests.len() > IDLE_GUESTS_MAX { CROWDED_GUEST_TTL } else { GUEST_TTL };
+        let Some(before) = self.now.at.0.checked_sub(ttl.0.saturating_mul(1000)) else { return };
         let due: Vec<UserId> = self.guests.iter().take_while(|(at, _)| at.0 <= before).take(FORGET_STEPS).map(|&(_, user)| user).collect();
         for user in due {
             if let Some(old) = self.accounts.remove(&user) {
@@ -181,11 +184,11 @@ impl AccountLedger {
     }
 
     /// Updates the indexes of guests after an account or its orders and tickets changed.
-    pub(super) fn note_guest(&mut self, user: UserId) {
+    pub(super) fn index_guest(&mut self, user: UserId) {
         let Some(account) = self.accounts.get(&user) else { return };
-        let (key, guest, waits) = ((account.opened_at, user), account.role == Role::Guest, self.waits(account));
+        let (key, guest, waits) = ((account.opened_at, user), account.role == Role::Guest, self.has_unmailed_orders(account));
         let email = Arc::clone(&account.email);
-        self.list_buyer(&email, user, self.is_buyer(user));
+        self.index_buyer(&email, user, self.is_buyer(user));
         if guest && !self.holdings.contains(&user) {
             self.guests.insert(key);
         } else {
@@ -209,7 +212,7 @@ impl AccountLedger {
     }
 
     /// Adds a guest to the buyers of an address, or removes them.
-    pub(super) fn list_buyer(&mut self, email: &Arc<str>, user: UserId, is_buyer: bool) {
+    pub(super) fn index_buyer(&mut self, email: &Arc<str>, user: UserId, is_buyer: bool) {
         let listed = self.buyers.get(email).map(|users| users.to_vec()).unwrap_or_default();
         match (listed.binary_search(&user), is_buyer) {
             (Ok(_), true) | (Err(_), false) => {}
@@ -228,7 +231,7 @@ impl AccountLedger {
     }
 
     /// Whether a guest has orders that no e-mail covers yet.
-    fn waits(&self, account: &Account) -> bool {
+    fn has_unmailed_orders(&self, account: &Account) -> bool {
         account.role == Role::Guest && account.heir.is_none() && self.order_count(account.id) > account.invited
     }
 
@@ -237,7 +240,7 @@ impl AccountLedger {
         let accounts = self.accounts.sorted();
         let guests = accounts.iter().filter(|(_, account)| account.role == Role::Guest);
         let idle = guests.clone().filter(|(user, _)| !self.holdings.contains(*user)).map(|(user, account)| (account.opened_at, **user));
-        let waiting = guests.clone().filter(|(_, account)| self.waits(account)).map(|(user, _)| **user);
+        let waiting = guests.clone().filter(|(_, account)| self.has_unmailed_orders(account)).map(|(user, _)| **user);
         if !idle.collect::<alloc::collections::BTreeSet<_>>().eq(&self.guests) || !waiting.eq(self.uninvited.iter().copied()) {
             return Err(String::from("an index of the guests does not match the accounts"));
         }

@@ -51,10 +51,10 @@ impl AccountLedger {
         let user = record.user();
         let holdings = self.holdings.get(&user);
         let is_known = match record {
-            Delivery::Ticket(ticket) => holdings.is_some_and(|holdings| holdings.knows_ticket(ticket.id, ticket.epoch)),
-            Delivery::Order(order) => holdings.is_some_and(|holdings| holdings.knows_order(order.id, order.revision)),
+            Delivery::Ticket(ticket) => holdings.is_some_and(|holdings| holdings.has_ticket(ticket.id, ticket.epoch)),
+            Delivery::Order(order) => holdings.is_some_and(|holdings| holdings.has_order(order.id, order.revision)),
             Delivery::SeatsHeld { .. } => {
-                self.notice_of(record);
+                self.queue_notice(record);
                 true
             }
         };
@@ -62,10 +62,10 @@ impl AccountLedger {
             return false;
         }
         if is_news {
-            self.notice_of(record);
+            self.queue_notice(record);
         }
         if let Delivery::Ticket(ticket) = record {
-            self.list_offer(ticket);
+            self.index_offer(ticket);
         }
         let holdings = Arc::make_mut(self.holdings.get_or_insert_with(user, Arc::default));
         let stored = match record {
@@ -73,7 +73,7 @@ impl AccountLedger {
             Delivery::Order(order) => holdings.put_order(order, &mut self.digest),
             Delivery::SeatsHeld { .. } => false,
         };
-        self.note_guest(user);
+        self.index_guest(user);
         stored
     }
 }
@@ -125,12 +125,12 @@ impl Holdings {
     }
 
     /// Whether this epoch of a ticket, or a newer one, is stored.
-    pub fn knows_ticket(&self, id: TicketId, epoch: u32) -> bool {
+    pub fn has_ticket(&self, id: TicketId, epoch: u32) -> bool {
         self.ticket(id).is_some_and(|known| known.epoch >= epoch)
     }
 
     /// Whether this revision of an order, or a newer one, is stored.
-    pub fn knows_order(&self, id: OrderId, revision: u32) -> bool {
+    pub fn has_order(&self, id: OrderId, revision: u32) -> bool {
         self.order(id).is_some_and(|known| known.revision >= revision)
     }
 

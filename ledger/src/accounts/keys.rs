@@ -5,13 +5,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{Account, AccountLedger, Key, no};
+use super::{Account, AccountLedger, Key, not_found};
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::command::KeyCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
-use crate::outcome::{AccountOutcome, Answer, Rejection};
+use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::Timestamp;
 
 /// The most API keys of one account.
@@ -19,7 +19,7 @@ pub const KEYS_MAX: usize = 20;
 
 impl Key {
     /// Whether the key has expired.
-    pub fn is_over(&self, at: Timestamp) -> bool {
+    pub fn is_expired(&self, at: Timestamp) -> bool {
         self.expires_at.is_some_and(|end| at >= end)
     }
 }
@@ -27,40 +27,40 @@ impl Key {
 impl Account {
     /// The API key with this secret, if it is valid at this time.
     pub fn key(&self, secret: SecretHash, at: Timestamp) -> Option<&Key> {
-        self.keys.iter().find(|key| key.secret == secret && !key.is_over(at))
+        self.keys.iter().find(|key| key.secret == secret && !key.is_expired(at))
     }
 }
 
 impl AccountLedger {
-    pub(super) fn key(&mut self, user: UserId, command: &KeyCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
+    pub(super) fn key(&mut self, user: UserId, command: &KeyCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
             KeyCommand::Create { request, key, name, secret, scopes, expires_at } => {
-                self.once(request.creates(user.slot()), check::key(name, *scopes), |ledger| {
+                self.run_once(request.creates(user.slot()), check::key(name, *scopes), |ledger| {
                     let (id, at) = (*key, ledger.now.at);
                     let new = Key { id, name: name.clone(), secret: *secret, scopes: *scopes, created_at: at, expires_at: *expires_at };
                     let made = ledger.change(user, changes, |account| add(account, new, at))?;
-                    ledger.note(Some(user), AuditAction::KeyCreated, text(id), name);
+                    ledger.add_audit_entry(Some(user), AuditAction::KeyCreated, text(id), name);
                     Ok(made)
                 })
             }
             KeyCommand::Revoke { key, actor } => {
                 let mut name: Option<String> = None;
                 let done = self.change(user, changes, |account| {
-                    let place = account.keys.iter().position(|known| known.id == *key).ok_or_else(|| no("key"))?;
+                    let place = account.keys.iter().position(|known| known.id == *key).ok_or_else(|| not_found("key"))?;
                     name = Some(account.keys.remove(place).name);
                     Ok(AccountOutcome::Done)
                 });
                 if let Some(name) = name {
-                    self.note(Some(*actor), AuditAction::KeyRevoked, text(*key), &name);
+                    self.add_audit_entry(Some(*actor), AuditAction::KeyRevoked, text(*key), &name);
                 }
-                super::answer(done)
+                super::reply_of(done)
             }
         }
     }
 }
 
 fn add(account: &mut Account, new: Key, at: Timestamp) -> Result<AccountOutcome, Rejection> {
-    account.keys.retain(|key| !key.is_over(at));
+    account.keys.retain(|key| !key.is_expired(at));
     if account.keys.iter().any(|key| key.id == new.id) {
         return Err(Rejection::WrongState { detail: "a key with this id exists".into() });
     }

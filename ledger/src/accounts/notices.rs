@@ -175,7 +175,7 @@ impl Notices {
     }
 
     /// Removes the notices of a queue up to this number.
-    pub(super) fn done(&mut self, mail: Mail, last: u64) {
+    pub(super) fn remove_upto(&mut self, mail: Mail, last: u64) {
         let queue = &mut self.queues[mail as usize];
         while queue.first_number() <= last {
             let number = queue.first_number();
@@ -218,7 +218,7 @@ impl AccountLedger {
     }
 
     /// Queues a notice if a record that is about to be stored changes something for its user, and others if the offer of a ticket changes.
-    pub(super) fn notice_of(&mut self, record: &Delivery) {
+    pub(super) fn queue_notice(&mut self, record: &Delivery) {
         let (user, event, news) = match record {
             Delivery::Order(order) => (order.user, order.event, of_order(self.order(order.user, order.id), order)),
             Delivery::Ticket(ticket) => {
@@ -226,28 +226,28 @@ impl AccountLedger {
                 (ticket.user, ticket.event, of_ticket(self.ticket(ticket.user, ticket.id), ticket, is_buyer))
             }
             Delivery::SeatsHeld { user, event, hold, is_revoked } => {
-                return self.notice_of_seats(*user, *event, *hold, *is_revoked);
+                return self.queue_seats_notice(*user, *event, *hold, *is_revoked);
             }
         };
         if let Some(news) = news {
             self.notices.push(Notice { user, event: Some(event), news, to: None });
         }
         if let Delivery::Ticket(ticket) = record {
-            self.notice_of_offer(ticket);
+            self.queue_offer_notice(ticket);
         }
     }
 
     /// Queues a notice about seats that are held for a user, or no longer are, once for each hold.
-    fn notice_of_seats(&mut self, user: UserId, event: EventId, hold: HoldId, is_revoked: bool) {
+    fn queue_seats_notice(&mut self, user: UserId, event: EventId, hold: HoldId, is_revoked: bool) {
         let (id, news) = if is_revoked { (!hold.0, News::SeatsRevoked(hold)) } else { (hold.0, News::SeatsHeld(hold)) };
         let request = Request { id: RequestId(id), fingerprint: 0 };
-        self.once(request.changes(user.slot()), Ok(()), |ledger| {
+        self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
             ledger.notices.push(Notice { user, event: Some(event), news, to: None });
             Ok(AccountOutcome::Done)
         });
     }
 
-    fn notice_of_offer(&mut self, new: &TicketRecord) {
+    fn queue_offer_notice(&mut self, new: &TicketRecord) {
         if new.epoch > OFFER_EPOCH_MAX + u32::from(new.offer.is_none()) {
             return;
         }
@@ -255,7 +255,7 @@ impl AccountLedger {
         let (user, event) = (new.user, Some(new.event));
         match (&new.offer, before) {
             (Some(made), before) if before.as_ref() != Some(made) => {
-                self.notice_to_owner(user, News::OfferMade { receiver: made.to.clone() });
+                self.queue_access_notice(user, News::OfferMade { receiver: made.to.clone() });
                 if !made.is_silent {
                     self.notices.push(Notice { user, event, news: News::Offered(new.id), to: Some(made.to.clone()) });
                 }
@@ -269,11 +269,11 @@ impl AccountLedger {
     }
 
     /// Updates the index of offers before a ticket is stored.
-    pub(super) fn list_offer(&mut self, new: &TicketRecord) {
-        if let Some(old) = self.ticket(new.user, new.id).and_then(listed_offer) {
+    pub(super) fn index_offer(&mut self, new: &TicketRecord) {
+        if let Some(old) = self.ticket(new.user, new.id).and_then(offer_key) {
             self.offers.remove(&old);
         }
-        self.offers.extend(listed_offer(new));
+        self.offers.extend(offer_key(new));
     }
 
     /// Advances the time, and queues notices to both sides of each offer that expires meanwhile. Event groups treat an expired offer as
@@ -284,7 +284,7 @@ impl AccountLedger {
         if self.now.at <= before {
             return;
         }
-        let expired = self.offers.range((Excluded(last_at(before)), Included(last_at(self.now.at))));
+        let expired = self.offers.range((Excluded(last_offer_key(before)), Included(last_offer_key(self.now.at))));
         let expired: Vec<(UserId, TicketId)> = expired.map(|&(_, user, ticket)| (user, ticket)).collect();
         for (user, id) in expired {
             let Some(ticket) = self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX) else { continue };
@@ -299,13 +299,13 @@ impl AccountLedger {
 
     /// When the next offer expires, as far as wall time and steady time advance alike.
     pub(super) fn next_expired_offer(&self) -> Option<Steady> {
-        let (until, ..) = self.offers.range((Excluded(last_at(self.now.at)), Unbounded)).next()?;
+        let (until, ..) = self.offers.range((Excluded(last_offer_key(self.now.at)), Unbounded)).next()?;
         Some(Steady(self.now.steady.0.saturating_add(until.0 - self.now.at.0)))
     }
 
     /// Queues a notice about access to an account, to the address that the account has now. A guest's address may have been mistyped, so
     /// guests get it at the one that they have when it is written.
-    pub(super) fn notice_to_owner(&mut self, user: UserId, news: News) {
+    pub(super) fn queue_access_notice(&mut self, user: UserId, news: News) {
         let Some(account) = self.user(user) else { return };
         let to = (account.role != Role::Guest).then(|| account.email.to_string());
         self.notices.push(Notice { user, event: None, news, to });
@@ -314,12 +314,12 @@ impl AccountLedger {
     /// The access that ends if all sessions of an account but `keep` end.
     pub(super) fn access_of(&self, account: &Account, keep: Option<SessionId>, has_new_password: bool) -> AccessEnded {
         let at = self.now.at;
-        let sessions = account.sessions.iter().filter(|session| Some(session.id) != keep && !session.is_over(at));
+        let sessions = account.sessions.iter().filter(|session| Some(session.id) != keep && !session.is_expired(at));
         let tickets = self.tickets_of(account.id, None, usize::MAX).into_iter();
         AccessEnded {
             has_new_password,
             sessions: sessions.count() as u32,
-            keys: account.keys.iter().filter(|key| !key.is_over(at)).map(|key| key.name.clone()).collect(),
+            keys: account.keys.iter().filter(|key| !key.is_expired(at)).map(|key| key.name.clone()).collect(),
             email_change: account.email_change.as_ref().filter(|change| change.can_be_dropped()).map(|change| change.email.to_string()),
             had_reset_links: !account.resets.is_empty(),
             offers: tickets.filter(|ticket| ticket.state(at) == TicketState::Offered).count() as u32,
@@ -327,7 +327,7 @@ impl AccountLedger {
     }
 
     /// Queues a notice about an event for everybody with a valid ticket.
-    pub(super) fn event_changed(&mut self, event: EventId, news: News) {
+    pub(super) fn queue_event_notices(&mut self, event: EventId, news: News) {
         let is_good = |ticket: &TicketRecord| ticket.event == event && !ticket.void && !ticket.moved;
         let holders = self.holdings.sorted().into_iter();
         let holders: Vec<UserId> =
@@ -337,13 +337,13 @@ impl AccountLedger {
 }
 
 /// The place of a ticket in the index of offers; `None` if it is not offered.
-pub(super) fn listed_offer(ticket: &TicketRecord) -> Option<(Timestamp, UserId, TicketId)> {
+pub(super) fn offer_key(ticket: &TicketRecord) -> Option<(Timestamp, UserId, TicketId)> {
     let offer = ticket.offer.as_ref().filter(|_| !ticket.void && !ticket.moved)?;
     Some((offer.until, ticket.user, ticket.id))
 }
 
 /// The last possible place in the index of an offer that expires at this time.
-const fn last_at(until: Timestamp) -> (Timestamp, UserId, TicketId) {
+const fn last_offer_key(until: Timestamp) -> (Timestamp, UserId, TicketId) {
     (until, UserId(u128::MAX), TicketId(u128::MAX))
 }
 

@@ -4,52 +4,52 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{Account, AccountLedger, News, Reset, no};
+use super::{Account, AccountLedger, News, Reset, not_found};
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::command::PasswordCommand;
 use crate::ids::SecretHash;
 use crate::ids::{SessionId, UserId, text};
-use crate::outcome::{AccountOutcome, Answer, Rejection};
+use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 
 /// How long a link to set a password is valid.
-pub const RESET_LIFE: Millis = Millis::from_mins(30);
+pub const RESET_TTL: Millis = Millis::from_mins(30);
 
 /// The most mailed links of one account. A new one replaces the oldest.
 pub const RESETS_MAX: usize = 3;
 
 impl Reset {
-    fn is_good(&self, token: SecretHash, at: Timestamp) -> bool {
-        self.token == token && at < self.asked_at.plus(RESET_LIFE)
+    fn is_valid_for(&self, token: SecretHash, at: Timestamp) -> bool {
+        self.token == token && at < self.asked_at.plus(RESET_TTL)
     }
 }
 
 impl AccountLedger {
-    pub(super) fn password(&mut self, user: UserId, command: &PasswordCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
+    pub(super) fn password(&mut self, user: UserId, command: &PasswordCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
             PasswordCommand::Set { request, version, hash, keep } => {
-                self.once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
+                self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
                     let set = ledger.end_access(user, *keep, true, changes, |account| {
-                        account.at_version(*version)?;
+                        account.check_version(*version)?;
                         account.password_hash.clone_from(hash);
                         Ok(())
                     })?;
-                    ledger.note(Some(user), AuditAction::PasswordChanged, text(user), "");
+                    ledger.add_audit_entry(Some(user), AuditAction::PasswordChanged, text(user), "");
                     Ok(set)
                 })
             }
-            PasswordCommand::Rehash { version, hash } => super::answer(check::password_hash(hash).and_then(|()| {
+            PasswordCommand::Rehash { version, hash } => super::reply_of(check::password_hash(hash).and_then(|()| {
                 self.change(user, changes, |account| {
-                    account.at_version(*version)?;
+                    account.check_version(*version)?;
                     account.password_hash.clone_from(hash);
                     Ok(AccountOutcome::Done)
                 })
             })),
             PasswordCommand::AskReset { token } => {
                 let new = Reset { token: *token, asked_at: self.now.at };
-                super::answer(self.change(user, changes, |account| {
-                    account.resets.retain(|reset| new.asked_at < reset.asked_at.plus(RESET_LIFE) && reset.token != new.token);
+                super::reply_of(self.change(user, changes, |account| {
+                    account.resets.retain(|reset| new.asked_at < reset.asked_at.plus(RESET_TTL) && reset.token != new.token);
                     if account.resets.len() >= RESETS_MAX {
                         account.resets.remove(0);
                     }
@@ -58,17 +58,17 @@ impl AccountLedger {
                 }))
             }
             PasswordCommand::Reset { request, token, hash } => {
-                self.once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
+                self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
                     let at = ledger.now.at;
                     let done = ledger.end_access(user, None, true, changes, |account| {
-                        if !account.resets.iter().any(|reset| reset.is_good(*token, at)) {
-                            return Err(no("link"));
+                        if !account.resets.iter().any(|reset| reset.is_valid_for(*token, at)) {
+                            return Err(not_found("link"));
                         }
                         account.password_hash.clone_from(hash);
                         account.email_confirmed = true;
                         Ok(())
                     })?;
-                    ledger.note(None, AuditAction::PasswordReset, text(user), "");
+                    ledger.add_audit_entry(None, AuditAction::PasswordReset, text(user), "");
                     Ok(done)
                 })
             }
@@ -85,21 +85,21 @@ impl AccountLedger {
         changes: &mut Vec<Change>,
         act: impl FnOnce(&mut Account) -> Result<(), Rejection>,
     ) -> Result<AccountOutcome, Rejection> {
-        let before = self.accounts.get(&user).cloned().ok_or_else(|| no("user"))?;
+        let before = self.accounts.get(&user).cloned().ok_or_else(|| not_found("user"))?;
         let at = self.now.at;
         let done = self.change(user, changes, |account| {
             act(account)?;
             Ok(account.end_access(keep, at))
         })?;
         let ended = self.access_of(&before, keep, has_new_password);
-        self.notice_to_owner(user, News::AccessEnded(Box::new(ended)));
+        self.queue_access_notice(user, News::AccessEnded(Box::new(ended)));
         Ok(done)
     }
 }
 
 impl Account {
     /// Refuses a command that was prepared for another version of the account.
-    pub(super) fn at_version(&self, version: u32) -> Result<(), Rejection> {
+    pub(super) fn check_version(&self, version: u32) -> Result<(), Rejection> {
         if self.version == version { Ok(()) } else { Err(Rejection::VersionMismatch { current: self.version.into() }) }
     }
 

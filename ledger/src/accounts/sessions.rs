@@ -3,43 +3,43 @@
 use alloc::vec::Vec;
 
 use super::check::{self, malformed};
-use super::{Account, AccountLedger, Session, no};
+use super::{Account, AccountLedger, Session, not_found};
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::command::SessionCommand;
 use crate::ids::SecretHash;
 use crate::ids::{SessionId, UserId, text};
-use crate::outcome::{AccountOutcome, Answer, Rejection};
+use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 
 /// The most sessions of one account. A new one replaces the session that was unused the longest.
 pub const SESSIONS_MAX: usize = 16;
 
 /// A session expires when its refresh token was not exchanged for this long.
-pub const SESSION_LIFE: Millis = Millis::from_mins(30 * 24 * 60);
+pub const SESSION_TTL: Millis = Millis::from_mins(30 * 24 * 60);
 
-/// How long after an exchange the old token still gets the same answer, because the first answer may have been lost.
+/// How long after an exchange the old token still gets the same reply, because the first reply may have been lost.
 pub const ROTATION_REPEAT: Millis = Millis::from_secs(60);
 
 impl Session {
     /// Whether the session has expired.
-    pub fn is_over(&self, at: Timestamp) -> bool {
-        at >= self.used_at.plus(SESSION_LIFE)
+    pub fn is_expired(&self, at: Timestamp) -> bool {
+        at >= self.used_at.plus(SESSION_TTL)
     }
 }
 
 impl Account {
     /// The session with this id, if it has not expired.
     pub fn session(&self, id: SessionId, at: Timestamp) -> Option<&Session> {
-        self.sessions.iter().find(|session| session.id == id && !session.is_over(at))
+        self.sessions.iter().find(|session| session.id == id && !session.is_expired(at))
     }
 }
 
 impl AccountLedger {
-    pub(super) fn session(&mut self, user: UserId, command: &SessionCommand, changes: &mut Vec<Change>) -> Answer<AccountOutcome> {
+    pub(super) fn session(&mut self, user: UserId, command: &SessionCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
             SessionCommand::Open { session, version, token, address, agent } => {
-                super::answer(check::session(address, agent).and_then(|()| {
+                super::reply_of(check::session(address, agent).and_then(|()| {
                     let at = self.now.at;
                     let new = Session {
                         id: *session,
@@ -50,17 +50,17 @@ impl AccountLedger {
                         address: address.clone(),
                         agent: agent.clone(),
                     };
-                    self.change(user, changes, |account| account.at_version(*version).and_then(|()| open(account, new, at)))
+                    self.change(user, changes, |account| account.check_version(*version).and_then(|()| open(account, new, at)))
                 }))
             }
-            SessionCommand::Rotate { session, old, new } => super::answer(self.rotate(user, *session, *old, *new, changes)),
-            SessionCommand::End { session } => super::answer(self.change(user, changes, |account| {
+            SessionCommand::Rotate { session, old, new } => super::reply_of(self.rotate(user, *session, *old, *new, changes)),
+            SessionCommand::End { session } => super::reply_of(self.change(user, changes, |account| {
                 account.sessions.retain(|known| known.id != *session);
                 Ok(AccountOutcome::Done)
             })),
-            SessionCommand::EndAll { request } => self.once(request.changes(user.slot()), Ok(()), |ledger| {
+            SessionCommand::EndAll { request } => self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
                 let done = ledger.end_access(user, None, false, changes, |_| Ok(()))?;
-                ledger.note(Some(user), AuditAction::SessionsEnded, text(user), "");
+                ledger.add_audit_entry(Some(user), AuditAction::SessionsEnded, text(user), "");
                 Ok(done)
             }),
         }
@@ -78,7 +78,7 @@ impl AccountLedger {
             return Err(malformed("/new", "must differ from the old token"));
         }
         let at = self.now.at;
-        let known = self.user(user).and_then(|account| account.session(id, at)).ok_or_else(|| no("session"))?;
+        let known = self.user(user).and_then(|account| account.session(id, at)).ok_or_else(|| not_found("session"))?;
         if known.previous == Some(old) && known.token == new && at < known.used_at.plus(ROTATION_REPEAT) {
             return Ok(AccountOutcome::Done);
         }
@@ -96,7 +96,7 @@ impl AccountLedger {
             Ok(AccountOutcome::Done)
         })?;
         if !genuine {
-            self.note(None, AuditAction::TokenReused, text(user), &text(id));
+            self.add_audit_entry(None, AuditAction::TokenReused, text(user), &text(id));
         }
         Ok(outcome)
     }
@@ -106,7 +106,7 @@ fn open(account: &mut Account, new: Session, at: Timestamp) -> Result<AccountOut
     if account.sessions.iter().any(|session| session.id == new.id) {
         return Ok(AccountOutcome::Done);
     }
-    account.sessions.retain(|session| !session.is_over(at));
+    account.sessions.retain(|session| !session.is_expired(at));
     if account.sessions.len() >= SESSIONS_MAX {
         let oldest = account.sessions.iter().enumerate().min_by_key(|(place, session)| (session.used_at, *place)).map(|(place, _)| place);
         oldest.map(|place| account.sessions.remove(place));

@@ -6,10 +6,11 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::notices::listed_offer;
+use super::notices::offer_key;
 use super::{
     ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, EmailStep, GUESSES,
-    KEYS_MAX, NOTICE, NOTICES, ORDER, POINTER, Pointer, RESETS_MAX, SESSIONS_MAX, TICKET, hash_account, hash_identity, hash_pointer, no,
+    KEYS_MAX, NOTICE, NOTICES, ORDER, POINTER, Pointer, RESETS_MAX, SESSIONS_MAX, TICKET, hash_account, hash_identity, hash_pointer,
+    not_found,
 };
 use crate::audit::AuditAction;
 use crate::change::Change;
@@ -46,7 +47,7 @@ impl Account {
         }
     }
 
-    fn is_moving(&self) -> bool {
+    fn is_changing_email(&self) -> bool {
         let step = self.email_change.as_ref().map(|change| change.step);
         matches!(step, Some(EmailStep::Reserving | EmailStep::Releasing))
     }
@@ -69,7 +70,7 @@ impl AccountLedger {
         changes: &mut Vec<Change>,
         act: impl FnOnce(&mut Account) -> Result<AccountOutcome, Rejection>,
     ) -> Result<AccountOutcome, Rejection> {
-        let old = self.accounts.get(&user).ok_or_else(|| no("user"))?;
+        let old = self.accounts.get(&user).ok_or_else(|| not_found("user"))?;
         let mut new = Account::clone(old);
         let outcome = act(&mut new)?;
         if new != **old {
@@ -80,7 +81,7 @@ impl AccountLedger {
     }
 
     /// Adds an entry to the audit trail.
-    pub(super) fn note(&mut self, actor: Option<UserId>, action: AuditAction, object: String, detail: &str) {
+    pub(super) fn add_audit_entry(&mut self, actor: Option<UserId>, action: AuditAction, object: String, detail: &str) {
         self.audit.push(self.now.at, actor, action, &object, detail, &self.asked_from);
     }
 
@@ -89,21 +90,21 @@ impl AccountLedger {
         if let Some(old) = self.accounts.get(&account.id).cloned() {
             self.digest.remove(hash_account(&old));
             if old.email != account.email {
-                self.list_buyer(&old.email, old.id, false);
+                self.index_buyer(&old.email, old.id, false);
             }
         }
         self.digest.add(hash_account(&account));
         if account.has_first_address() {
             self.emails.insert(Arc::clone(&account.email), account.id);
         }
-        if account.is_moving() {
+        if account.is_changing_email() {
             self.moving.insert(account.id);
         } else {
             self.moving.remove(&account.id);
         }
         let user = account.id;
         self.accounts.insert(user, Arc::new(account));
-        self.note_guest(user);
+        self.index_guest(user);
     }
 
     pub(super) fn put_pointer(&mut self, email: Arc<str>, pointer: Pointer) {
@@ -185,7 +186,7 @@ impl AccountLedger {
                 return Err(format!("account {id} has too many sessions, keys or links"));
             }
             first_addresses += usize::from(account.has_first_address());
-            if account.is_moving() {
+            if account.is_changing_email() {
                 moving.insert(*id);
             }
         }
@@ -193,7 +194,7 @@ impl AccountLedger {
             return Err(format!("{} e-mail addresses for {first_addresses} accounts", self.emails.len()));
         }
         self.check_guests()?;
-        if self.tickets().filter_map(listed_offer).collect::<BTreeSet<_>>() != self.offers {
+        if self.tickets().filter_map(offer_key).collect::<BTreeSet<_>>() != self.offers {
             return Err(String::from("the index of offers does not match the tickets"));
         }
         if moving != self.moving {

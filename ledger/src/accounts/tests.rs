@@ -86,9 +86,9 @@ fn command(line: &Line<'_>, step: u64) -> AccountCommand {
     }
 }
 
-fn words(answer: &Answer<AccountOutcome>) -> String {
-    let again = if answer.replayed { "again " } else { "" };
-    let outcome = match &answer.outcome {
+fn words(reply: &Reply<AccountOutcome>) -> String {
+    let again = if reply.replayed { "again " } else { "" };
+    let outcome = match &reply.outcome {
         AccountOutcome::Done => "done".to_string(),
         AccountOutcome::Registered { user } => format!("registered {}", user.0),
         AccountOutcome::SessionEnded => "session ended".to_string(),
@@ -123,9 +123,9 @@ fn run_line((ledger, step): &mut (AccountLedger, u64), line: &Line<'_>) -> Strin
     }
     *step += 1;
     let mut changes = vec![];
-    let answer = ledger.apply(Timestamp(*step), &command(line, *step), &mut changes);
+    let reply = ledger.apply(Timestamp(*step), &command(line, *step), &mut changes);
     ledger.check_invariants().unwrap();
-    format!("{}{}", words(&answer), tables::changes(&changes))
+    format!("{}{}", words(&reply), tables::changes(&changes))
 }
 
 #[test]
@@ -244,12 +244,12 @@ fn full_request_tables_do_not_refuse_accounts() {
 }
 
 #[test]
-fn the_first_answer_is_found_without_applying() {
+fn the_first_reply_is_found_without_applying() {
     let ledger = full();
     let request = |id, fingerprint| Request { id: RequestId(id), fingerprint };
-    assert_eq!(words(&ledger.first_answer(request(1001, 1)).unwrap()), "again registered 1");
-    assert_eq!(words(&ledger.first_answer(request(1001, 2)).unwrap()), "RequestReused");
-    assert_eq!(ledger.first_answer(request(5, 1)), None);
+    assert_eq!(words(&ledger.first_reply(request(1001, 1)).unwrap()), "again registered 1");
+    assert_eq!(words(&ledger.first_reply(request(1001, 2)).unwrap()), "RequestReused");
+    assert_eq!(ledger.first_reply(request(5, 1)), None);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use crate::change::Change;
 use crate::command::{Audited, CatalogCommand};
 use crate::ids::{BackupId, EventId, PerformerId, VenueId, text};
 use crate::members::MemberCommand;
-use crate::outcome::{Answer, CatalogOutcome};
+use crate::outcome::{CatalogOutcome, Reply};
 
 impl CatalogLedger {
     /// The audit trail.
@@ -19,21 +19,21 @@ impl CatalogLedger {
         &self.audit
     }
 
-    pub(super) fn carry_out_audited(&mut self, asked: &Audited<CatalogCommand>, changes: &mut Vec<Change>) -> Answer<CatalogOutcome> {
-        let answer = self.carry_out(&asked.command, changes);
-        if let CatalogOutcome::Stored { id, version } = answer.outcome
-            && !answer.replayed
-            && let Some((action, object, what)) = deed(&asked.command, id)
+    pub(super) fn execute_audited(&mut self, asked: &Audited<CatalogCommand>, changes: &mut Vec<Change>) -> Reply<CatalogOutcome> {
+        let reply = self.carry_out(&asked.command, changes);
+        if let CatalogOutcome::Stored { id, version } = reply.outcome
+            && !reply.replayed
+            && let Some((action, object, what)) = audit_details(&asked.command, id)
         {
             let how = if version == 1 { "created" } else { "changed" };
             self.audit.push(self.now.at, Some(asked.actor), action, &object, &format!("{how}: {what}"), &asked.address);
         }
-        answer
+        reply
     }
 }
 
 /// The action, object and detail of the audit entry. `id` is the object's id, which the command lacks for new objects.
-fn deed(command: &CatalogCommand, id: u128) -> Option<(AuditAction, String, String)> {
+fn audit_details(command: &CatalogCommand, id: u128) -> Option<(AuditAction, String, String)> {
     Some(match command {
         CatalogCommand::PutVenue { venue, .. } => (AuditAction::VenueChanged, text(VenueId(id)), venue.name.clone()),
         CatalogCommand::PutPerformer { performer, .. } => (AuditAction::PerformerChanged, text(PerformerId(id)), performer.name.clone()),
@@ -41,7 +41,7 @@ fn deed(command: &CatalogCommand, id: u128) -> Option<(AuditAction, String, Stri
             let status = event.status.into_str();
             (AuditAction::EventChanged, text(EventId(id)), format!("{status}, {}", event.name))
         }
-        CatalogCommand::Member(command) => (AuditAction::MemberChanged, format!("n{id}"), member_deed(command)?),
+        CatalogCommand::Member(command) => (AuditAction::MemberChanged, format!("n{id}"), member_audit_detail(command)?),
         CatalogCommand::BackupStatus(BackupCommand::Ask { .. }) => {
             (AuditAction::BackupAsked, text(BackupId(id)), String::from("a full backup"))
         }
@@ -50,7 +50,7 @@ fn deed(command: &CatalogCommand, id: u128) -> Option<(AuditAction, String, Stri
 }
 
 /// The audit detail of a membership change; `None` for changes that the cluster makes by itself.
-fn member_deed(command: &MemberCommand) -> Option<String> {
+fn member_audit_detail(command: &MemberCommand) -> Option<String> {
     Some(match command {
         MemberCommand::Invite { peer, .. } => format!("invited, {peer}"),
         MemberCommand::Drain { .. } => String::from("draining"),

@@ -9,7 +9,7 @@ use crate::limits::{
     TIME_ZONE_BYTES_MAX,
 };
 use crate::outcome::Rejection;
-use crate::pricing::policies_fault;
+use crate::pricing::invalid_policies_field;
 use crate::time::Millis;
 
 /// The most sales summaries in one command.
@@ -81,13 +81,13 @@ pub fn terms(terms: &SaleTerms) -> Check {
     if terms.hold_ttl < HOLD_TTL_RANGE.0 || terms.hold_ttl > HOLD_TTL_RANGE.1 {
         return Err(malformed("/terms/hold_ttl", "1 second to 30 minutes"));
     }
-    if let Some((pointer, detail)) = terms.refunds.fault() {
+    if let Some((pointer, detail)) = terms.refunds.invalid_field() {
         return Err(malformed(pointer, detail));
     }
-    if let Some(problem) = terms.entry.problem() {
+    if let Some(problem) = terms.entry.invalid_field() {
         return Err(malformed("/terms/entry", problem));
     }
-    if let Some((pointer, detail)) = policies_fault(&terms.pricing, &terms.prices) {
+    if let Some((pointer, detail)) = invalid_policies_field(&terms.pricing, &terms.prices) {
         return Err(malformed(&format!("/terms/pricing{pointer}"), &detail));
     }
     match terms.prices.iter().position(|&price| price > PRICE_MAX) {

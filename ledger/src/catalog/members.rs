@@ -6,7 +6,7 @@ use alloc::string::String;
 
 use super::check::malformed;
 use super::put::not_found;
-use super::{CatalogLedger, answer};
+use super::{CatalogLedger, reply_of};
 use crate::ids::SecretHash;
 use crate::ids::{Request, Slot};
 use crate::level::Level;
@@ -14,7 +14,7 @@ use crate::members::{
     ADDRESS_BYTES_MAX, Founder, INVITATION_MAX, INVITATION_MIN, Invitation, MEMBERS_MAX, Member, MemberCommand, MemberState, Members,
     NUMBERS_MAX,
 };
-use crate::outcome::{Answer, CatalogOutcome, Rejection};
+use crate::outcome::{CatalogOutcome, Rejection, Reply};
 use crate::time::Millis;
 
 type Outcome = Result<CatalogOutcome, Rejection>;
@@ -22,7 +22,7 @@ type Outcome = Result<CatalogOutcome, Rejection>;
 /// Nodes have no slots. Their requests use this one.
 const CLUSTER: Slot = Slot::new(0);
 
-fn wrong(detail: String) -> Rejection {
+fn wrong_state(detail: String) -> Rejection {
     Rejection::WrongState { detail }
 }
 
@@ -32,21 +32,23 @@ impl CatalogLedger {
         &self.members
     }
 
-    pub(super) fn carry_out_member(&mut self, command: &MemberCommand) -> Answer<CatalogOutcome> {
+    pub(super) fn execute_member(&mut self, command: &MemberCommand) -> Reply<CatalogOutcome> {
         match command {
-            MemberCommand::Found(founders) => answer(check_founders(founders).map(|()| self.found(founders))),
+            MemberCommand::Found(founders) => reply_of(check_founders(founders).map(|()| self.add_founders(founders))),
             MemberCommand::Invite { request, peer, http, token, ttl } => {
-                self.once(request.changes(CLUSTER), check_invitation(peer, http, *ttl), |ledger| ledger.invite(peer, http, *token, *ttl))
+                self.run_once(request.changes(CLUSTER), check_invitation(peer, http, *ttl), |ledger| {
+                    ledger.invite(peer, http, *token, *ttl)
+                })
             }
             MemberCommand::Join { request, token, level } => {
-                self.once(request.changes(CLUSTER), Ok(()), |ledger| ledger.join(*token, *level))
+                self.run_once(request.changes(CLUSTER), Ok(()), |ledger| ledger.join(*token, *level))
             }
-            MemberCommand::Runs { node, level } => answer(self.note_build(*node, *level)),
+            MemberCommand::Runs { node, level } => reply_of(self.record_build(*node, *level)),
             MemberCommand::Activate { node } => {
                 if self.members.get(*node).is_some_and(|member| member.state == MemberState::Joining) {
                     self.move_member(*node, MemberState::Active);
                 }
-                answer(Ok(CatalogOutcome::Done))
+                reply_of(Ok(CatalogOutcome::Done))
             }
             MemberCommand::Drain { request, node } => self.change_member(*request, *node, MemberState::Draining),
             MemberCommand::Undrain { request, node } => self.change_member(*request, *node, MemberState::Active),
@@ -54,7 +56,7 @@ impl CatalogLedger {
         }
     }
 
-    fn found(&mut self, founders: &[Founder]) -> CatalogOutcome {
+    fn add_founders(&mut self, founders: &[Founder]) -> CatalogOutcome {
         if self.members.is_empty() {
             for Founder { node, peer, http } in founders {
                 let (peer, http) = (peer.clone(), http.clone());
@@ -67,15 +69,17 @@ impl CatalogLedger {
 
     fn invite(&mut self, peer: &str, http: &str, token: SecretHash, ttl: Millis) -> Outcome {
         if self.members.is_empty() {
-            return Err(wrong(String::from("the first nodes of the cluster are not registered yet: try again")));
+            return Err(wrong_state(String::from("the first nodes of the cluster are not registered yet: try again")));
         }
         let there = || self.members.all().filter(|member| member.state != MemberState::Removed);
         if let Some(other) = there().find(|member| member.peer == peer || member.http == http) {
-            return Err(wrong(format!("node {} already uses this address", other.node)));
+            return Err(wrong_state(format!("node {} already uses this address", other.node)));
         }
         let count = there().count();
         if count >= MEMBERS_MAX || self.members.len() >= NUMBERS_MAX {
-            return Err(wrong(format!("a cluster has at most {MEMBERS_MAX} nodes, and at most {NUMBERS_MAX} including removed nodes")));
+            return Err(wrong_state(format!(
+                "a cluster has at most {MEMBERS_MAX} nodes, and at most {NUMBERS_MAX} including removed nodes"
+            )));
         }
         let invitation = Some(Invitation { token, expires_at: self.now.at.plus(ttl) });
         let (node, state, version, level) = (self.members.next(), MemberState::Invited, 1, Level::FIRST);
@@ -89,7 +93,7 @@ impl CatalogLedger {
         let invited = invited.ok_or_else(|| not_found("invitation"))?;
         if level < self.level {
             let (needed, known) = (self.level.0, level.0);
-            return Err(wrong(format!(
+            return Err(wrong_state(format!(
                 "the cluster is at feature level {needed}, but this build supports only level {known}: install a newer version"
             )));
         }
@@ -99,10 +103,10 @@ impl CatalogLedger {
     }
 
     /// Records the feature level of a node's build. The build may be older than before, as long as it knows the cluster's level.
-    fn note_build(&mut self, node: u64, level: Level) -> Outcome {
+    fn record_build(&mut self, node: u64, level: Level) -> Outcome {
         let Some(old) = self.members.present().find(|member| member.node == node) else { return Err(not_found("member")) };
         if level < self.level {
-            return Err(wrong(format!(
+            return Err(wrong_state(format!(
                 "node {node} supports only feature level {}, but the cluster is at level {}",
                 level.0, self.level.0
             )));
@@ -117,18 +121,18 @@ impl CatalogLedger {
     /// Raises the feature level if the builds of all nodes know it. Nodes that join later are checked when they join.
     pub(super) fn raise_to(&mut self, level: Level) -> Outcome {
         if self.members.is_empty() {
-            return Err(wrong(String::from("the first nodes of the cluster are not registered yet: try again")));
+            return Err(wrong_state(String::from("the first nodes of the cluster are not registered yet: try again")));
         }
         if let Some(old) = self.members.present().find(|member| member.level < level) {
-            return Err(wrong(format!("node {} supports only feature level {}", old.node, old.level.0)));
+            return Err(wrong_state(format!("node {} supports only feature level {}", old.node, old.level.0)));
         }
         self.level = self.level.max(level);
         Ok(CatalogOutcome::Done)
     }
 
     /// Changes the state of a node at the request of staff.
-    fn change_member(&mut self, request: Request, node: u64, to: MemberState) -> Answer<CatalogOutcome> {
-        self.once(request.changes(CLUSTER), Ok(()), |ledger| {
+    fn change_member(&mut self, request: Request, node: u64, to: MemberState) -> Reply<CatalogOutcome> {
+        self.run_once(request.changes(CLUSTER), Ok(()), |ledger| {
             let state = ledger.members.get(node).map(|member| member.state).ok_or_else(|| not_found("member"))?;
             let fits = match to {
                 MemberState::Draining => state == MemberState::Active,
@@ -136,10 +140,10 @@ impl CatalogLedger {
                 _ => state != MemberState::Removed,
             };
             if !fits {
-                return Err(wrong(format!("node {node} is {}", state.into_str())));
+                return Err(wrong_state(format!("node {node} is {}", state.into_str())));
             }
             if state == MemberState::Active && ledger.members.active().count() == 1 {
-                return Err(wrong(format!("node {node} is the last active node")));
+                return Err(wrong_state(format!("node {node} is the last active node")));
             }
             Ok(ledger.move_member(node, to))
         })

@@ -47,14 +47,14 @@ impl CatalogLedger {
         };
         let version = next_version("venue", old.as_ref().map(|old| old.version), venue.version)?;
         let new = Venue { version, capacity, ..venue.clone() };
-        let is_visibly_changed = old.as_ref().is_some_and(|old| shown(old) != shown(&new));
+        let is_visibly_changed = old.as_ref().is_some_and(|old| printed_fields(old) != printed_fields(&new));
         if let Some(old) = old {
             self.digest.remove(hash_venue(&old));
         }
         self.digest.add(hash_venue(&new));
         self.venues.insert(new.id, Arc::new(new));
         if is_visibly_changed {
-            self.venue_changed(venue.id);
+            self.mark_venue_changed(venue.id);
         }
         self.venue_order.insert(venue.id);
         changes.push(Change::CatalogVenue { venue: venue.id });
@@ -92,13 +92,13 @@ impl CatalogLedger {
             // Back at the start time that buyers were promised, the event is no longer postponed.
             new.previous_start = new.previous_start.filter(|_| new.first_start != Some(new.starts_at));
             let is_to_come = old.starts_at.max(new.starts_at) > self.now.clock;
-            let differs = has_moved || old.name != new.name || !plays_the_same(old, &new);
+            let differs = has_moved || old.name != new.name || !has_same_performers(old, &new);
             if old.status == EventStatus::Published && is_to_come && differs {
-                new.note_news(old.starts_at);
+                new.mark_unannounced(old.starts_at);
             }
         }
         self.store_event(new);
-        changes.push(Change::CatalogEvent { event: event.id, what: moved(old.as_deref(), event) });
+        changes.push(Change::CatalogEvent { event: event.id, what: change_kind(old.as_deref(), event) });
         Ok(CatalogOutcome::Stored { id: event.id.0, version })
     }
 
@@ -145,7 +145,7 @@ impl CatalogLedger {
     }
 
     /// Ticket holders were notified of an event's changes. Has no effect if another change has followed.
-    pub(super) fn set_told(&mut self, event: EventId, news: u32) -> Outcome {
+    pub(super) fn mark_announced(&mut self, event: EventId, news: u32) -> Outcome {
         let old = self.events.get(&event).ok_or_else(|| not_found("event"))?;
         if old.known_start.is_some() && old.news == news {
             let new = Event { known_start: None, ..Event::clone(old) };
@@ -155,13 +155,13 @@ impl CatalogLedger {
     }
 
     /// Marks the upcoming events at a venue that was renamed, moved or got another time zone, so that their ticket holders are notified.
-    fn venue_changed(&mut self, venue: VenueId) {
+    fn mark_venue_changed(&mut self, venue: VenueId) {
         let now = self.now.clock;
         let is_concerned = |event: &Event| event.venue == venue && event.status == EventStatus::Published && event.starts_at > now;
         let events: Vec<Event> =
             self.events.sorted().into_iter().filter(|(_, event)| is_concerned(event)).map(|(_, event)| Event::clone(event)).collect();
         for mut event in events {
-            event.note_news(event.starts_at);
+            event.mark_unannounced(event.starts_at);
             self.store_event(event);
         }
     }
@@ -199,20 +199,20 @@ impl CatalogLedger {
 }
 
 /// What tickets show of a venue. The local start depends on the time zone.
-fn shown(venue: &Venue) -> [&str; 4] {
+fn printed_fields(venue: &Venue) -> [&str; 4] {
     [&venue.name, &venue.city, &venue.country, &venue.time_zone]
 }
 
 impl Event {
     /// Records a change that ticket holders must be notified of. `before` is the start time before the change.
-    fn note_news(&mut self, before: Timestamp) {
+    fn mark_unannounced(&mut self, before: Timestamp) {
         self.news = self.news.saturating_add(1);
         self.known_start.get_or_insert(before);
     }
 }
 
 /// Whether two versions of an event have the same performers, in any order.
-fn plays_the_same(old: &Event, new: &Event) -> bool {
+fn has_same_performers(old: &Event, new: &Event) -> bool {
     old.performers.len() == new.performers.len() && old.performers.iter().all(|one| new.performers.contains(one))
 }
 
@@ -258,7 +258,7 @@ fn check_postponed(old: &Event, new: &Event) -> Result<(), Rejection> {
 }
 
 /// The kind of change that a write is reported as.
-fn moved(old: Option<&Event>, new: &Event) -> EventChange {
+fn change_kind(old: Option<&Event>, new: &Event) -> EventChange {
     let before = old.map(|old| old.status);
     match new.status {
         EventStatus::Published if before != Some(EventStatus::Published) => EventChange::Published,

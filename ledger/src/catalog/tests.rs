@@ -114,9 +114,9 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
     }
 }
 
-fn words(answer: &Answer<CatalogOutcome>) -> String {
-    let again = if answer.replayed { "again " } else { "" };
-    let outcome = match &answer.outcome {
+fn words(reply: &Reply<CatalogOutcome>) -> String {
+    let again = if reply.replayed { "again " } else { "" };
+    let outcome = match &reply.outcome {
         CatalogOutcome::Done => "done".to_string(),
         CatalogOutcome::Stored { id, version } => format!("stored {id} v{version}"),
         CatalogOutcome::Rejected(rejection) => tables::refusal(rejection),
@@ -135,7 +135,7 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
         }
         "show-news" => {
             let news = |event: &Event| event.known_start.map(|known| format!("{}:{}:{}", event.id.0, event.news, known.0));
-            return ledger.untold().filter_map(news).collect::<Vec<_>>().join(" ");
+            return ledger.unannounced_events().filter_map(news).collect::<Vec<_>>().join(" ");
         }
         "show-first-start" => return ledger.event(EventId(id)).and_then(|event| event.first_start).unwrap().0.to_string(),
         "show-capacity" => return ledger.venue(VenueId(id)).unwrap().capacity.to_string(),
@@ -147,10 +147,10 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
     *step += 1;
     let before = ledger.digest();
     let mut changes = vec![];
-    let answer = ledger.apply(Timestamp(*step), &command(line, *step), &mut changes);
+    let reply = ledger.apply(Timestamp(*step), &command(line, *step), &mut changes);
     assert_ne!(ledger.digest(), before);
     ledger.check_invariants().unwrap();
-    format!("{}{}", words(&answer), tables::changes(&changes))
+    format!("{}{}", words(&reply), tables::changes(&changes))
 }
 
 #[test]
@@ -267,21 +267,21 @@ fn buyers_can_refund_until_the_start_unless_the_terms_have_a_deadline() {
     assert_eq!(until(RefundWho::Staff, None), None);
 }
 
-/// Applies a command and checks the invariants. Returns the answer as text.
+/// Applies a command and checks the invariants. Returns the reply as text.
 fn apply(ledger: &mut CatalogLedger, at: u64, command: &CatalogCommand) -> String {
-    let answer = ledger.apply(Timestamp(at), command, &mut vec![]);
+    let reply = ledger.apply(Timestamp(at), command, &mut vec![]);
     ledger.check_invariants().unwrap();
-    words(&answer)
+    words(&reply)
 }
 
-/// The answer to the last line, by a catalog that remembers 1,000 creations and 1,000 changes.
-fn last_answer(lines: impl IntoIterator<Item = String>) -> String {
+/// The reply to the last line, by a catalog that remembers 1,000 creations and 1,000 changes.
+fn last_reply(lines: impl IntoIterator<Item = String>) -> String {
     let mut ledger = CatalogLedger::with_request_limit(1000);
     let lines: Vec<String> = lines.into_iter().collect();
     let commands = tables::commands(&lines.iter().map(String::as_str).collect::<Vec<_>>(), command);
-    let answers: Vec<_> = commands.iter().map(|command| ledger.apply(Timestamp(1), command, &mut vec![])).collect();
+    let replies: Vec<_> = commands.iter().map(|command| ledger.apply(Timestamp(1), command, &mut vec![])).collect();
     ledger.check_invariants().unwrap();
-    answers.last().map(words).unwrap_or_default()
+    replies.last().map(words).unwrap_or_default()
 }
 
 #[test]
@@ -289,12 +289,12 @@ fn full_request_tables_refuse_only_creations() {
     let refused = || (0..10_000).map(|_| "venue id=9 v=1".to_string());
     let created = |count: u64| (1..=count).map(|id| format!("venue id={id}"));
     let line = |text: &str| [text.to_string()];
-    assert_eq!(last_answer(refused().chain(line("venue id=1"))), "stored 1 v1");
-    assert_eq!(last_answer(refused().chain(created(1000))), "stored 1000 v1");
-    assert_eq!(last_answer(created(1001)), "RequestsFull");
-    assert_eq!(last_answer(created(1001).chain(line("venue id=7 v=1"))), "stored 7 v2");
+    assert_eq!(last_reply(refused().chain(line("venue id=1"))), "stored 1 v1");
+    assert_eq!(last_reply(refused().chain(created(1000))), "stored 1000 v1");
+    assert_eq!(last_reply(created(1001)), "RequestsFull");
+    assert_eq!(last_reply(created(1001).chain(line("venue id=7 v=1"))), "stored 7 v2");
     let changed = (1..2000).map(|version| format!("venue id=1 v={version}"));
-    assert_eq!(last_answer(created(1).chain(changed)), "stored 1 v2000");
+    assert_eq!(last_reply(created(1).chain(changed)), "stored 1 v2000");
 }
 
 #[test]

@@ -4,10 +4,10 @@ use alloc::format;
 
 use super::check::malformed;
 use super::put::{next_version, not_found, versioned};
-use super::{CatalogLedger, answer};
+use super::{CatalogLedger, reply_of};
 use crate::change::ChangeId;
 use crate::ids::WebhookId;
-use crate::outcome::{Answer, CatalogOutcome, Rejection};
+use crate::outcome::{CatalogOutcome, Rejection, Reply};
 use crate::requests::Write;
 use crate::time::Timestamp;
 use crate::webhooks::{
@@ -23,10 +23,10 @@ impl CatalogLedger {
         &self.webhooks
     }
 
-    pub(super) fn carry_out_webhook(&mut self, command: &WebhookCommand) -> Answer<CatalogOutcome> {
+    pub(super) fn execute_webhook(&mut self, command: &WebhookCommand) -> Reply<CatalogOutcome> {
         match command {
             WebhookCommand::Put { request, webhook, after } => {
-                self.once(versioned(*request, webhook.id.slot(), webhook.version), check(webhook, after), |ledger| {
+                self.run_once(versioned(*request, webhook.id.slot(), webhook.version), check(webhook, after), |ledger| {
                     ledger.put_webhook(webhook, after)
                 })
             }
@@ -47,8 +47,8 @@ impl CatalogLedger {
                     ledger.webhooks.put(hook);
                 })
             }
-            WebhookCommand::Report(report) => answer(check_report(report).map(|()| {
-                self.take_report(report);
+            WebhookCommand::Report(report) => reply_of(check_report(report).map(|()| {
+                self.apply_report(report);
                 CatalogOutcome::Done
             })),
             WebhookCommand::Told { webhook, given_up_at } => {
@@ -56,7 +56,7 @@ impl CatalogLedger {
                     let told = Webhook { untold: None, ..(**hook).clone() };
                     self.webhooks.put(told);
                 }
-                answer(Ok(CatalogOutcome::Done))
+                reply_of(Ok(CatalogOutcome::Done))
             }
         }
     }
@@ -80,7 +80,7 @@ impl CatalogLedger {
         let (url, types) = (new.url.clone(), new.types.clone());
         let [given_up_at, untold] = [old.given_up_at, old.untold].map(|at| at.filter(|_| !new.active));
         if new.active {
-            self.forgive(new.id);
+            self.clear_failures(new.id);
         }
         let (event, active, set_at) = (new.event, new.active, self.now.at);
         self.webhooks.put(Webhook { url, types, event, active, given_up_at, untold, version, set_at, ..(*old).clone() });
@@ -88,7 +88,7 @@ impl CatalogLedger {
     }
 
     /// Clears the failures of a webhook, so that it is tried at once.
-    fn forgive(&mut self, id: WebhookId) {
+    fn clear_failures(&mut self, id: WebhookId) {
         let failing: alloc::vec::Vec<WebhookCursor> =
             self.webhooks.cursors(id).filter(|cursor| cursor.failures > 0).map(|cursor| (**cursor).clone()).collect();
         for cursor in failing {
@@ -97,8 +97,8 @@ impl CatalogLedger {
     }
 
     /// Changes an existing webhook and increments its version.
-    fn change_webhook(&mut self, write: Write, id: WebhookId, change: impl FnOnce(&mut Self, Webhook)) -> Answer<CatalogOutcome> {
-        self.once(write, Ok(()), |ledger| {
+    fn change_webhook(&mut self, write: Write, id: WebhookId, change: impl FnOnce(&mut Self, Webhook)) -> Reply<CatalogOutcome> {
+        self.run_once(write, Ok(()), |ledger| {
             let old = ledger.webhooks.get(id).ok_or_else(|| not_found("webhook"))?;
             let version = old.version.saturating_add(1);
             let hook = Webhook { version, ..(**old).clone() };
@@ -108,7 +108,7 @@ impl CatalogLedger {
     }
 
     /// Applies a leader's report. Ignores a report of an outdated leader or for a deleted webhook.
-    fn take_report(&mut self, report: &WebhookReport) {
+    fn apply_report(&mut self, report: &WebhookReport) {
         let Some(hook) = self.webhooks.get(report.webhook).cloned() else { return };
         let standing = self.webhooks.cursor(report.webhook, report.from.group);
         let Some(old) = standing.filter(|cursor| cursor.after == report.from).cloned() else { return };

@@ -53,7 +53,7 @@ impl RefundPolicy {
     }
 
     /// The first invalid field, and the allowed values.
-    pub fn fault(&self) -> Option<(&'static str, &'static str)> {
+    pub fn invalid_field(&self) -> Option<(&'static str, &'static str)> {
         if self.keep_bps > 10_000 {
             return Some(("/terms/refunds/keep_bps", "at most 10,000 basis points"));
         }
@@ -245,10 +245,10 @@ mod tests {
 
     #[test]
     fn a_policy_cannot_keep_more_than_the_price() {
-        assert_eq!(RefundPolicy::default().fault(), None);
+        assert_eq!(RefundPolicy::default().invalid_field(), None);
         let wild = RefundPolicy { keep_bps: 10_001, ..RefundPolicy::default() };
-        assert_eq!(wild.fault().map(|fault| fault.0), Some("/terms/refunds/keep_bps"));
+        assert_eq!(wild.invalid_field().map(|fault| fault.0), Some("/terms/refunds/keep_bps"));
         let wild = RefundPolicy { keep_fixed: u64::MAX, ..RefundPolicy::default() };
-        assert_eq!(wild.fault().map(|fault| fault.0), Some("/terms/refunds/keep_fixed"));
+        assert_eq!(wild.invalid_field().map(|fault| fault.0), Some("/terms/refunds/keep_fixed"));
     }
 }

@@ -29,7 +29,7 @@ pub enum QueueCommand {
         #[n(3)]
         commitment: Commitment,
     },
-    /// Append people to the join list: 1 to 3,000. Person `i` gets the number `first + i` of the answer. A person who is in the list twice
+    /// Append people to the join list: 1 to 3,000. Person `i` gets the number `first + i` of the reply. A person who is in the list twice
     /// has one position in the draw; nodes look ids up first only to keep the log short.
     #[n(1)]
     Join {

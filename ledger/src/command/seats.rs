@@ -138,7 +138,7 @@ pub enum SeatCommand {
         #[n(3)]
         code: String,
     },
-    /// The provider's answer was lost: the reconciler must ask for it.
+    /// The provider's response was lost: the reconciler must ask for it.
     #[n(9)]
     PayUnknown {
         #[n(0)]

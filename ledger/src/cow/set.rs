@@ -36,7 +36,7 @@ impl<K: Ord + Copy> CowSet<K> {
 
     /// Whether the set contains this element.
     pub fn contains(&self, key: K) -> bool {
-        self.chunks.get(self.place(key)).is_some_and(|chunk| chunk.binary_search(&key).is_ok())
+        self.chunks.get(self.chunk_index(key)).is_some_and(|chunk| chunk.binary_search(&key).is_ok())
     }
 
     /// The smallest element.
@@ -49,7 +49,7 @@ impl<K: Ord + Copy> CowSet<K> {
         if self.chunks.is_empty() {
             self.chunks.push(Arc::new(Vec::new()));
         }
-        let place = self.place(key).min(self.chunks.len() - 1);
+        let place = self.chunk_index(key).min(self.chunks.len() - 1);
         let Err(position) = self.chunks[place].binary_search(&key) else { return false };
         let chunk = Arc::make_mut(&mut self.chunks[place]);
         chunk.insert(position, key);
@@ -65,7 +65,7 @@ impl<K: Ord + Copy> CowSet<K> {
 
     /// Removes an element. Returns whether it was in the set.
     pub fn remove(&mut self, key: K) -> bool {
-        let place = self.place(key);
+        let place = self.chunk_index(key);
         let Some(position) = self.chunks.get(place).and_then(|chunk| chunk.binary_search(&key).ok()) else { return false };
         let chunk = Arc::make_mut(&mut self.chunks[place]);
         chunk.remove(position);
@@ -78,7 +78,7 @@ impl<K: Ord + Copy> CowSet<K> {
 
     /// The number of elements below `key`.
     pub fn rank(&self, key: K) -> usize {
-        let place = self.place(key);
+        let place = self.chunk_index(key);
         let within = self.chunks.get(place).map_or(0, |chunk| chunk.partition_point(|&other| other < key));
         self.chunks[..place].iter().map(|chunk| chunk.len()).sum::<usize>() + within
     }
@@ -90,20 +90,20 @@ impl<K: Ord + Copy> CowSet<K> {
 
     /// The elements above `key`, ascending.
     pub fn after(&self, key: K) -> impl Iterator<Item = K> + '_ {
-        let place = self.place(key).min(self.chunks.len());
+        let place = self.chunk_index(key).min(self.chunks.len());
         let rest = self.chunks[place..].iter().flat_map(|chunk| chunk.iter().copied());
         rest.skip_while(move |&other| other <= key)
     }
 
     /// The elements below `key`, descending.
     pub fn before(&self, key: K) -> impl Iterator<Item = K> + '_ {
-        let end = (self.place(key) + 1).min(self.chunks.len());
+        let end = (self.chunk_index(key) + 1).min(self.chunks.len());
         let rest = self.chunks[..end].iter().rev().flat_map(|chunk| chunk.iter().rev().copied());
         rest.skip_while(move |&other| other >= key)
     }
 
     /// The index of the first chunk whose last element is not below `key`; the number of chunks if there is none.
-    fn place(&self, key: K) -> usize {
+    fn chunk_index(&self, key: K) -> usize {
         self.chunks.partition_point(|chunk| chunk.last().is_some_and(|&last| last < key))
     }
 }

@@ -93,7 +93,7 @@ impl Order {
     }
 
     /// The amount that can still be refunded, in minor units.
-    pub fn left(&self) -> u64 {
+    pub fn refundable(&self) -> u64 {
         self.total.saturating_sub(self.refunded)
     }
 
@@ -103,19 +103,19 @@ impl Order {
     }
 
     /// Whether any ticket is valid.
-    pub fn admits(&self) -> bool {
+    pub fn has_valid_ticket(&self) -> bool {
         self.tickets.iter().any(|ticket| !ticket.void)
     }
 
     /// Whether the order was fully refunded: no ticket is valid, and the whole total is refunded. If its reservation was not captured yet,
     /// it is released instead.
-    pub fn is_undone(&self) -> bool {
-        self.is_confirmed() && !self.admits() && self.refunded == self.total
+    pub fn is_fully_refunded(&self) -> bool {
+        self.is_confirmed() && !self.has_valid_ticket() && self.refunded == self.total
     }
 
     /// The state of a confirmed order that follows from its tickets and refunds.
     pub(crate) fn state_by_refunds(&self) -> OrderState {
-        if !self.admits() {
+        if !self.has_valid_ticket() {
             OrderState::Refunded
         } else if self.refunded > 0 || self.tickets.iter().any(|ticket| ticket.void) {
             OrderState::PartRefunded

@@ -35,7 +35,7 @@ pub(super) fn at(curve: &[CurvePoint], at: Timestamp) -> u64 {
 }
 
 /// The first invalid field of a curve, as a JSON pointer relative to the curve, and a description.
-pub(super) fn fault(curve: &[CurvePoint]) -> Option<(String, String)> {
+pub(super) fn invalid_field(curve: &[CurvePoint]) -> Option<(String, String)> {
     if curve.is_empty() || curve.len() > CURVE_POINTS_MAX {
         return Some((String::new(), format!("1 to {CURVE_POINTS_MAX} points are allowed")));
     }

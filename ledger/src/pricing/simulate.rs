@@ -43,7 +43,7 @@ pub struct Simulation {
 /// demand policy the price changes once per interval, as in a real sale. The simulation stops after `steps_max` steps.
 pub fn simulate(policy: &Policy, price: u64, capacity: u32, course: &[SalePoint], steps_max: usize) -> Simulation {
     let Some(first) = course.first() else { return Simulation::default() };
-    let price = policy.opening(price, first.sold.saturating_add(first.held));
+    let price = policy.opening_price(price, first.sold.saturating_add(first.held));
     let mut run = Run {
         policy,
         capacity,
@@ -68,11 +68,11 @@ pub fn simulate(policy: &Policy, price: u64, capacity: u32, course: &[SalePoint]
                     return run.out;
                 }
                 steps += 1;
-                run.go(between(from, *point, due));
+                run.advance(interpolate(from, *point, due));
                 run.step();
             }
         }
-        run.go(*point);
+        run.advance(*point);
         run.move_tier();
     }
     run.out
@@ -89,7 +89,7 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
-    fn go(&mut self, point: SalePoint) {
+    fn advance(&mut self, point: SalePoint) {
         self.sell(self.last, point);
         self.last = point;
     }
@@ -119,7 +119,7 @@ impl Run<'_> {
     fn move_tier(&mut self) {
         if let Policy::Tiers(_) = self.policy {
             let taken = self.last.sold.saturating_add(self.last.held);
-            self.set(self.policy.opening(self.price, taken));
+            self.set(self.policy.opening_price(self.price, taken));
         }
     }
 
@@ -132,7 +132,7 @@ impl Run<'_> {
 }
 
 /// Interpolates linearly between two points.
-fn between(from: SalePoint, to: SalePoint, at: Timestamp) -> SalePoint {
+fn interpolate(from: SalePoint, to: SalePoint, at: Timestamp) -> SalePoint {
     let width = i128::from(to.at.0.saturating_sub(from.at.0)).max(1);
     let gone = i128::from(at.0.saturating_sub(from.at.0)).min(width);
     let line = |from: u32, to: u32| (i128::from(from) + (i128::from(to) - i128::from(from)) * gone / width) as u32;

@@ -79,7 +79,7 @@ pub struct Trail {
 
 impl Trail {
     /// Applies a change without checking it.
-    pub fn follow(&mut self, change: &PriceChange) {
+    pub fn apply_unchecked(&mut self, change: &PriceChange) {
         self.version = change.version;
         self.price = change.to;
         if let PriceCause::Policy { policy, .. } = &change.cause {
@@ -99,19 +99,19 @@ impl Trail {
         if change.from != self.price {
             return Err(format!("version {version} changes a price of {}, but the price was {}", change.from, self.price));
         }
-        let (to, bounds) = self.worked_out(change)?;
+        let (to, bounds) = self.expected_price(change)?;
         if to != change.to {
             return Err(format!("version {version} has the price {}, but its inputs result in {to}", change.to));
         }
         if change.to < bounds.0 || change.to > bounds.1 {
             return Err(format!("version {version} has the price {}, outside its bounds of {} to {}", change.to, bounds.0, bounds.1));
         }
-        self.follow(change);
+        self.apply_unchecked(change);
         Ok(())
     }
 
     /// Calculates the price after a change, and its bounds.
-    fn worked_out(&self, change: &PriceChange) -> Result<(u64, (u64, u64)), String> {
+    fn expected_price(&self, change: &PriceChange) -> Result<(u64, (u64, u64)), String> {
         let policy = &self.policy;
         let to = match (&change.cause, policy) {
             (PriceCause::Demand(inputs), Policy::Demand(demand)) => {
@@ -127,10 +127,10 @@ impl Trail {
                 if policy.tier(*taken) != *tier {
                     return Err(format!("version {} has tier {tier}, but {taken} places are taken", change.version));
                 }
-                policy.opening(change.from, *taken)
+                policy.opening_price(change.from, *taken)
             }
             (PriceCause::Policy { policy, taken, .. }, _) => {
-                let to = policy.opening(change.from, *taken);
+                let to = policy.opening_price(change.from, *taken);
                 return Ok((to, policy.bounds(to)));
             }
             _ => return Err(format!("version {} does not match the policy \"{}\"", change.version, policy.into_str())),

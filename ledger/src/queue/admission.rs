@@ -24,7 +24,7 @@ const BUYERS_OF_TEN: u64 = 7;
 
 /// What decides a step, apart from the terms and the past.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Crowd {
+pub(crate) struct AdmissionInputs {
     /// Seats that can be held.
     pub(crate) free: u32,
     /// People who hold seats.
@@ -38,7 +38,7 @@ pub(crate) struct Crowd {
     pub(crate) is_paused: bool,
 }
 
-impl Crowd {
+impl AdmissionInputs {
     /// The number of people whose position is below the threshold.
     fn below(&self, threshold: u64) -> u64 {
         people_before(threshold, self.drawn).min(self.drawn.saturating_add(self.late))
@@ -84,7 +84,7 @@ impl Admission {
     }
 
     /// Ends the current second and raises the threshold.
-    pub(crate) fn step(&mut self, now: Steady, terms: &QueueTerms, crowd: &Crowd) {
+    pub(crate) fn step(&mut self, now: Steady, terms: &QueueTerms, crowd: &AdmissionInputs) {
         // If the steps come a little late, they still come once a second.
         let due = if now.since(self.next_at) < STEP { self.next_at } else { now };
         self.next_at = due.plus(STEP);
@@ -104,7 +104,7 @@ impl Admission {
     }
 
     /// How many people's turn comes now.
-    fn next_people(&self, terms: &QueueTerms, crowd: &Crowd) -> u64 {
+    fn next_people(&self, terms: &QueueTerms, crowd: &AdmissionInputs) -> u64 {
         let entered = |count: usize| self.last(count).iter().map(|second| u64::from(second.entered)).sum::<u64>();
         let below = |ago: usize| self.past[REMEMBERED - 1 - ago].below;
         let let_in = below(ON_THEIR_WAY).saturating_sub(below(REMEMBERED - 1));
@@ -120,7 +120,7 @@ impl Admission {
     }
 
     /// Raises the threshold by this number of people.
-    fn raise(&mut self, people: u64, crowd: &Crowd) {
+    fn raise(&mut self, people: u64, crowd: &AdmissionInputs) {
         self.threshold = if self.threshold < FIRST_LATE {
             // A drawn person is a step of about 2^63 / drawn, a late one a step of 1. So no step goes beyond the border.
             let step = u128::from(people) * u128::from(FIRST_LATE) / u128::from(crowd.drawn.max(1));

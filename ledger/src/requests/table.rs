@@ -1,4 +1,4 @@
-//! One table of remembered answers: a queue, oldest first, in segments of records and encoded answers. Old answers are freed by whole
+//! One table of remembered replies: a queue, oldest first, in segments of records and encoded replies. Old replies are freed by whole
 //! segments, and a clone shares all segments. Lookup by id is done by the index in the parent module.
 
 use alloc::collections::VecDeque;
@@ -8,22 +8,22 @@ use alloc::vec::Vec;
 use crate::ids::{Request, RequestId, Slot};
 use crate::time::Steady;
 
-/// Answers per segment.
+/// Replies per segment.
 const SEGMENT: u64 = 256;
 
-/// The metadata of an answer.
+/// The metadata of a reply.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Record {
     /// The request's id in two halves. As one `u128` it would need an alignment that costs 8 bytes per record.
     id: [u64; 2],
     fingerprint: u64,
     pub(super) at: Steady,
-    /// The end of the answer in the segment's bytes. It starts at the end of the previous one.
+    /// The end of the reply in the segment's bytes. It starts at the end of the previous one.
     end: u32,
     pub(super) slot: Slot,
 }
 
-/// The memory size of a record without its answer. A constant, because all replicas must delete the same answers.
+/// The memory size of a record without its reply. A constant, because all replicas must delete the same replies.
 pub(super) const RECORD_BYTES: u64 = 40;
 
 const _: () = assert!(size_of::<Record>() as u64 == RECORD_BYTES);
@@ -54,16 +54,16 @@ pub(super) struct Table {
     segments: VecDeque<Arc<Segment>>,
     first: u64,
     next: u64,
-    /// The size of all records and their answers.
+    /// The size of all records and their replies.
     bytes: u64,
-    /// The expected size of an answer, for which memory is reserved.
-    answer_bytes: usize,
+    /// The expected size of a reply, for which memory is reserved.
+    reply_bytes: usize,
 }
 
 impl Table {
-    /// Creates an empty table for answers of about this size.
-    pub(super) fn new(answer_bytes: usize) -> Self {
-        Self { segments: VecDeque::new(), first: 0, next: 0, bytes: 0, answer_bytes }
+    /// Creates an empty table for replies of about this size.
+    pub(super) fn new(reply_bytes: usize) -> Self {
+        Self { segments: VecDeque::new(), first: 0, next: 0, bytes: 0, reply_bytes }
     }
 
     pub(super) fn len(&self) -> u64 {
@@ -74,7 +74,7 @@ impl Table {
         self.bytes
     }
 
-    /// The positions of all answers, oldest first.
+    /// The positions of all replies, oldest first.
     pub(super) fn positions(&self) -> core::ops::Range<u64> {
         self.first..self.next
     }
@@ -91,10 +91,10 @@ impl Table {
         self.get(self.first)
     }
 
-    /// Appends an answer. `write` appends its encoding.
+    /// Appends a reply. `write` appends its encoding.
     pub(super) fn push(&mut self, request: Request, slot: Slot, at: Steady, write: impl FnOnce(&mut Vec<u8>)) -> (&Record, &[u8]) {
         if self.next.is_multiple_of(SEGMENT) || self.segments.is_empty() {
-            let bytes = Vec::with_capacity(self.answer_bytes * SEGMENT as usize);
+            let bytes = Vec::with_capacity(self.reply_bytes * SEGMENT as usize);
             self.segments.push_back(Arc::new(Segment { records: Vec::with_capacity(SEGMENT as usize), bytes }));
         }
         let last = self.segments.len() - 1;
@@ -108,10 +108,10 @@ impl Table {
         (&segment.records[segment.records.len() - 1], &segment.bytes[start..])
     }
 
-    /// Deletes the oldest answer.
+    /// Deletes the oldest reply.
     pub(super) fn pop(&mut self) {
-        let Some(answer) = self.oldest().map(|(_, answer)| answer.len() as u64) else { return };
-        self.bytes -= RECORD_BYTES + answer;
+        let Some(reply) = self.oldest().map(|(_, reply)| reply.len() as u64) else { return };
+        self.bytes -= RECORD_BYTES + reply;
         self.first += 1;
         if self.first.is_multiple_of(SEGMENT) {
             self.segments.pop_front();

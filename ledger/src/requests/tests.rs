@@ -1,4 +1,4 @@
-//! Tests of the remembered answers.
+//! Tests of the remembered replies.
 
 use super::*;
 use crate::digest::Digest;
@@ -17,9 +17,9 @@ fn request(id: u128, fingerprint: u64) -> Request {
     Request { id: RequestId(id), fingerprint }
 }
 
-fn remember(requests: &mut Requests, id: u128, kind: Kind, at: u64, answer: &[u8]) {
+fn remember(requests: &mut Requests, id: u128, kind: Kind, at: u64, reply: &[u8]) {
     let write = Write { request: request(id, 1), slot: SLOT, kind };
-    requests.remember(write, Steady(at), kind == Kind::Refusal, |bytes| bytes.extend_from_slice(answer));
+    requests.remember(write, Steady(at), kind == Kind::Refusal, |bytes| bytes.extend_from_slice(reply));
 }
 
 /// Whether a new creation is refused at this time.
@@ -29,18 +29,18 @@ fn is_full(requests: &Requests, at: u64) -> bool {
 }
 
 #[test]
-fn a_retry_gets_the_first_answer_and_another_body_is_refused_in_every_table() {
+fn a_retry_gets_the_first_reply_and_another_body_is_refused_in_every_table() {
     let mut requests = Requests::default();
-    assert_eq!(requests.check(request(1, 1)), Seen::New);
+    assert_eq!(requests.check(request(1, 1)), Lookup::New);
     for (id, kind) in (1..).zip(Kind::ALL) {
         remember(&mut requests, id, kind, 5, kind.table().as_bytes());
     }
     for (id, kind) in (1..).zip(Kind::ALL) {
-        assert_eq!(requests.check(request(id, 1)), Seen::Replay(kind.table().as_bytes()));
-        assert_eq!(requests.check(request(id, 2)), Seen::Reused);
+        assert_eq!(requests.check(request(id, 1)), Lookup::Replay(kind.table().as_bytes()));
+        assert_eq!(requests.check(request(id, 2)), Lookup::Reused);
         // An id is in one table only, even if a second command with it is of another kind.
         remember(&mut requests, id, Kind::Change, 6, b"second");
-        assert_eq!((requests.check(request(id, 1)), requests.len(kind)), (Seen::Replay(kind.table().as_bytes()), 1));
+        assert_eq!((requests.check(request(id, 1)), requests.len(kind)), (Lookup::Replay(kind.table().as_bytes()), 1));
     }
     requests.check_invariants().unwrap();
 }
@@ -71,11 +71,11 @@ fn tables_are_independent_and_only_creations_are_refused() {
     }
     assert_eq!(Kind::ALL.map(|kind| requests.len(kind)), [2, 8, 8]);
     assert_eq!(Kind::ALL.map(|kind| requests.forgotten_early(kind)), [98, 0, 92]);
-    let known = |id| requests.check(request(id, 1)) != Seen::New;
+    let known = |id| requests.check(request(id, 1)) != Lookup::New;
     assert_eq!([known(197), known(198), known(1191), known(1192), known(0)], [false, true, false, true, true]);
     // A creation that is old enough is deleted to make room for a new one.
     remember(&mut requests, 8, Kind::Creation, 10 * MINUTE_US, b"c");
-    assert_eq!((requests.check(request(0, 1)), requests.len(Kind::Creation)), (Seen::New, 8));
+    assert_eq!((requests.check(request(0, 1)), requests.len(Kind::Creation)), (Lookup::New, 8));
     requests.check_invariants().unwrap();
 }
 
@@ -92,7 +92,7 @@ fn fewer_long_refusals_are_remembered() {
 }
 
 #[test]
-fn expired_answers_are_deleted_in_limited_steps() {
+fn expired_replies_are_deleted_in_limited_steps() {
     let mut requests = Requests::default();
     for id in 0..1000 {
         remember(&mut requests, id, Kind::Change, id as u64, &[7; 100]);
@@ -108,7 +108,7 @@ fn expired_answers_are_deleted_in_limited_steps() {
     assert_eq!(steps, 1000_usize.div_ceil(FORGET_STEPS));
     assert_eq!(requests.accumulator(), Accumulator::default());
     remember(&mut requests, 5, Kind::Change, 3 * DAY_US, b"again");
-    assert_eq!(requests.check(request(5, 1)), Seen::Replay(b"again"));
+    assert_eq!(requests.check(request(5, 1)), Lookup::Replay(b"again"));
 }
 
 fn through_a_snapshot(requests: &Requests) -> Result<Requests, CodecError> {

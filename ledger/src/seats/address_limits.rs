@@ -52,7 +52,7 @@ impl EventSale {
 
 impl Transaction<'_> {
     /// Refuses a hold if the buyer, or all buyers with the same network address, would have too many unpaid seats.
-    pub(crate) fn within_origin_limit(&self, bounds: &HoldBounds, has: UserCount, count: u32, is_offer: bool) -> Result<(), Rejection> {
+    pub(crate) fn check_origin_limit(&self, bounds: &HoldBounds, has: UserCount, count: u32, is_offer: bool) -> Result<(), Rejection> {
         let Some(origin) = bounds.origin else { return Ok(()) };
         if self.sale.terms.per_user_limit == 0 && has.held.saturating_add(count) > UNPAID_MAX {
             return Err(Rejection::LimitReached { limit: UNPAID_MAX, have: has.held });

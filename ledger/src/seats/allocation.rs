@@ -11,18 +11,18 @@ use super::promo_codes::refused;
 use super::promos::{Allocation, hash_allocation, hash_member, kept_for};
 use super::records::{Cell, Item};
 use super::transaction::Transaction;
-use crate::orders::Place;
+use crate::orders::TicketPlace;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::promos::{ALLOCATIONS_MAX, AllocationIndex, PromoReason};
 use crate::states::SeatState;
 
 /// Areas, with a number of places of each.
-type Places = [(AreaIndex, u32)];
+type AreaPlaces = [(AreaIndex, u32)];
 
 impl Transaction<'_> {
     /// Sets free seats and places aside, all or none. Seats that already belong to the allocation stay as they are.
-    pub(crate) fn set_aside(&mut self, name: &str, seats: &[SeatIndex], areas: &Places) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn set_aside(&mut self, name: &str, seats: &[SeatIndex], areas: &AreaPlaces) -> Result<SeatOutcome, Rejection> {
         let known = self.sale.promos.allocation(name);
         if known.is_none() && self.sale.promos.allocations.len() >= ALLOCATIONS_MAX {
             return Err(wrong("the event has the maximum number of allocations"));
@@ -52,7 +52,7 @@ impl Transaction<'_> {
     }
 
     /// Puts seats and places of an allocation back on sale, all or none. Seats that are held or sold go on sale when they are freed.
-    pub(crate) fn put_back(&mut self, name: &str, seats: &[SeatIndex], areas: &Places) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn put_back(&mut self, name: &str, seats: &[SeatIndex], areas: &AreaPlaces) -> Result<SeatOutcome, Rejection> {
         let number = self.sale.promos.allocation(name).ok_or_else(|| not_found("allocation"))?;
         if seats.iter().any(|seat| self.sale.promos.members.get(&seat.0) != Some(&number)) {
             return Err(wrong("a seat does not belong to this allocation"));
@@ -109,7 +109,7 @@ impl Transaction<'_> {
     }
 
     /// Checks that everything chosen belongs to the allocation that a promo code opens.
-    pub(crate) fn of_allocation(&self, number: AllocationIndex, seats: &[SeatIndex], areas: &Places) -> Result<(), Rejection> {
+    pub(crate) fn check_in_allocation(&self, number: AllocationIndex, seats: &[SeatIndex], areas: &AreaPlaces) -> Result<(), Rejection> {
         let seats = seats.iter().all(|seat| self.sale.promos.members.get(&seat.0) == Some(&number));
         let areas = areas.iter().all(|&(area, _)| self.kept(number, area) > 0);
         if seats && areas { Ok(()) } else { Err(refused(PromoReason::NotForTheseSeats)) }
@@ -144,12 +144,12 @@ impl Transaction<'_> {
     /// Frees everything that a hold lists.
     pub(crate) fn free_items(&mut self, items: &[Item], from: SeatState, of: Option<AllocationIndex>) {
         let seats = items.iter().filter_map(|item| match item.place {
-            Place::Seat(seat) => Some(seat),
-            Place::Area(_) => None,
+            TicketPlace::Seat(seat) => Some(seat),
+            TicketPlace::Area(_) => None,
         });
         self.free_seats(seats.collect());
         for item in items {
-            if let Place::Area(area) = item.place {
+            if let TicketPlace::Area(area) = item.place {
                 self.free_places(area, from, item.count, of);
             }
         }

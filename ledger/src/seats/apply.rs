@@ -21,7 +21,7 @@ use crate::ids::{EventId, OrderId, PlanHash, RefundId, Slot};
 use crate::level::Level;
 use crate::machine::Machine;
 use crate::orders::order_of;
-use crate::outcome::{Answer, Rejection, SeatOutcome};
+use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::promos::PromoAction;
 use crate::requests::{Requests, Write};
 use crate::states::SaleState;
@@ -38,7 +38,7 @@ impl Machine for SeatLedger {
     type Command = SeatCommand;
     type Outcome = SeatOutcome;
 
-    fn apply(&mut self, now: impl Into<Now>, command: &SeatCommand, changes: &mut Vec<Change>) -> Answer<SeatOutcome> {
+    fn apply(&mut self, now: impl Into<Now>, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
         self.now = self.now.next(now.into().clamp(FIRST_US, LAST_US));
         if self.agenda.is_none() {
             self.agenda = Some(Agenda::of(&self.events));
@@ -47,12 +47,12 @@ impl Machine for SeatLedger {
         self.expire(changes);
         self.give_up(changes);
         self.forget();
-        let answer = match command {
-            SeatCommand::Audited(asked) => self.answer_audited(asked, changes),
-            plain => self.answer(plain, changes),
+        let reply = match command {
+            SeatCommand::Audited(asked) => self.execute_audited(asked, changes),
+            plain => self.execute(plain, changes),
         };
-        self.settle();
-        answer
+        self.remove_cancelled_deadlines();
+        reply
     }
 
     fn level(&self) -> Level {
@@ -111,20 +111,20 @@ impl Machine for SeatLedger {
         }
         let command = codec::decode(bytes)?;
         if let SeatCommand::Raise(level) = &command {
-            level.known()?;
+            level.check_supported()?;
         }
         Ok(command)
     }
 
-    fn encode_answer(answer: &Answer<SeatOutcome>) -> Vec<u8> {
-        codec::encode(answer)
+    fn encode_reply(reply: &Reply<SeatOutcome>) -> Vec<u8> {
+        codec::encode(reply)
     }
 
-    fn decode_answer(bytes: &[u8]) -> Result<Answer<SeatOutcome>, CodecError> {
+    fn decode_reply(bytes: &[u8]) -> Result<Reply<SeatOutcome>, CodecError> {
         codec::decode(bytes)
     }
 
-    fn malformed(detail: &str) -> Answer<SeatOutcome> {
+    fn malformed(detail: &str) -> Reply<SeatOutcome> {
         first(SeatOutcome::Rejected(malformed("", detail)))
     }
 
@@ -133,11 +133,11 @@ impl Machine for SeatLedger {
     }
 }
 
-fn first(outcome: SeatOutcome) -> Answer<SeatOutcome> {
-    Answer { outcome, replayed: false }
+fn first(outcome: SeatOutcome) -> Reply<SeatOutcome> {
+    Reply { outcome, replayed: false }
 }
 
-pub(super) fn refused(rejection: Rejection) -> Answer<SeatOutcome> {
+pub(super) fn refused(rejection: Rejection) -> Reply<SeatOutcome> {
     first(SeatOutcome::Rejected(rejection))
 }
 
@@ -163,7 +163,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
 }
 
 impl SeatLedger {
-    /// The remembered requests and their answers.
+    /// The remembered requests and their replies.
     pub fn requests(&self) -> &Requests {
         &self.requests
     }
@@ -173,7 +173,7 @@ impl SeatLedger {
         self.requests.set_limit(limit);
     }
 
-    pub(super) fn answer(&mut self, command: &SeatCommand, changes: &mut Vec<Change>) -> Answer<SeatOutcome> {
+    pub(super) fn execute(&mut self, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
         let Some(event) = validate::event_of(command) else {
             return match validate::check(command, None) {
                 Ok(()) => self.run_group(command, changes),
@@ -193,7 +193,7 @@ impl SeatLedger {
             }
         }
         let agenda = self.agenda.get_or_insert_with(Agenda::default);
-        let answer = match sale.take() {
+        let reply = match sale.take() {
             None => refused(not_found("event")),
             Some(sale) => {
                 // The first change after a clone copies the event's lists of chunks.
@@ -210,22 +210,22 @@ impl SeatLedger {
                 let told = run(&mut tx, command);
                 tx.offer_seats();
                 match told {
-                    Ok((outcome, replayed)) => Answer { outcome, replayed },
+                    Ok((outcome, replayed)) => Reply { outcome, replayed },
                     Err(rejection) => refused(rejection),
                 }
             }
         };
         if let Some(write) = write {
-            let was_refused = matches!(answer.outcome, SeatOutcome::Rejected(_));
+            let was_refused = matches!(reply.outcome, SeatOutcome::Rejected(_));
             self.requests.remember(write, self.now.steady, was_refused, |bytes| {
-                codec::write(&Answer { outcome: &answer.outcome, replayed: false }, bytes)
+                codec::write(&Reply { outcome: &reply.outcome, replayed: false }, bytes)
             });
         }
-        answer
+        reply
     }
 
     /// Runs a command that is not about one event's sale.
-    fn run_group(&mut self, command: &SeatCommand, changes: &mut Vec<Change>) -> Answer<SeatOutcome> {
+    fn run_group(&mut self, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
         let done = match command {
             SeatCommand::PlanChunk(chunk) => self.blobs.put(chunk).map(|_| ()),
             SeatCommand::CreateEvent { event, plan, terms } => self.create_event(*event, *plan, terms, changes),
@@ -325,7 +325,7 @@ impl SeatLedger {
             if due { agenda.give_ups.pop_first() } else { None }
         }) {
             if let Some(mut tx) = self.tx(event, changes) {
-                tx.overdue(order);
+                tx.mark_cancelling(order);
             }
         }
     }
@@ -342,7 +342,7 @@ impl SeatLedger {
     }
 
     /// Removes the deadlines that the command cancelled from the agenda.
-    fn settle(&mut self) {
+    fn remove_cancelled_deadlines(&mut self) {
         let Some(agenda) = &mut self.agenda else { return };
         while let Some(due) = agenda.cancelled.pop() {
             agenda.deadlines.cancel(due, |due| super::schedule::is_live(&self.events, due));
@@ -366,7 +366,7 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::Confirm { order, attempt, authorized, reference, .. } => tx.confirm(*order, *attempt, *authorized, reference),
         SeatCommand::PayFail { order, attempt, code, .. } => tx.pay_fail(*order, *attempt, code),
         SeatCommand::PayUnknown { order, attempt, .. } => tx.pay_unknown(*order, *attempt),
-        SeatCommand::Captured { order, attempt, .. } => tx.captured(*order, *attempt),
+        SeatCommand::Captured { order, attempt, .. } => tx.mark_captured(*order, *attempt),
         SeatCommand::Void { request, tickets, actor, reason, block, .. } => new(tx.refund(&RefundRequest {
             order: tickets.first().map_or(OrderId(0), |&ticket| order_of(ticket).0),
             refund: RefundId(request.id.0),
@@ -399,10 +399,10 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
 /// Runs a command about money.
 fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
     match command {
-        MoneyCommand::Note { order, attempt, reference, action, .. } => tx.note(*order, *attempt, reference, action.as_deref()),
+        MoneyCommand::Note { order, attempt, reference, action, .. } => tx.record_reference(*order, *attempt, reference, action.as_deref()),
         MoneyCommand::GiveUp { order, attempt, .. } => tx.give_up(*order, *attempt),
-        MoneyCommand::Voided { order, attempt, .. } => tx.voided(*order, *attempt),
-        MoneyCommand::CaptureFailed { order, attempt, code, .. } => tx.capture_failed(*order, *attempt, code),
+        MoneyCommand::Voided { order, attempt, .. } => tx.mark_voided(*order, *attempt),
+        MoneyCommand::CaptureFailed { order, attempt, code, .. } => tx.mark_capture_failed(*order, *attempt, code),
         MoneyCommand::Refund { order, refund, tickets, amount, actor, reason, block, until, step, .. } => new(tx.refund(&RefundRequest {
             order: *order,
             refund: *refund,
@@ -414,8 +414,8 @@ fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
             until: *until,
             step: *step,
         })),
-        MoneyCommand::RefundDone { order, refund, .. } => tx.refund_done(*order, *refund),
-        MoneyCommand::RefundFailed { order, refund, code, .. } => tx.refund_failed(*order, *refund, code),
+        MoneyCommand::RefundDone { order, refund, .. } => tx.mark_refund_done(*order, *refund),
+        MoneyCommand::RefundFailed { order, refund, code, .. } => tx.mark_refund_failed(*order, *refund, code),
         MoneyCommand::RefundNext { limit, .. } => new(tx.refund_next(*limit)),
         MoneyCommand::Dispute { order, dispute, state, amount, .. } => tx.dispute(*order, dispute, *state, *amount),
     }

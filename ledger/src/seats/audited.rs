@@ -11,7 +11,7 @@ use crate::command::{Audited, MoneyCommand, QueueCommand, SeatCommand};
 use crate::ids::text;
 use crate::money::Money;
 use crate::orders::order_of;
-use crate::outcome::{Answer, SeatOutcome};
+use crate::outcome::{Reply, SeatOutcome};
 use crate::promos::PromoAction;
 use crate::queue::QueueAction;
 use crate::tickets::TicketAction;
@@ -23,20 +23,20 @@ impl SeatLedger {
     }
 
     /// Runs a staff command. Records it in the audit trail unless it was refused or is a repeat.
-    pub(super) fn answer_audited(&mut self, asked: &Audited<SeatCommand>, changes: &mut Vec<Change>) -> Answer<SeatOutcome> {
-        let answer = self.answer(&asked.command, changes);
-        if !answer.replayed && !matches!(answer.outcome, SeatOutcome::Rejected(_)) {
-            let (action, object, detail) = deed(&asked.command, &answer.outcome);
+    pub(super) fn execute_audited(&mut self, asked: &Audited<SeatCommand>, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
+        let reply = self.execute(&asked.command, changes);
+        if !reply.replayed && !matches!(reply.outcome, SeatOutcome::Rejected(_)) {
+            let (action, object, detail) = audit_details(&asked.command, &reply.outcome);
             if let Some(action) = action {
                 self.audit.push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
             }
         }
-        answer
+        reply
     }
 }
 
 /// Action, object and details of a command for the audit trail. There is no action for commands that are not recorded.
-fn deed(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditAction>, String, String) {
+fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditAction>, String, String) {
     match command {
         SeatCommand::SetSale { event, action, .. } => (Some(AuditAction::SaleMoved), text(*event), action.into_str().into()),
         SeatCommand::Block { event, seats, action, reason, .. } => {
@@ -44,17 +44,17 @@ fn deed(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditAction>, S
         }
         SeatCommand::Void { tickets, reason, .. } => {
             let order = tickets.first().map(|&ticket| text(order_of(ticket).0)).unwrap_or_default();
-            (Some(AuditAction::OrderRefunded), order, refunded(outcome, tickets.len(), reason))
+            (Some(AuditAction::OrderRefunded), order, describe_refund(outcome, tickets.len(), reason))
         }
         SeatCommand::Money(MoneyCommand::Refund { order, tickets, reason, .. }) => {
-            (Some(AuditAction::OrderRefunded), text(*order), refunded(outcome, tickets.len(), reason))
+            (Some(AuditAction::OrderRefunded), text(*order), describe_refund(outcome, tickets.len(), reason))
         }
         SeatCommand::Ticket { event, action: TicketAction::SetGate { gate, users, is_closed }, .. } => {
             let detail = if *is_closed { format!("{gate}: closed") } else { format!("{gate}: {} people", users.len()) };
             (Some(AuditAction::GateChanged), text(*event), detail)
         }
-        SeatCommand::Promo { event, action, .. } => allocated(action).map_or_else(
-            || (Some(AuditAction::PromoChanged), text(*event), promo(action)),
+        SeatCommand::Promo { event, action, .. } => describe_allocation(action).map_or_else(
+            || (Some(AuditAction::PromoChanged), text(*event), describe_promo(action)),
             |detail| (Some(AuditAction::SeatsAllocated), text(*event), detail),
         ),
         SeatCommand::SetPolicy { event, level, policy, reason, .. } => {
@@ -65,13 +65,13 @@ fn deed(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditAction>, S
             (Some(AuditAction::QueueChanged), text(*event), format!("draw with beacon {}", beacon.as_deref().unwrap_or("none")))
         }
         SeatCommand::Queue(QueueCommand::Control { event, action, reason, .. }) => {
-            (Some(AuditAction::QueueChanged), text(*event), format!("{}: {reason}", queue(*action)))
+            (Some(AuditAction::QueueChanged), text(*event), format!("{}: {reason}", describe_queue(*action)))
         }
         _ => (None, String::new(), String::new()),
     }
 }
 
-fn queue(action: QueueAction) -> String {
+fn describe_queue(action: QueueAction) -> String {
     match action {
         QueueAction::Pause => "pause".into(),
         QueueAction::Resume => "resume".into(),
@@ -81,14 +81,14 @@ fn queue(action: QueueAction) -> String {
 }
 
 /// Describes a change of an allocation; `None` for other actions.
-fn allocated(action: &PromoAction) -> Option<String> {
+fn describe_allocation(action: &PromoAction) -> Option<String> {
     let PromoAction::Allocate { name, put_back, seats, areas } = action else { return None };
     let count = areas.iter().fold(seats.len() as u64, |sum, &(_, count)| sum.saturating_add(count.into()));
     Some(format!("{name}: {} {count} seats and places", if *put_back { "put back" } else { "set aside" }))
 }
 
 /// Describes a change of a promo code. The code is included, because everyone who may read the audit trail may see codes.
-fn promo(action: &PromoAction) -> String {
+fn describe_promo(action: &PromoAction) -> String {
     match action {
         PromoAction::Create { code, .. } => format!("{code}: created"),
         PromoAction::Switch { code, active } => format!("{code}: switched {}", if *active { "on" } else { "off" }),
@@ -97,7 +97,7 @@ fn promo(action: &PromoAction) -> String {
 }
 
 /// Describes a refund: its amount in minor units, its tickets and the reason.
-fn refunded(outcome: &SeatOutcome, tickets: usize, reason: &str) -> String {
+fn describe_refund(outcome: &SeatOutcome, tickets: usize, reason: &str) -> String {
     let what = if tickets == 0 { String::from("the order") } else { format!("{tickets} tickets") };
     match outcome {
         SeatOutcome::Voided { refund, currency, .. } => {

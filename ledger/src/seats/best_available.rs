@@ -40,7 +40,7 @@ impl SeatQuery<'_> {
         self.levels.is_none_or(|levels| levels.get(usize::from(level.0)).copied().unwrap_or(false))
     }
 
-    fn looks_in(&self, row: &RowSpan) -> bool {
+    fn allows_row(&self, row: &RowSpan) -> bool {
         self.section.is_none_or(|section| section == row.section) && row.level.is_none_or(|level| self.allows(level))
     }
 }
@@ -96,7 +96,7 @@ fn one_block(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, s
         if clean.is_some_and(|best| row.cheapest.saturating_mul(u64::from(size)) > best.cost) {
             break;
         }
-        if !query.looks_in(row) {
+        if !query.allows_row(row) {
             continue;
         }
         windows(seating, board, query, row, size, |block, leaves_single| {
@@ -141,7 +141,7 @@ fn windows(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, row
 
 fn accessible_block(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, size: u32) -> Option<Block> {
     let mut best = None;
-    for row in seating.accessible_rows.iter().map(|&number| &seating.rows[number as usize]).filter(|row| query.looks_in(row)) {
+    for row in seating.accessible_rows.iter().map(|&number| &seating.rows[number as usize]).filter(|row| query.allows_row(row)) {
         let pool = |word: usize| board.words(row)[word - row.word as usize] & (seating.accessible[word] | seating.companion[word]);
         let is_accessible = |place: u32| seating.accessible[(row.word + place / 64) as usize] >> (place % 64) & 1 == 1;
         runs_of(row, pool, |begin, end| {
@@ -167,7 +167,7 @@ fn two_rows(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>) ->
     for number in board.rows_for(seating, small) {
         let behind = number + 1;
         let Some(next) = seating.rows.get(behind).filter(|next| next.section == seating.rows[number].section) else { continue };
-        if board.longest(behind) < small || !query.looks_in(&seating.rows[number]) || !query.looks_in(next) {
+        if board.longest(behind) < small || !query.allows_row(&seating.rows[number]) || !query.allows_row(next) {
             continue;
         }
         let floor = seating.rows[number].cheapest.saturating_add(next.cheapest).saturating_mul(u64::from(small));
@@ -193,7 +193,7 @@ fn pair(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, front:
     windows(seating, board, query, back_row, sizes.1, |block, _| backs.push(block));
     backs.sort_unstable();
     windows(seating, board, query, front_row, sizes.0, |block, _| {
-        if let Some(back) = backs.iter().find(|back| in_line(front_row, block, back_row, **back)) {
+        if let Some(back) = backs.iter().find(|back| is_aligned(front_row, block, back_row, **back)) {
             let order = (block.first, Reverse(block.size), back.first);
             let candidate = SplitBlocks { cost: block.cost + back.cost, order, front: block, back: *back };
             if best.as_ref().is_none_or(|kept| candidate < *kept) {
@@ -204,7 +204,7 @@ fn pair(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, front:
 }
 
 /// Whether a seat of one block is directly behind a seat of the other when the rows are centred on each other.
-fn in_line(front_row: &RowSpan, front: Block, back_row: &RowSpan, back: Block) -> bool {
+fn is_aligned(front_row: &RowSpan, front: Block, back_row: &RowSpan, back: Block) -> bool {
     // Counted in half seats from the middle of the row, so that rows of even and odd length can be compared.
     let edges = |row: &RowSpan, block: Block| {
         let begin = i64::from(2 * (block.first - row.first)) - i64::from(row.len);

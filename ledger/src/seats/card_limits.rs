@@ -55,7 +55,7 @@ impl EventSale {
 
 impl Transaction<'_> {
     /// Refuses a payment that would take the card beyond its limit.
-    pub(crate) fn within_card_limit(&self, card: Option<u64>, count: u32) -> Result<(), Rejection> {
+    pub(crate) fn check_card_limit(&self, card: Option<u64>, count: u32) -> Result<(), Rejection> {
         let limit = self.sale.terms.per_user_limit.saturating_mul(BUYERS);
         let Some(card) = card.filter(|_| limit > 0) else { return Ok(()) };
         let paid = self.sale.cards.get(&card).copied().unwrap_or(0);

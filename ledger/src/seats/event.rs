@@ -19,7 +19,7 @@ use super::waitlist::Waitlist;
 use crate::command::{Delivery, OrderRecord, SaleSummary, SaleTerms};
 use crate::cow::{CowMap, CowSet};
 use crate::ids::{EventId, HoldId, OrderId, PlanHash, TicketId, UserId};
-use crate::orders::{Order, Place, Ticket, order_of};
+use crate::orders::{Order, Ticket, TicketPlace, order_of};
 use crate::outcome::{HoldInfo, Rejection};
 use crate::plan::{AreaIndex, LevelIndex, Plan, PlanIndex, SeatIndex};
 use crate::states::{SaleState, SeatState};
@@ -142,7 +142,7 @@ impl EventSale {
     }
 
     /// Fails unless the sale is open at this time.
-    pub(crate) fn must_be_open(&self, clock: Timestamp) -> Result<(), Rejection> {
+    pub(crate) fn check_open(&self, clock: Timestamp) -> Result<(), Rejection> {
         let (state, opens_at) = (self.head.state, self.terms.opens_at);
         let is_open = state == SaleState::OnSale && opens_at.is_none_or(|opens_at| opens_at <= clock);
         if is_open { Ok(()) } else { Err(Rejection::SaleNotOn { state, opens_at }) }
@@ -312,8 +312,8 @@ impl EventSale {
 
     pub(crate) fn ticket_record(&self, order: &Order, ordinal: u16, ticket: &Ticket) -> TicketRecord {
         let (seat, area) = match ticket.place {
-            Place::Seat(seat) => (Some(seat), None),
-            Place::Area(area) => (None, Some(area)),
+            TicketPlace::Seat(seat) => (Some(seat), None),
+            TicketPlace::Area(area) => (None, Some(area)),
         };
         let (section, row, seat_name) = self.labels(ticket.place);
         let id = TicketId::of_order(order.id, ordinal);
@@ -339,13 +339,13 @@ impl EventSale {
         }
     }
 
-    fn labels(&self, place: Place) -> (String, String, String) {
+    fn labels(&self, place: TicketPlace) -> (String, String, String) {
         match place {
-            Place::Area(area) => {
+            TicketPlace::Area(area) => {
                 let name = self.plan().areas.get(usize::from(area.0)).map_or_else(String::new, |area| area.name.clone());
                 (name, String::new(), String::new())
             }
-            Place::Seat(seat) => {
+            TicketPlace::Seat(seat) => {
                 let parts = self.plan.parts(seat);
                 parts.map(|(section, row, seat)| (section.name.clone(), row.name.clone(), seat.name.clone())).unwrap_or_default()
             }

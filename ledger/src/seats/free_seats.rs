@@ -61,7 +61,7 @@ impl FreeSeats {
         let run = *word & ordinary | bit;
         let length = (run >> place).trailing_ones() + (run << (63 - place)).leading_ones() - 1;
         if free {
-            self.note_longest(seating, number, self.longest[number].max(length));
+            self.update_longest(seating, number, self.longest[number].max(length));
         } else if length == self.longest[number] {
             self.measure(seating, number);
         }
@@ -102,10 +102,10 @@ impl FreeSeats {
         let row = &seating.rows[number];
         let mut longest = 0;
         runs_of(row, |word| self.free[word] & seating.ordinary[word], |begin, end| longest = longest.max(end - begin));
-        self.note_longest(seating, number, longest);
+        self.update_longest(seating, number, longest);
     }
 
-    fn note_longest(&mut self, seating: &SeatingIndex, number: usize, longest: u32) {
+    fn update_longest(&mut self, seating: &SeatingIndex, number: usize, longest: u32) {
         let before = core::mem::replace(&mut self.longest[number], longest);
         let rank = seating.rank_of[number] as usize;
         let (low, high) = (before.min(longest) as usize, before.max(longest) as usize);

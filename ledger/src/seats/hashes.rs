@@ -11,7 +11,7 @@ use super::records::{AreaCell, Cell, Hold, UserCount};
 use crate::command::{Delivery, OrderRecord, SaleTerms};
 use crate::digest::RecordHasher;
 use crate::ids::{EventId, PlanHash, UserId};
-use crate::orders::{Attempt, Order, Place, Ticket};
+use crate::orders::{Attempt, Order, Ticket, TicketPlace};
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::tickets::TicketRecord;
 use crate::time::Now;
@@ -176,9 +176,9 @@ pub(crate) fn cursor(target: u32, acknowledged: u64) -> u128 {
     if acknowledged == 0 { 0 } else { RecordHasher::new(CURSOR).u32(target).u64(acknowledged).finish() }
 }
 
-fn place(place: Place) -> u64 {
+fn place(place: TicketPlace) -> u64 {
     match place {
-        Place::Seat(seat) => u64::from(seat.0),
-        Place::Area(area) => 1 << 32 | u64::from(area.0),
+        TicketPlace::Seat(seat) => u64::from(seat.0),
+        TicketPlace::Area(area) => 1 << 32 | u64::from(area.0),
     }
 }

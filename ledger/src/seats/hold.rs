@@ -7,12 +7,12 @@ use super::best_available::{SeatQuery, best};
 use super::promo_codes::Usable;
 use super::promos::kept_for;
 use super::records::{Cell, Hold, Item, Items, UserCount};
-use super::rules::{alternatives, deserted, orphans};
+use super::rules::{alternatives, orphans, without_companion};
 use super::transaction::Transaction;
 use crate::command::{Choice, HoldBounds};
 use crate::ids::{HoldId, UserId};
 use crate::money::Money;
-use crate::orders::Place;
+use crate::orders::TicketPlace;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::promos::AllocationIndex;
@@ -37,17 +37,17 @@ pub(crate) struct Buyer {
 impl Transaction<'_> {
     /// Holds what the buyer chose. The choice must have been validated.
     pub(crate) fn hold(&mut self, buyer: &Buyer, choice: &Choice, promo: Option<&str>) -> Result<SeatOutcome, Rejection> {
-        self.turn_sale_round();
-        self.sale_is_on(buyer.bounds.sales_end)?;
-        self.has_entered(buyer.user)?;
-        self.may_hold_again(self.sale.user_count(buyer.user))?;
-        let usable: Option<Usable> = promo.map(|code| self.usable(code, buyer.user)).transpose()?;
+        self.advance_sale_round();
+        self.check_on_sale(buyer.bounds.sales_end)?;
+        self.check_admitted(buyer.user)?;
+        self.check_lapses(self.sale.user_count(buyer.user))?;
+        let usable: Option<Usable> = promo.map(|code| self.find_usable_promo(code, buyer.user)).transpose()?;
         let allocation = usable.and_then(|usable| usable.allocation);
         if allocation.is_none() && self.sale.has_ordinary(choice) {
-            self.must_be_in_round(buyer.bounds.sale_round)?;
+            self.check_sale_round(buyer.bounds.sale_round)?;
         }
         let picked = match choice {
-            Choice::Chosen { seats, areas } => self.chosen(seats, areas, allocation)?,
+            Choice::Chosen { seats, areas } => self.check_chosen(seats, areas, allocation)?,
             Choice::Best { .. } => self.best(choice, allocation, false)?,
         };
         self.reserve(buyer, picked, usable)
@@ -59,9 +59,9 @@ impl Transaction<'_> {
         let allocation = usable.and_then(|usable| usable.allocation);
         let items = self.quote(&seats, &areas);
         let (has, count) = (self.sale.user_count(user), items.count());
-        self.within_limit(has, count)?;
-        self.within_origin_limit(&bounds, has, count, is_offer)?;
-        let promo = usable.map(|usable| self.applied(usable, items.total(), &bounds)).transpose()?;
+        self.check_user_limit(has, count)?;
+        self.check_origin_limit(&bounds, has, count, is_offer)?;
+        let promo = usable.map(|usable| self.promo_effect(usable, items.total(), &bounds)).transpose()?;
         let ttl = if is_offer { self.offer_time() } else { self.sale.terms.hold_ttl };
         let hold = Hold {
             id,
@@ -96,27 +96,27 @@ impl Transaction<'_> {
             self.take_places(area, count, allocation);
         }
         self.count_hold(user, promo.as_ref(), true);
-        self.weigh_hold(id, true);
+        self.update_demand(id, true);
         self.count_user(user, |has| has.held = has.held.saturating_add(count));
-        self.has_chosen(user);
+        self.mark_chosen(user);
         self.emit_hold(id, user, HoldState::Active);
         self.exhaust_tiers();
         Ok(SeatOutcome::Hold(info))
     }
 
-    pub(crate) fn sale_is_on(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
+    pub(crate) fn check_on_sale(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
         if end.is_some_and(|end| end <= self.now.clock) {
             let state = if self.sale.head.state == SaleState::Cancelled { SaleState::Cancelled } else { SaleState::Closed };
             return Err(Rejection::SaleNotOn { state, opens_at: None });
         }
-        self.sale.must_be_open(self.now.clock)
+        self.sale.check_open(self.now.clock)
     }
 
     /// Checks a buyer's own choice: all of it must be free, and no rule broken. Returns the seats in ascending order.
-    fn chosen(&self, seats: &[SeatIndex], areas: &[(AreaIndex, u32)], of: Option<AllocationIndex>) -> Result<Picked, Rejection> {
+    fn check_chosen(&self, seats: &[SeatIndex], areas: &[(AreaIndex, u32)], of: Option<AllocationIndex>) -> Result<Picked, Rejection> {
         let mut seats = seats.to_vec();
         seats.sort_unstable();
-        of.map_or(Ok(()), |allocation| self.of_allocation(allocation, &seats, areas))?;
+        of.map_or(Ok(()), |allocation| self.check_in_allocation(allocation, &seats, areas))?;
         let own = of.map(|allocation| self.board_of(allocation));
         let board = own.as_ref().unwrap_or(&self.sale.board);
         let free_cell = of.map_or(Cell::FREE, kept_for);
@@ -133,7 +133,7 @@ impl Transaction<'_> {
                 alternatives: other,
             });
         }
-        let mut alone = deserted(&self.sale.seating, board, &seats);
+        let mut alone = without_companion(&self.sale.seating, board, &seats);
         if self.sale.terms.orphan_rule {
             alone.extend(orphans(&self.sale.seating, board, &seats));
             alone.sort_unstable();
@@ -144,7 +144,7 @@ impl Transaction<'_> {
     /// The best free seats. Places of an area will do if there are no numbered seats, and with `or_places` also if none of them fit.
     pub(crate) fn best(&mut self, choice: &Choice, of: Option<AllocationIndex>, or_places: bool) -> Result<Picked, Rejection> {
         let Choice::Best { quantity, section, max_price, split, accessible } = *choice else { return Err(Rejection::NothingFits) };
-        let levels: Option<Vec<bool>> = max_price.map(|most| self.affordable(most));
+        let levels: Option<Vec<bool>> = max_price.map(|most| self.affordable_levels(most));
         let query = SeatQuery { quantity, section, levels: levels.as_deref(), split, accessible };
         let seating = self.sale.seating.clone();
         let seats = match of {
@@ -159,7 +159,7 @@ impl Transaction<'_> {
     }
 
     /// For each level, whether its price is at most `most`.
-    fn affordable(&self, most: u64) -> Vec<bool> {
+    fn affordable_levels(&self, most: u64) -> Vec<bool> {
         (0..self.sale.terms.prices.len() as u16).map(|level| self.sale.price(LevelIndex(level)) <= most).collect()
     }
 
@@ -178,9 +178,12 @@ impl Transaction<'_> {
 
     fn quote(&self, seats: &[SeatIndex], areas: &[(AreaIndex, u32)]) -> Items {
         let seating = &self.sale.seating;
-        let seat = |&seat: &SeatIndex| Item { place: Place::Seat(seat), count: 1, price: self.sale.price(seating.level(seat)) };
-        let area =
-            |&(area, count): &(AreaIndex, u32)| Item { place: Place::Area(area), count, price: self.sale.price(seating.area_level(area)) };
+        let seat = |&seat: &SeatIndex| Item { place: TicketPlace::Seat(seat), count: 1, price: self.sale.price(seating.level(seat)) };
+        let area = |&(area, count): &(AreaIndex, u32)| Item {
+            place: TicketPlace::Area(area),
+            count,
+            price: self.sale.price(seating.area_level(area)),
+        };
         match (seats, areas) {
             ([one], []) => Items::One(seat(one)),
             _ => Items::new(seats.iter().map(seat).chain(areas.iter().map(area)).collect()),
@@ -188,7 +191,7 @@ impl Transaction<'_> {
     }
 
     /// Refuses users with too many lapsed holds until their waiting time is over.
-    pub(crate) fn may_hold_again(&self, has: UserCount) -> Result<(), Rejection> {
+    pub(crate) fn check_lapses(&self, has: UserCount) -> Result<(), Rejection> {
         let until = has.lapses.waits_until(self.sale.terms.lapses_max);
         match until.filter(|until| *until > self.now.steady) {
             Some(until) => Err(Rejection::TooSoon { retry_at: Some(self.now.moment(until)) }),
@@ -196,7 +199,7 @@ impl Transaction<'_> {
         }
     }
 
-    pub(crate) fn within_limit(&self, has: UserCount, count: u32) -> Result<(), Rejection> {
+    pub(crate) fn check_user_limit(&self, has: UserCount, count: u32) -> Result<(), Rejection> {
         let limit = self.sale.terms.per_user_limit;
         #[cfg(feature = "next-level")]
         let limit = crate::next_level::per_user_limit(self.level, limit);

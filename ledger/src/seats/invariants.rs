@@ -13,7 +13,7 @@ use super::records::{AreaCell, Cell, Hold, UserCount};
 use super::schedule::Agenda;
 use crate::digest::Accumulator;
 use crate::ids::UserId;
-use crate::orders::{Attempt, Order, Place};
+use crate::orders::{Attempt, Order, TicketPlace};
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
 use crate::tickets::Reentry;
@@ -112,7 +112,7 @@ impl SeatLedger {
 fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     must!(sale.terms.prices.len() == sale.seating.level_count(), "prices do not fit the plan");
     must!(sale.cells.len() == sale.seating.seat_count() as usize, "seats do not fit the plan");
-    must!(sale.cells.is_true(), "the packed states of the seats do not match their records");
+    must!(sale.cells.is_consistent(), "the packed states of the seats do not match their records");
     must!(sale.head.terms_hash == hashes::terms(sale.id, sale.plan_hash, &sale.terms), "the terms changed");
     must!(sale.round.is_possible(ledger.now.steady), "its sale round cannot be {:?}", sale.round);
     let (orders, mut dead) = (sale.orders.sorted(), sale.dead.iter());
@@ -205,8 +205,8 @@ fn claim_hold(hold: &Hold, cells: &mut [Cell], areas: &mut [AreaCell]) -> Check 
     let state = if hold.state == HoldState::Active { SeatState::Held } else { SeatState::Pinned };
     for item in hold.items.as_slice() {
         match item.place {
-            Place::Seat(seat) => claim_seat(cells, seat, Cell::new(state, hold.id.0))?,
-            Place::Area(area) => claim_places(areas, area, state, item.count)?,
+            TicketPlace::Seat(seat) => claim_seat(cells, seat, Cell::new(state, hold.id.0))?,
+            TicketPlace::Area(area) => claim_places(areas, area, state, item.count)?,
         }
     }
     Ok(())
@@ -216,8 +216,8 @@ fn claim_hold(hold: &Hold, cells: &mut [Cell], areas: &mut [AreaCell]) -> Check 
 fn claim_tickets(order: &Order, cells: &mut [Cell], areas: &mut [AreaCell]) -> Check {
     for (id, ticket) in order.tickets().filter(|(_, ticket)| !ticket.void) {
         match ticket.place {
-            Place::Seat(seat) => claim_seat(cells, seat, Cell::new(SeatState::Sold, id.0))?,
-            Place::Area(area) => claim_places(areas, area, SeatState::Sold, 1)?,
+            TicketPlace::Seat(seat) => claim_seat(cells, seat, Cell::new(SeatState::Sold, id.0))?,
+            TicketPlace::Area(area) => claim_places(areas, area, SeatState::Sold, 1)?,
         }
     }
     Ok(())

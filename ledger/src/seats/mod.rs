@@ -1,7 +1,7 @@
 //! The seat ledger: the deterministic state machine of an event group. It contains the sales of the group's events.
 //!
 //! ```text
-//!  command --> expire what is due --> validate --> requests (a retry?) --> transaction (the rules) --> answer, changes, outbox
+//!  command --> expire what is due --> validate --> requests (a retry?) --> transaction (the rules) --> reply, changes, outbox
 //!
 //!  per event   seat_records   state of each seat, and its hold or ticket                               } records: in the digest
 //!              areas, holds, orders (with attempts and tickets), users, scans, promos, prices, queue,  } and in snapshots

@@ -1,8 +1,8 @@
-//! From a hold to tickets: pin, authorize, confirm. Also what happens when the provider declines or does not answer in time.
+//! From a hold to tickets: pin, authorize, confirm. Also what happens when the provider declines or does not respond in time.
 //!
 //! `PayBegin` pins the seats, so that they cannot expire. `Confirm` sells them in one entry. After `PayFail` the buyer can try again while
 //! attempts and time are left. Messages about an attempt carry no request id. They are recognised by order and attempt, and a repeat gets
-//! the first answer, marked as replayed.
+//! the first reply, marked as replayed.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -13,7 +13,7 @@ use super::transaction::Transaction;
 use crate::command::Delivery;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::orders::Actor;
-use crate::orders::{ATTEMPT_TIME, ATTEMPT_TIME_MIN, ATTEMPTS_MAX, Attempt, Move, Order, Place, Ticket};
+use crate::orders::{ATTEMPT_TIME, ATTEMPT_TIME_MIN, ATTEMPTS_MAX, Attempt, Move, Order, Ticket, TicketPlace};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::promos::Shares;
 use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
@@ -43,14 +43,14 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(user))?.clone();
         let order = match hold.order {
-            Some(order) => self.reopen(order, attempt)?,
+            Some(order) => self.check_can_retry(order, attempt)?,
             None if self.sale.orders.contains(&order) => return Err(wrong("an order with this id exists")),
             None => order,
         };
         if hold.total() == 0 {
             return self.sell(&hold, order, Payment::Free);
         }
-        self.within_card_limit(card, hold.items.count())?;
+        self.check_card_limit(card, hold.items.count())?;
         if hold.order.is_none() {
             self.add_order(new_order(&hold, order));
         }
@@ -123,7 +123,7 @@ impl Transaction<'_> {
         let Some(hold) = self.sale.holds.get(&id).cloned() else { return };
         let ttl = self.sale.terms.hold_ttl;
         let limit = hold.hard_limit(ttl);
-        self.can_choose_again(hold.user);
+        self.extend_session_after_failure(hold.user);
         if self.sale.head.state == SaleState::Cancelled {
             self.end_hold(id, HoldState::Revoked);
         } else if self.now.steady >= limit {
@@ -140,7 +140,7 @@ impl Transaction<'_> {
         }
     }
 
-    /// Records that the provider's answer was lost. It has no effect once another answer is known.
+    /// Records that the provider's response was lost. It has no effect once another response is known.
     pub(crate) fn pay_unknown(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (_, step) = self.attempt(order, attempt, AttemptState::Unknown)?;
         if step == Move::Moves {
@@ -150,7 +150,7 @@ impl Transaction<'_> {
     }
 
     /// Records the provider's reference of an attempt, and the URL at which the buyer must act. A late message changes nothing.
-    pub(crate) fn note(&mut self, order: OrderId, attempt: AttemptId, reference: &str, action: Option<&str>) -> Decision {
+    pub(crate) fn record_reference(&mut self, order: OrderId, attempt: AttemptId, reference: &str, action: Option<&str>) -> Decision {
         let to = if action.is_some() { AttemptState::RequiresAction } else { AttemptState::Unknown };
         let (known, step) = self.attempt(order, attempt, to)?;
         let last = known.attempts.last().filter(|last| last.id == attempt && last.is_live());
@@ -181,14 +181,14 @@ impl Transaction<'_> {
             Move::Repeat => Ok((SeatOutcome::Done, true)),
             Move::Refused => Err(wrong("the attempt is already authorized")),
             Move::Moves => {
-                self.overdue(order);
+                self.mark_cancelling(order);
                 Ok((SeatOutcome::Done, false))
             }
         }
     }
 
     /// Marks an order's last attempt as `Cancelling`.
-    pub(crate) fn overdue(&mut self, order: OrderId) {
+    pub(crate) fn mark_cancelling(&mut self, order: OrderId) {
         self.change_attempt(order, |attempt| {
             attempt.state = AttemptState::Cancelling;
             attempt.action = None;
@@ -196,7 +196,7 @@ impl Transaction<'_> {
     }
 
     /// Records that the money was captured.
-    pub(crate) fn captured(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
+    pub(crate) fn mark_captured(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         match self.attempt(order, attempt, AttemptState::Captured)?.1 {
             Move::Repeat => Ok((SeatOutcome::Done, true)),
             Move::Refused => Err(wrong("the attempt was never authorized")),
@@ -216,7 +216,7 @@ impl Transaction<'_> {
     }
 
     /// Checks that the hold's order can take another attempt.
-    fn reopen(&self, id: OrderId, attempt: AttemptId) -> Result<OrderId, Rejection> {
+    fn check_can_retry(&self, id: OrderId, attempt: AttemptId) -> Result<OrderId, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         if order.state != OrderState::AwaitingPayment || order.attempts.len() >= ATTEMPTS_MAX {
             return Err(wrong("the order accepts no further attempts"));
@@ -233,8 +233,8 @@ impl Transaction<'_> {
         let count = hold.items.count();
         self.count_sale(hold);
         self.sale.uncount_origin(hold.origin, count);
-        self.weigh_hold(hold.id, false);
-        self.has_bought(hold.user);
+        self.update_demand(hold.id, false);
+        self.mark_bought(hold.user);
         self.count_user(hold.user, |has| {
             has.held = has.held.saturating_sub(count);
             has.owned = has.owned.saturating_add(count);
@@ -295,19 +295,19 @@ impl Transaction<'_> {
         let mut shares = Shares::new(hold.discount(), hold.items.total());
         for item in hold.items.as_slice() {
             let level = match item.place {
-                Place::Seat(seat) => {
+                TicketPlace::Seat(seat) => {
                     let ticket = crate::ids::TicketId::of_order(order, tickets.len() as u16);
                     self.set_seat(seat, super::records::Cell::new(SeatState::Sold, ticket.0));
                     sold.push(seat);
                     seating.level(seat)
                 }
-                Place::Area(area) => {
+                TicketPlace::Area(area) => {
                     self.move_places(area, from, SeatState::Sold, item.count);
                     seating.area_level(area)
                 }
             };
             let ticket = |price| Ticket { place: item.place, level, price, epoch: 1, void: false };
-            tickets.extend((0..item.count).map(|_| ticket(shares.paid(item.price))));
+            tickets.extend((0..item.count).map(|_| ticket(shares.next_amount(item.price))));
         }
         self.emit_seats(sold, from, SeatState::Sold);
         tickets

@@ -14,7 +14,7 @@ use crate::command::SaleTerms;
 use crate::cow::{CowMap, CowQueue};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, UserId};
-use crate::orders::Place;
+use crate::orders::TicketPlace;
 use crate::plan::LevelIndex;
 use crate::pricing::{CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, TIER_REST, Trail};
 use crate::states::SeatState;
@@ -131,7 +131,7 @@ impl Use {
 impl LevelPrice {
     /// A level that starts under a policy, with no places taken.
     pub(crate) fn new(policy: &Policy, price: u64) -> Self {
-        let now = Trail { version: 0, price: policy.opening(price, 0), policy: policy.clone() };
+        let now = Trail { version: 0, price: policy.opening_price(price, 0), policy: policy.clone() };
         Self { bounds: policy.bounds(price), root: now.clone(), now, ..Self::default() }
     }
 
@@ -152,15 +152,15 @@ impl LevelPrice {
     }
 
     /// Stores a change and applies it to the price. Returns the oldest change if it was dropped.
-    pub(crate) fn note(&mut self, change: PriceChange) -> Option<PriceChange> {
-        self.now.follow(&change);
+    pub(crate) fn record_change(&mut self, change: PriceChange) -> Option<PriceChange> {
+        self.now.apply_unchecked(&change);
         self.changed_at = change.at;
         self.changes.push(change);
         if self.changes.len() <= CHANGES_MAX {
             return None;
         }
         let oldest = self.changes.pop()?;
-        self.root.follow(&oldest);
+        self.root.apply_unchecked(&oldest);
         Some(oldest)
     }
 }
@@ -198,7 +198,7 @@ impl PriceBook {
     }
 
     /// Adds places of a level to those that an account holds, or removes them.
-    pub(crate) fn weigh(&mut self, user: UserId, level: LevelIndex, count: u32, more: bool) {
+    pub(crate) fn update_held(&mut self, user: UserId, level: LevelIndex, count: u32, more: bool) {
         let Some(uses) = self.uses.get_mut(usize::from(level.0)) else { return };
         let key = (level.0, user);
         let held = self.holders.get_or_insert_with(key, || 0);
@@ -307,18 +307,18 @@ impl EventSale {
     }
 
     /// The price level of a seat or area.
-    pub(crate) fn level_of(&self, place: Place) -> LevelIndex {
+    pub(crate) fn level_of(&self, place: TicketPlace) -> LevelIndex {
         match place {
-            Place::Seat(seat) => self.seating.level(seat),
-            Place::Area(area) => self.seating.area_level(area),
+            TicketPlace::Seat(seat) => self.seating.level(seat),
+            TicketPlace::Area(area) => self.seating.area_level(area),
         }
     }
 
     /// Adds the lines of a hold to the places that its account holds, or removes them. Does nothing if all prices are fixed.
-    pub(crate) fn weigh_items(&mut self, user: UserId, items: &[Item], more: bool) {
+    pub(crate) fn update_held_items(&mut self, user: UserId, items: &[Item], more: bool) {
         for item in items {
             let level = self.level_of(item.place);
-            self.prices.weigh(user, level, item.count, more);
+            self.prices.update_held(user, level, item.count, more);
         }
     }
 
@@ -355,7 +355,7 @@ impl EventSale {
             holds.filter(|(_, hold)| hold.is_live()).map(|(_, hold)| (hold.user, hold.items.as_slice().to_vec())).collect()
         };
         for (user, items) in live {
-            self.weigh_items(user, &items, true);
+            self.update_held_items(user, &items, true);
         }
     }
 }

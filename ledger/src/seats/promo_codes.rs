@@ -65,7 +65,7 @@ impl Transaction<'_> {
     }
 
     /// Finds a code with which this user can make a hold. Refuses unknown, expired and used-up codes.
-    pub(crate) fn usable(&self, code: &str, user: UserId) -> Result<Usable, Rejection> {
+    pub(crate) fn find_usable_promo(&self, code: &str, user: UserId) -> Result<Usable, Rejection> {
         let book = &self.sale.promos;
         let unknown = || refused(PromoReason::Unknown);
         let number = book.number(code).ok_or_else(unknown)?;
@@ -86,7 +86,7 @@ impl Transaction<'_> {
     }
 
     /// The effect of a code on a hold with this price. Refuses the code if its budget is too small for the discount.
-    pub(crate) fn applied(&self, usable: Usable, price: u64, bounds: &HoldBounds) -> Result<Arc<Applied>, Rejection> {
+    pub(crate) fn promo_effect(&self, usable: Usable, price: u64, bounds: &HoldBounds) -> Result<Arc<Applied>, Rejection> {
         let book = &self.sale.promos;
         let promo = book.codes.get(usable.number).ok_or_else(|| refused(PromoReason::Unknown))?;
         let discount = match promo.terms.discount.of(price) {

@@ -18,10 +18,10 @@ use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, PersonId, Request, UserId};
 use crate::merkle::{Hash, Tree};
-use crate::outcome::{Answer, Rejection, SeatOutcome};
+use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::queue::{
-    Admission, BEACON_DELAY, CLOSE_DELAY, Commitment, Crowd, Positions, QueueReason, QueueSession, QueueTerms, commitment, late_position,
-    seed,
+    Admission, AdmissionInputs, BEACON_DELAY, CLOSE_DELAY, Commitment, Positions, QueueReason, QueueSession, QueueTerms, commitment,
+    late_position, seed,
 };
 use crate::time::{Millis, Now, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -280,7 +280,7 @@ impl Queue {
     }
 
     /// Whether this person may enter now, if the sale is on and the queue is not paused.
-    pub fn is_turn(&self, person: PersonId, number: u64) -> bool {
+    pub fn may_enter(&self, person: PersonId, number: u64) -> bool {
         self.is_drained() || self.entry_position(person, number).is_some_and(|position| position < self.admission.threshold)
     }
 
@@ -379,11 +379,11 @@ pub(crate) fn hash_bypass(event: EventId, person: PersonId) -> u128 {
 }
 
 impl SeatLedger {
-    /// The answer to a hold whose buyer does not prove that they entered from the event's queue: the first answer if the request is known,
+    /// The reply to a hold whose buyer does not prove that they entered from the event's queue: the first reply if the request is known,
     /// or else a refusal. `None` = the event has no queue.
-    pub fn hold_without_session(&self, request: Request, event: EventId) -> Option<Answer<SeatOutcome>> {
+    pub fn hold_without_session(&self, request: Request, event: EventId) -> Option<Reply<SeatOutcome>> {
         self.event(event)?.queue()?;
-        Some(self.first_answer_or(request, || Rejection::QueueRefused { reason: QueueReason::AdmissionRequired }))
+        Some(self.first_reply_or(request, || Rejection::QueueRefused { reason: QueueReason::AdmissionRequired }))
     }
 }
 
@@ -403,7 +403,7 @@ impl EventSale {
             QueueState::Drawing => (queue.terms.beacon.is_none() || is_due(queue.closing?.at, BEACON_DELAY)).then_some(QueueStep::Draw),
             QueueState::Ready | QueueState::Open | QueueState::Paused | QueueState::Drained => {
                 let can_sell = self.free_for_admission(queue) > 0 || self.totals.held > 0;
-                let is_on_sale = self.must_be_open(now.clock).is_ok();
+                let is_on_sale = self.check_open(now.clock).is_ok();
                 (can_sell && is_on_sale && queue.admission.next_at <= now.steady).then_some(QueueStep::Admit)
             }
         }
@@ -422,8 +422,8 @@ impl EventSale {
     }
 
     /// What decides the next step of the admission.
-    pub(crate) fn crowd(&self, queue: &Queue, is_slow: bool) -> Crowd {
-        Crowd {
+    pub(crate) fn admission_inputs(&self, queue: &Queue, is_slow: bool) -> AdmissionInputs {
+        AdmissionInputs {
             free: self.free_for_admission(queue),
             holding: self.holders,
             drawn: queue.distinct(),

@@ -75,11 +75,11 @@ impl Transaction<'_> {
     }
 
     /// Refuses a step that is not the next one, or not due.
-    fn is_due(&self, step: QueueStep) -> Result<(), Rejection> {
+    fn check_step_due(&self, step: QueueStep) -> Result<(), Rejection> {
         if self.sale.queue_step(self.now) == Some(step) { Ok(()) } else { Err(wrong("this step of the queue is not due")) }
     }
 
-    fn can_still_sell(&self) -> Result<(), Rejection> {
+    fn check_sale_not_over(&self) -> Result<(), Rejection> {
         match self.sale.head.state {
             state @ (SaleState::Closed | SaleState::Cancelled) => Err(Rejection::SaleNotOn { state, opens_at: None }),
             _ => Ok(()),
@@ -87,7 +87,7 @@ impl Transaction<'_> {
     }
 
     fn create_queue(&mut self, terms: &QueueTerms, commitment: Commitment) -> Decision {
-        self.can_still_sell()?;
+        self.check_sale_not_over()?;
         if self.sale.queue.is_some() {
             return Err(wrong("the event already has a queue"));
         }
@@ -99,7 +99,7 @@ impl Transaction<'_> {
     }
 
     fn join(&mut self, people: &[PersonId]) -> Decision {
-        self.can_still_sell()?;
+        self.check_sale_not_over()?;
         let queue = self.queue()?;
         let (first, early) = (queue.list.count(), queue.closing.is_none());
         if first.saturating_add(people.len() as u64) > QUEUE_PEOPLE_MAX {
@@ -114,7 +114,7 @@ impl Transaction<'_> {
         if self.queue()?.closing.is_some() {
             return DONE_BEFORE;
         }
-        self.is_due(QueueStep::Close)?;
+        self.check_step_due(QueueStep::Close)?;
         let at = self.now.clock;
         self.change_queue(|queue| {
             queue.closing = Some(Closing { at, early: queue.list.count(), root: queue.list.root() });
@@ -131,7 +131,7 @@ impl Transaction<'_> {
         if queue.draw.as_ref() == Some(&draw) {
             return DONE_BEFORE;
         }
-        self.is_due(QueueStep::Draw).map_err(|_| match (&queue.closing, &queue.draw) {
+        self.check_step_due(QueueStep::Draw).map_err(|_| match (&queue.closing, &queue.draw) {
             (None, _) => wrong("the draw is not due: people can still join early"),
             (_, Some(_)) => wrong("the draw has already taken place"),
             (Some(Closing { early: 0, .. }), _) => wrong("there is no draw, because nobody joined early"),
@@ -145,8 +145,8 @@ impl Transaction<'_> {
     }
 
     fn admit(&mut self, is_slow: bool) -> Decision {
-        self.is_due(QueueStep::Admit)?;
-        let (crowd, now) = (self.sale.crowd(self.queue()?, is_slow), self.now.steady);
+        self.check_step_due(QueueStep::Admit)?;
+        let (crowd, now) = (self.sale.admission_inputs(self.queue()?, is_slow), self.now.steady);
         self.change_queue(|queue| queue.admission.step(now, &queue.terms, &crowd));
         DONE
     }
@@ -186,9 +186,9 @@ impl Transaction<'_> {
     fn enter(&mut self, person: PersonId, number: u64, user: UserId) -> Decision {
         let queue = self.queue()?;
         if let Some(session) = queue.session(user, self.now).or_else(|| queue.session_of(person, self.now)) {
-            return self.go_on(session, user);
+            return self.resume_session(session, user);
         }
-        self.sale_is_on(None)?;
+        self.check_on_sale(None)?;
         if queue.is_paused {
             return Err(refused(QueueReason::Paused));
         }
@@ -196,7 +196,7 @@ impl Transaction<'_> {
         if number >= joined || queue.is_used_up(person, number) {
             return Err(refused(QueueReason::JoinAgain));
         }
-        if !queue.is_turn(person, number) {
+        if !queue.may_enter(person, number) {
             return Err(refused(QueueReason::NotYourTurn));
         }
         let (second, threshold, is_bypass) = (queue.admission.second, queue.admission.threshold, queue.bypasses.contains(person));
@@ -209,12 +209,12 @@ impl Transaction<'_> {
             });
             self.digest.remove(hash_bypass(self.sale.id, person));
         }
-        self.let_in(entry)
+        self.admit_person(entry)
     }
 
     /// A person with an open session enters again. If they use another account now, such as that of a guest on another device, the session
     /// moves to it, unless the previous account holds seats. Each move takes a second of the session, so nobody can add records forever.
-    fn go_on(&mut self, session: QueueSession, user: UserId) -> Decision {
+    fn resume_session(&mut self, session: QueueSession, user: UserId) -> Decision {
         let queue = self.queue()?;
         let (joined, threshold, second) = (queue.list.count(), queue.admission.threshold, queue.admission.second);
         let moves = session.user != user && self.sale.user_count(session.user).held == 0;
@@ -223,12 +223,12 @@ impl Transaction<'_> {
             return Ok((SeatOutcome::Entered(session), true));
         };
         // Otherwise the person would count twice among those who are choosing, and fewer others could enter.
-        self.has_chosen(session.user);
+        self.mark_chosen(session.user);
         self.change_entry(number, |entry| entry.until = 0);
-        self.let_in(QueueEntry { user, joined, threshold, second, until: last.until - 1, has_held: false, ..last })
+        self.admit_person(QueueEntry { user, joined, threshold, second, until: last.until - 1, has_held: false, ..last })
     }
 
-    fn let_in(&mut self, entry: QueueEntry) -> Decision {
+    fn admit_person(&mut self, entry: QueueEntry) -> Decision {
         let mut place = 0;
         self.change_queue(|queue| {
             queue.admission.enter();
@@ -240,7 +240,7 @@ impl Transaction<'_> {
     }
 
     /// Refuses buyers who have not entered, if the event has a queue.
-    pub(crate) fn has_entered(&self, user: UserId) -> Result<(), Rejection> {
+    pub(crate) fn check_admitted(&self, user: UserId) -> Result<(), Rejection> {
         match self.sale.queue() {
             Some(queue) if queue.session(user, self.now).is_none() => Err(refused(QueueReason::AdmissionRequired)),
             _ => Ok(()),
@@ -248,7 +248,7 @@ impl Transaction<'_> {
     }
 
     /// Notes that a person holds seats, and is no longer choosing.
-    pub(crate) fn has_chosen(&mut self, user: UserId) {
+    pub(crate) fn mark_chosen(&mut self, user: UserId) {
         let Some((number, entry)) = self.sale.queue().and_then(|queue| queue.entry_of(user)) else { return };
         if entry.has_held {
             return;
@@ -263,7 +263,7 @@ impl Transaction<'_> {
     }
 
     /// Ends the session of a person who bought seats. Their place in the queue no longer counts on the waiting list, for any account.
-    pub(crate) fn has_bought(&mut self, user: UserId) {
+    pub(crate) fn mark_bought(&mut self, user: UserId) {
         let waits_with = self.sale.waitlist.buyers.get(&user).map_or(NO_PLACE, |entry| entry.waiting.position);
         self.use_up_place(waits_with);
         let Some(queue) = self.sale.queue() else { return };
@@ -274,16 +274,16 @@ impl Transaction<'_> {
     }
 
     /// Notes when everything is sold for the first time.
-    pub(crate) fn note_sold_out(&mut self) {
+    pub(crate) fn mark_sold_out(&mut self) {
         let is_new = self.sale.queue().is_some_and(|queue| !queue.was_sold_out);
         let has_sold_all = |sale: &EventSale| sale.holders() == 0 && sale.totals.sold > 0 && sale.ordinary_free() == 0;
-        if is_new && has_sold_all(self.sale) && self.sale_is_on(None).is_ok() {
+        if is_new && has_sold_all(self.sale) && self.check_on_sale(None).is_ok() {
             self.change_queue(|queue| queue.was_sold_out = true);
         }
     }
 
     /// After a payment that failed, the person has time to choose other seats, even if the session ended in the meantime.
-    pub(crate) fn can_choose_again(&mut self, user: UserId) {
+    pub(crate) fn extend_session_after_failure(&mut self, user: UserId) {
         let Some(queue) = self.sale.queue() else { return };
         let Some((number, entry)) = queue.entry_of(user).filter(|(_, entry)| entry.until != 0) else { return };
         let latest = entry.second.saturating_add(queue.terms.session_seconds().saturating_mul(SESSIONS_MAX));

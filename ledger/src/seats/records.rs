@@ -6,7 +6,7 @@ use core::slice;
 
 use crate::ids::{HoldId, OrderId, UserId};
 use crate::money::Currency;
-use crate::orders::Place;
+use crate::orders::TicketPlace;
 use crate::outcome::HoldInfo;
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::promos::{AllocationIndex, Applied};
@@ -24,7 +24,7 @@ pub(crate) const OFFER_TIME: Millis = Millis::from_mins(30);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Item {
     #[n(0)]
-    pub place: Place,
+    pub place: TicketPlace,
     /// Always 1 for a seat.
     #[n(1)]
     pub count: u32,
@@ -58,15 +58,15 @@ impl Items {
 
     pub(crate) fn seats(&self) -> impl Iterator<Item = SeatIndex> + '_ {
         self.as_slice().iter().filter_map(|item| match item.place {
-            Place::Seat(seat) => Some(seat),
-            Place::Area(_) => None,
+            TicketPlace::Seat(seat) => Some(seat),
+            TicketPlace::Area(_) => None,
         })
     }
 
     pub(crate) fn areas(&self) -> impl Iterator<Item = (AreaIndex, u32)> + '_ {
         self.as_slice().iter().filter_map(|item| match item.place {
-            Place::Area(area) => Some((area, item.count)),
-            Place::Seat(_) => None,
+            TicketPlace::Area(area) => Some((area, item.count)),
+            TicketPlace::Seat(_) => None,
         })
     }
 
@@ -94,7 +94,7 @@ impl<C> Encode<C> for Items {
 impl<'b, C> Decode<'b, C> for Items {
     fn decode(decoder: &mut Decoder<'b>, context: &mut C) -> Result<Self, minicbor::decode::Error> {
         let items: Vec<Item> = Vec::decode(decoder, context)?;
-        let is_sound = |item: &Item| matches!(item.place, Place::Area(_)) || item.count == 1;
+        let is_sound = |item: &Item| matches!(item.place, TicketPlace::Area(_)) || item.count == 1;
         if items.iter().all(is_sound) { Ok(Self::new(items)) } else { Err(minicbor::decode::Error::message("a duplicate seat")) }
     }
 }

@@ -17,7 +17,7 @@ use crate::command::{Delivery, RefundWho};
 use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
 use crate::money::Money;
 use crate::orders::Actor;
-use crate::orders::{DISPUTES_MAX, Dispute, DisputeState, Move, Order, Place, REFUNDS_MAX, Refund, order_of};
+use crate::orders::{DISPUTES_MAX, Dispute, DisputeState, Move, Order, REFUNDS_MAX, Refund, TicketPlace, order_of};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 use crate::time::Timestamp;
@@ -53,10 +53,10 @@ impl Transaction<'_> {
             return Err(wrong("a refund with this id exists"));
         }
         let ordinals = ordinals(order, wanted)?;
-        self.may_void(order, &ordinals, wanted.actor)?;
+        self.check_voidable(order, &ordinals, wanted.actor)?;
         let amount = self.amount(order, &ordinals, wanted)?;
         let amounts = order.refunds.iter().filter(|refund| refund.tickets.is_empty()).count();
-        if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.left() {
+        if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.refundable() {
             return Err(wrong("the order has the maximum number of partial refunds: refund the whole remaining amount"));
         }
         let refund = Refund {
@@ -101,13 +101,13 @@ impl Transaction<'_> {
                 let step = Money { amount: step, currency: self.sale.terms.currency };
                 Err(wrong(&format!("the payment provider refunds only multiples of {step}")))
             }
-            (Some(amount), _) if amount > order.left() => Err(wrong("the amount is more than what is left to refund")),
+            (Some(amount), _) if amount > order.refundable() => Err(wrong("the amount is more than what is left to refund")),
             (Some(amount), _) if !ordinals.is_empty() && amount > value => Err(wrong("the amount is more than the price of the tickets")),
             (Some(amount), _) => Ok(amount),
             (None, actor) => {
                 let is_buyer = matches!(actor, Actor::User(_));
                 let amount = if is_buyer { policy.refund(value, ordinals.len() as u64) } else { value };
-                let amount = amount.min(order.left());
+                let amount = amount.min(order.refundable());
                 Ok(amount - amount % step)
             }
         }
@@ -117,15 +117,15 @@ impl Transaction<'_> {
     fn void(&mut self, id: OrderId, ordinals: &[u16], block: bool, change: impl FnOnce(&mut Order)) {
         let Some(order) = self.sale.orders.get(&id) else { return };
         let (user, event) = (order.user, self.sale.id);
-        let places: Vec<Place> =
+        let places: Vec<TicketPlace> =
             ordinals.iter().filter_map(|&ordinal| order.tickets.get(usize::from(ordinal))).map(|one| one.place).collect();
         let allocation = order.promo.as_ref().and_then(|applied| applied.allocation);
         let mut seats = Vec::new();
         for place in places {
             match place {
-                Place::Seat(seat) => seats.push(seat),
-                Place::Area(area) if block => self.move_places(area, SeatState::Sold, SeatState::Blocked, 1),
-                Place::Area(area) => self.free_places(area, SeatState::Sold, 1, allocation),
+                TicketPlace::Seat(seat) => seats.push(seat),
+                TicketPlace::Area(area) if block => self.move_places(area, SeatState::Sold, SeatState::Blocked, 1),
+                TicketPlace::Area(area) => self.free_places(area, SeatState::Sold, 1, allocation),
             }
         }
         if block {
@@ -155,7 +155,7 @@ impl Transaction<'_> {
         self.drop_offers(id, ordinals);
         let Some(order) = self.sale.orders.get(&id) else { return };
         self.agenda.note_refunds(event, order);
-        if !order.admits() {
+        if !order.has_valid_ticket() {
             self.agenda.backlog.remove(&(event, id));
         }
         let mut records = Vec::with_capacity(ordinals.len() + 1);
@@ -195,12 +195,12 @@ impl Transaction<'_> {
     }
 
     /// Records that the provider paid a refund.
-    pub(crate) fn refund_done(&mut self, order: OrderId, refund: RefundId) -> Decision {
+    pub(crate) fn mark_refund_done(&mut self, order: OrderId, refund: RefundId) -> Decision {
         self.end_refund(order, refund, RefundState::Done, "")
     }
 
     /// Records that the provider rejected a refund for good. Its amount can be refunded again.
-    pub(crate) fn refund_failed(&mut self, order: OrderId, refund: RefundId, code: &str) -> Decision {
+    pub(crate) fn mark_refund_failed(&mut self, order: OrderId, refund: RefundId, code: &str) -> Decision {
         self.end_refund(order, refund, RefundState::Failed, code)
     }
 
@@ -225,19 +225,19 @@ impl Transaction<'_> {
             self.void(id, &[], false, change);
         } else {
             self.change_order(id, change);
-            self.note_refunds(id);
+            self.schedule_refunds(id);
         }
         self.emit_refund(id, refund, state);
         Ok((SeatOutcome::Done, false))
     }
 
     /// Records that the reservation of a fully refunded order was voided. Its refunds are done, because no money was captured.
-    pub(crate) fn voided(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
+    pub(crate) fn mark_voided(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Voided)?;
         match step {
             Move::Repeat => return Ok((SeatOutcome::Done, true)),
             Move::Refused => return Err(wrong("the attempt is not authorized, or already captured")),
-            Move::Moves if !known.is_undone() => return Err(wrong("the order is still valid: capture the money instead")),
+            Move::Moves if !known.is_fully_refunded() => return Err(wrong("the order is still valid: capture the money instead")),
             Move::Moves => (),
         }
         self.change_attempt(order, |attempt| attempt.state = AttemptState::Voided);
@@ -246,12 +246,12 @@ impl Transaction<'_> {
     }
 
     /// Records that the reserved money could not be captured. Voids the tickets and frees their seats.
-    pub(crate) fn capture_failed(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Decision {
+    pub(crate) fn mark_capture_failed(&mut self, order: OrderId, attempt: AttemptId, code: &str) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::CaptureFailed)?;
         match step {
             Move::Repeat => return Ok((SeatOutcome::Done, true)),
             Move::Refused => return Err(wrong("the attempt is not authorized, or already captured")),
-            Move::Moves if known.is_undone() => return self.voided(order, attempt),
+            Move::Moves if known.is_fully_refunded() => return self.mark_voided(order, attempt),
             Move::Moves => (),
         }
         let standing = known.tickets.iter().zip(0_u16..).filter(|(ticket, _)| !ticket.void).map(|(_, ordinal)| ordinal);
@@ -279,7 +279,7 @@ impl Transaction<'_> {
                 close(order, refund, state, code);
             }
         });
-        self.note_refunds(id);
+        self.schedule_refunds(id);
         open.into_iter().for_each(|refund| self.emit_refund(id, refund, state));
     }
 
@@ -302,7 +302,7 @@ impl Transaction<'_> {
         Ok((SeatOutcome::Done, false))
     }
 
-    fn note_refunds(&mut self, order: OrderId) {
+    fn schedule_refunds(&mut self, order: OrderId) {
         if let Some(order) = self.sale.orders.get(&order) {
             self.agenda.note_refunds(self.sale.id, order);
         }

@@ -11,7 +11,7 @@ pub struct RefundProgress {
     pub orders: u64,
     /// Orders with nothing left to do.
     pub done: u64,
-    /// Orders with valid tickets, or with a refund that the provider has not answered.
+    /// Orders with valid tickets, or with a refund that the provider has not decided.
     pub pending: u64,
     /// Orders with a refund that the provider rejected for good. Staff must act.
     pub failed: u64,
@@ -24,7 +24,7 @@ impl EventSale {
         for (_, order) in self.orders.sorted().into_iter().filter(|(_, order)| order.is_confirmed()) {
             progress.orders += 1;
             let has = |state| order.refunds.iter().any(|refund| refund.state == state);
-            let pending = order.admits() || has(RefundState::Requested);
+            let pending = order.has_valid_ticket() || has(RefundState::Requested);
             let failed = has(RefundState::Failed) && owed(order) > 0;
             match (pending, failed) {
                 (true, _) => progress.pending += 1,

@@ -19,7 +19,7 @@ use crate::states::SaleState;
 impl Transaction<'_> {
     /// Takes the next step of a level's price, if it is due and the proposer knew the current price.
     pub(crate) fn reprice(&mut self, level: LevelIndex, version: u32, from: u64) -> Result<SeatOutcome, Rejection> {
-        self.sale_is_on(None)?;
+        self.check_on_sale(None)?;
         let known = self.sale.prices.levels.get(usize::from(level.0)).ok_or_else(|| not_found("price level"))?;
         if (known.now.version, known.now.price) != (version, from) {
             return Err(wrong("the price has changed"));
@@ -74,18 +74,18 @@ impl Transaction<'_> {
         if tier == level.tier || (tier < level.tier) != back {
             return;
         }
-        let price = level.now.policy.opening(level.now.price, taken);
+        let price = level.now.policy.opening_price(level.now.price, taken);
         let cause = if back { PriceCause::TierReopened { tier, taken } } else { PriceCause::TierExhausted { tier, taken } };
         self.change_price(number, Some((price, cause)), |level| level.tier = tier);
     }
 
     /// Adds a hold to the demand for its levels when it begins, and removes it when it ends.
-    pub(crate) fn weigh_hold(&mut self, hold: HoldId, begins: bool) {
+    pub(crate) fn update_demand(&mut self, hold: HoldId, begins: bool) {
         if self.sale.prices.is_fixed() {
             return;
         }
         if let Some((user, items)) = self.sale.holds.get(&hold).map(|hold| (hold.user, hold.items.clone())) {
-            self.sale.weigh_items(user, items.as_slice(), begins);
+            self.sale.update_held_items(user, items.as_slice(), begins);
         }
     }
 
@@ -101,7 +101,7 @@ impl Transaction<'_> {
         }
         let begun = state != SaleState::Published;
         let view = self.sale.price_view(level).ok_or_else(|| not_found("price level"))?;
-        let (price, taken) = (policy.opening(view.price, view.taken), view.taken);
+        let (price, taken) = (policy.opening_price(view.price, view.taken), view.taken);
         let bounds = policy.bounds(price);
         if begun && (bounds.0 < view.bounds.0 || bounds.1 > view.bounds.1) {
             let detail = format!("the price must stay between {} and {}, as announced before the sale", view.bounds.0, view.bounds.1);
@@ -148,7 +148,7 @@ impl Transaction<'_> {
             self.digest.add(hash_change(event, number, &noted));
             self.changes.push(Change::Price { event, level: number, change: Box::new(noted.clone()) });
             self.sale.waitlist.is_outdated = true;
-            if let Some(forgotten) = level.note(noted) {
+            if let Some(forgotten) = level.record_change(noted) {
                 self.digest.remove(hash_change(event, number, &forgotten));
             }
         }

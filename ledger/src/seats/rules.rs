@@ -47,7 +47,7 @@ pub(crate) fn orphans(seating: &SeatingIndex, board: &FreeSeats, chosen: &[SeatI
 }
 
 /// Accessible seats that the choice would leave without a companion seat, ascending. `chosen` is ascending, and all of it is free.
-pub(crate) fn deserted(seating: &SeatingIndex, board: &FreeSeats, chosen: &[SeatIndex]) -> Vec<SeatIndex> {
+pub(crate) fn without_companion(seating: &SeatingIndex, board: &FreeSeats, chosen: &[SeatIndex]) -> Vec<SeatIndex> {
     let mut alone = Vec::new();
     if seating.accessible_rows.is_empty() {
         return alone;

@@ -10,7 +10,7 @@
 //! - **Apply** accepts a hold only in the round that it names, while that round is open. Numbers only rise, and a round that is over never
 //!   opens again.
 //! - **A node** refuses a hold if its own replica knows that the round is over, however far that replica is behind. A copy that succeeded
-//!   did so before the end of its round. So this replica has its answer, and returns that instead.
+//!   did so before the end of its round. So this replica has its reply, and returns that instead.
 //!
 //! Only holds turn rounds. Whatever makes seats available or takes them (refunds, expiry, allocations, a pause, the opening time) does not
 //! have to know about rounds: the next hold looks at the result.
@@ -26,7 +26,7 @@ use crate::codec;
 use crate::command::Choice;
 use crate::digest::RecordHasher;
 use crate::ids::{EventId, Request};
-use crate::outcome::{Answer, Rejection, SeatOutcome};
+use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::states::SaleState;
 use crate::time::{Millis, Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -58,7 +58,7 @@ pub(crate) struct SaleRound {
 
 impl SaleRound {
     /// The round that a hold finds at this time. `sells`: whether anything is on sale.
-    fn turned(self, sells: bool, now: Steady) -> Self {
+    fn advanced(self, sells: bool, now: Steady) -> Self {
         let pauses = self.refused == CROWD && now < self.ended_at.plus(PAUSE);
         match (self.is_open, sells) {
             (true, false) => Self { is_open: false, ended_at: now, ..self },
@@ -103,12 +103,12 @@ impl EventSale {
 
     /// The sale round that the next hold finds.
     fn next_round(&self, now: Now) -> SaleRound {
-        self.round.turned(self.sells(now.clock), now.steady)
+        self.round.advanced(self.has_ordinary_on_sale(now.clock), now.steady)
     }
 
     /// Whether a hold of ordinary seats can find something.
-    pub(crate) fn sells(&self, clock: Timestamp) -> bool {
-        self.must_be_open(clock).is_ok() && (self.board.has_ordinary() || self.areas.iter().any(|area| area.available > 0))
+    pub(crate) fn has_ordinary_on_sale(&self, clock: Timestamp) -> bool {
+        self.check_open(clock).is_ok() && (self.board.has_ordinary() || self.areas.iter().any(|area| area.available > 0))
     }
 
     /// The number of free seats and places that a hold of ordinary seats can take.
@@ -131,25 +131,25 @@ impl EventSale {
         if next.is_open {
             return Rejection::SaleRoundChanged { current: next.number };
         }
-        self.must_be_open(now.clock).err().unwrap_or(Rejection::SoldOut)
+        self.check_open(now.clock).err().unwrap_or(Rejection::SoldOut)
     }
 }
 
 impl Transaction<'_> {
     /// Ends the sale round if nothing is left, and begins the next one if there is something again.
-    pub(crate) fn turn_sale_round(&mut self) {
+    pub(crate) fn advance_sale_round(&mut self) {
         self.set_round(self.sale.next_round(self.now));
     }
 
     /// Refuses a hold of ordinary seats that names another round than the open one, and any such hold while none is open.
-    pub(crate) fn must_be_in_round(&mut self, named: Option<u64>) -> Result<(), Rejection> {
+    pub(crate) fn check_sale_round(&mut self, named: Option<u64>) -> Result<(), Rejection> {
         let round = self.sale.round;
         if round.is_open && named.is_none_or(|named| named == round.number) {
             return Ok(());
         }
         if !round.is_open {
             self.set_round(SaleRound { refused: CROWD.min(round.refused + 1), ..round });
-            if named.is_none() && !self.sale.sells(self.now.clock) {
+            if named.is_none() && !self.sale.has_ordinary_on_sale(self.now.clock) {
                 // The checks that follow refuse the hold, and say which seats are taken.
                 return Ok(());
             }
@@ -172,7 +172,7 @@ impl SeatLedger {
         self.event(event).map(|sale| sale.sale_round(now))
     }
 
-    /// The answer to a hold of which no copy can succeed any more: the first answer if the request is known, or else a refusal. `None` =
+    /// The reply to a hold of which no copy can succeed any more: the first reply if the request is known, or else a refusal. `None` =
     /// the log must decide.
     ///
     /// `named` is the sale round that the hold names; `None` = it names none, or it has a promo code. `now` only affects the reason of the
@@ -184,16 +184,16 @@ impl SeatLedger {
         choice: &Choice,
         named: Option<u64>,
         now: Now,
-    ) -> Option<Answer<SeatOutcome>> {
+    ) -> Option<Reply<SeatOutcome>> {
         let sale = self.event(event)?;
         let is_final = matches!(sale.head.state, SaleState::Closed | SaleState::Cancelled);
         let is_over = named.is_some_and(|named| sale.round.is_over(named)) && sale.has_ordinary(choice);
-        (is_final || is_over).then(|| self.first_answer_or(request, || sale.refusal(now)))
+        (is_final || is_over).then(|| self.first_reply_or(request, || sale.refusal(now)))
     }
 
-    /// The first answer to a request; a refusal if there is none.
-    pub(super) fn first_answer_or(&self, request: Request, refusal: impl FnOnce() -> Rejection) -> Answer<SeatOutcome> {
-        match self.requests.first_answer(request, codec::decode) {
+    /// The first reply to a request; a refusal if there is none.
+    pub(super) fn first_reply_or(&self, request: Request, refusal: impl FnOnce() -> Rejection) -> Reply<SeatOutcome> {
+        match self.requests.first_reply(request, codec::decode) {
             Ok(Some(first)) => first,
             Ok(None) => refused(refusal()),
             Err(rejection) => refused(rejection),

@@ -30,7 +30,7 @@ impl Transaction<'_> {
                 _ => Ok((scanned(scan.claim.map(|claim| claim.ticket), user, entry, conflict), true)),
             };
         }
-        match self.judge(scan, gate, at) {
+        match self.check_scan(scan, gate, at) {
             Ok((ticket, entry)) => {
                 self.set_entry(ticket, entry);
                 self.record_scan(scan, None);
@@ -59,8 +59,8 @@ impl Transaction<'_> {
     }
 
     /// The result of a scan, or the first reason to refuse it. Validity is checked first, then the doors, then earlier entries.
-    fn judge(&self, scan: &Scan, gate: u16, at: Timestamp) -> Result<(TicketId, Entry), ScanReason> {
-        if scan.offline_at.is_some() && self.sale.book.gates.get(usize::from(gate)).is_some_and(|gate| gate.was_over(scan.by, at)) {
+    fn check_scan(&self, scan: &Scan, gate: u16, at: Timestamp) -> Result<(TicketId, Entry), ScanReason> {
+        if scan.offline_at.is_some() && self.sale.book.gates.get(usize::from(gate)).is_some_and(|gate| gate.was_closed_for(scan.by, at)) {
             return Err(ScanReason::GateRemoved);
         }
         let Claim { event, ticket, epoch } = scan.claim.ok_or(ScanReason::BadCode)?;
@@ -82,7 +82,7 @@ impl Transaction<'_> {
         if scan.direction == Direction::In && (moment < open || moment >= close) {
             return Err(ScanReason::OutsideDoors);
         }
-        let entries = after(self.sale.book.entries.get(&ticket), scan.direction, self.sale.terms.entry.reentry)?;
+        let entries = entries_after(self.sale.book.entries.get(&ticket), scan.direction, self.sale.terms.entry.reentry)?;
         let inside = scan.direction == Direction::In;
         Ok((ticket, Entry { inside, entries, at, gate }))
     }
@@ -94,8 +94,10 @@ impl Transaction<'_> {
     /// The number of a scan's gate, if the account may scan there. The coordinator can scan at gates that are not registered.
     fn gate_of(&mut self, scan: &Scan) -> Result<u16, Rejection> {
         match self.sale.book.gate(&scan.gate) {
-            Some(number) if self.sale.book.gates[usize::from(number)].takes(scan.by) => Ok(number),
-            Some(number) if scan.offline_at.is_some() && self.sale.book.gates[usize::from(number)].took(scan.by) => Ok(number),
+            Some(number) if self.sale.book.gates[usize::from(number)].allows_scanner(scan.by) => Ok(number),
+            Some(number) if scan.offline_at.is_some() && self.sale.book.gates[usize::from(number)].accepts_offline_scans(scan.by) => {
+                Ok(number)
+            }
             None if scan.by.is_none() => Ok(self.add_gate(&scan.gate)),
             _ => Err(not_found("gate")),
         }
@@ -171,7 +173,7 @@ impl Transaction<'_> {
 }
 
 /// The number of a ticket's entries after this scan, or the reason to refuse the scan.
-fn after(entry: Option<&Entry>, direction: Direction, reentry: Reentry) -> Result<u32, ScanReason> {
+fn entries_after(entry: Option<&Entry>, direction: Direction, reentry: Reentry) -> Result<u32, ScanReason> {
     let (inside, entries) = entry.map_or((false, 0), |entry| (entry.inside, entry.entries));
     match (direction, reentry) {
         (Direction::Out, _) if inside => Ok(entries),

@@ -48,10 +48,10 @@ impl Agenda {
             }
             for order in sale.orders.sorted().into_iter().map(|(_, order)| order) {
                 if let Some(last) = order.attempts.last() {
-                    agenda.note_attempt(event, order, last);
+                    agenda.schedule_attempt(event, order, last);
                 }
                 agenda.note_refunds(event, order);
-                if sale.head.state == SaleState::Cancelled && order.admits() {
+                if sale.head.state == SaleState::Cancelled && order.has_valid_ticket() {
                     agenda.backlog.insert((event, order.id));
                 }
             }
@@ -70,7 +70,7 @@ impl Agenda {
     }
 
     /// Updates the entries of an order's last attempt.
-    pub(crate) fn note_attempt(&mut self, event: EventId, order: &Order, last: &Attempt) {
+    pub(crate) fn schedule_attempt(&mut self, event: EventId, order: &Order, last: &Attempt) {
         let key = (last.id, event, order.id);
         for (attempts, belongs) in [(&mut self.pinned, last.is_live()), (&mut self.owed, last.is_open() && !last.is_live())] {
             if belongs {

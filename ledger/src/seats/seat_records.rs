@@ -91,7 +91,7 @@ impl Cells {
     }
 
     /// Whether the packed states match the records.
-    pub(crate) fn is_true(&self) -> bool {
+    pub(crate) fn is_consistent(&self) -> bool {
         let mut packed = vec![0_u8; self.len.div_ceil(PER_BYTE)];
         for (seat, cell) in self.iter().enumerate() {
             packed[seat / PER_BYTE] |= cell.state.two_bits() << (seat % PER_BYTE * 2);
@@ -110,7 +110,7 @@ mod tests {
         let states = [SeatState::Held, SeatState::Pinned, SeatState::Sold, SeatState::Blocked, SeatState::Available, SeatState::Killed];
         for (turn, state) in states.into_iter().cycle().take(300).enumerate() {
             assert!(cells.set(turn * 977 % 5_001, Cell::new(state, turn as u128)).is_some());
-            assert!(cells.is_true(), "after turn {turn}");
+            assert!(cells.is_consistent(), "after turn {turn}");
         }
         assert_eq!((cells.set(5_001, Cell::FREE), cells.packed().len()), (None, 1_251));
     }

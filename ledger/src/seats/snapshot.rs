@@ -18,7 +18,7 @@ use crate::codec::{CodecError, read_record};
 use crate::command::SaleTerms;
 use crate::ids::{EventId, PlanHash};
 use crate::machine::Machine;
-use crate::orders::{Order, Place};
+use crate::orders::{Order, TicketPlace};
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::snapshot::{BLOB, FrameReader, FrameWriter, Header, REMEMBERED};
 use crate::states::{HoldState, SaleState, SeatState};
@@ -236,8 +236,8 @@ fn read_hold(sale: &mut EventSale, hold: Hold) -> Result<(), CodecError> {
     if let Some(state) = state {
         for item in hold.items.as_slice() {
             match item.place {
-                Place::Seat(seat) => take_seat(sale, seat, Cell::new(state, hold.id.0))?,
-                Place::Area(area) => take_places(sale, area, state, item.count)?,
+                TicketPlace::Seat(seat) => take_seat(sale, seat, Cell::new(state, hold.id.0))?,
+                TicketPlace::Area(area) => take_places(sale, area, state, item.count)?,
             }
         }
         let count = sale.users.get_or_insert_with(hold.user, Default::default);
@@ -271,8 +271,8 @@ fn read_listed_place(sale: &mut EventSale, place: ListedPlace) -> Result<(), Cod
 fn read_order(sale: &mut EventSale, order: Order) -> Result<(), CodecError> {
     for (id, ticket) in order.tickets().filter(|(_, ticket)| !ticket.void) {
         match ticket.place {
-            Place::Seat(seat) => take_seat(sale, seat, Cell::new(SeatState::Sold, id.0))?,
-            Place::Area(area) => take_places(sale, area, SeatState::Sold, 1)?,
+            TicketPlace::Seat(seat) => take_seat(sale, seat, Cell::new(SeatState::Sold, id.0))?,
+            TicketPlace::Area(area) => take_places(sale, area, SeatState::Sold, 1)?,
         }
         let count = sale.users.get_or_insert_with(order.user, Default::default);
         count.owned = count.owned.saturating_add(1);

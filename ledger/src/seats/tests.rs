@@ -1,4 +1,4 @@
-//! Round trips of all commands, answers and snapshots, and how damaged snapshots and unknown bytes are refused.
+//! Round trips of all commands, replies and snapshots, and how damaged snapshots and unknown bytes are refused.
 
 mod clocks;
 mod price;
@@ -101,7 +101,7 @@ fn pay(number: u128) -> SeatCommand {
 }
 
 /// Commands that leave records of every kind, in every interesting state.
-fn life() -> Vec<SeatCommand> {
+fn scenario() -> Vec<SeatCommand> {
     let bytes = encode_plan(&small());
     let (event, code, reason) = (EVENT, "card_declined".to_string(), "goodwill".to_string());
     let order = order_id(1);
@@ -148,7 +148,7 @@ fn life() -> Vec<SeatCommand> {
     .collect()
 }
 
-/// The last commands of [`life`]: every command about money.
+/// The last commands of [`scenario`]: every command about money.
 fn money() -> Vec<MoneyCommand> {
     let (event, order, code, reason) = (EVENT, order_id(1), "gone".to_string(), "goodwill".to_string());
     let attempt = attempt_id(1);
@@ -179,23 +179,23 @@ fn money() -> Vec<MoneyCommand> {
     ]
 }
 
-/// Numbers of the commands of [`life`] that are refused.
+/// Numbers of the commands of [`scenario`] that are refused.
 const REFUSED: [u64; 5] = [19, 27, 28, 29, 30];
 
 fn lived() -> SeatLedger {
     lived_through(usize::MAX)
 }
 
-/// Number of commands of [`life`] that come before those about money.
+/// Number of commands of [`scenario`] that come before those about money.
 const BEFORE_MONEY: usize = 20;
 
 fn lived_through(count: usize) -> SeatLedger {
     let mut ledger = SeatLedger::default();
     ledger.set_request_limit(1000);
-    for (number, command) in (1_u64..).zip(life()).take(count) {
-        let answer = ledger.apply(Timestamp(number * 1_000_000), &command, &mut Vec::new());
-        let refused = matches!(answer.outcome, SeatOutcome::Rejected(_));
-        assert_eq!(refused, REFUSED.contains(&number), "{number} {command:?}: {answer:?}");
+    for (number, command) in (1_u64..).zip(scenario()).take(count) {
+        let reply = ledger.apply(Timestamp(number * 1_000_000), &command, &mut Vec::new());
+        let refused = matches!(reply.outcome, SeatOutcome::Rejected(_));
+        assert_eq!(refused, REFUSED.contains(&number), "{number} {command:?}: {reply:?}");
         assert_eq!(ledger.check_invariants(), Ok(()));
     }
     ledger
@@ -214,7 +214,7 @@ fn accept(ledger: &mut SeatLedger, first: u64, step: usize, commands: impl IntoI
 
 /// A ledger whose event went on sale with these terms and then accepted the commands, at the times of [`accept`].
 fn on_sale(terms: SaleTerms, first: u64, step: usize, commands: Vec<SeatCommand>) -> SeatLedger {
-    let opening = [life()[0].clone(), SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms }, life()[2].clone()];
+    let opening = [scenario()[0].clone(), SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms }, scenario()[2].clone()];
     let mut ledger = SeatLedger::default();
     accept(&mut ledger, first, step, opening.into_iter().chain(commands));
     ledger
@@ -274,8 +274,8 @@ fn outcomes() -> Vec<SeatOutcome> {
     ]
 }
 
-/// Commands on the tickets of [`life`] that are not void.
-fn ticket_life() -> Vec<SeatCommand> {
+/// Commands on the tickets of [`scenario`] that are not void.
+fn ticket_scenario() -> Vec<SeatCommand> {
     let event = EVENT;
     let ticket = |ordinal| TicketId::of_order(order_id(1), ordinal);
     let other = UserId::new(5, Slot::new(10), 7);
@@ -313,13 +313,13 @@ fn ticket_life() -> Vec<SeatCommand> {
 #[test]
 fn tickets_survive_encoding() {
     let mut ledger = lived_through(BEFORE_MONEY);
-    let outcomes = accept(&mut ledger, 30, 1, ticket_life());
-    check_round_trips("tickets", &ticket_life(), &outcomes, &ledger);
+    let outcomes = accept(&mut ledger, 30, 1, ticket_scenario());
+    check_round_trips("tickets", &ticket_scenario(), &outcomes, &ledger);
 }
 
 #[test]
 fn sales_survive_encoding() {
-    check_round_trips("basic", &life(), &outcomes(), &lived());
+    check_round_trips("basic", &scenario(), &outcomes(), &lived());
 }
 
 /// Cuts every frame at every place and flips every byte. Each time reading fails, or the result is the same.
@@ -355,7 +355,7 @@ fn an_event_needs_its_plan_fitting_prices_and_a_sound_ttl_and_is_created_once() 
     let mut ledger = SeatLedger::default();
     let mut create = |plan: bool, terms: SaleTerms| {
         if plan {
-            ledger.apply(Timestamp(1), &life()[0], &mut Vec::new());
+            ledger.apply(Timestamp(1), &scenario()[0], &mut Vec::new());
         }
         let mut changes = Vec::new();
         let outcome = ledger.apply(Timestamp(2), &SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms }, &mut changes).outcome;
@@ -395,10 +395,10 @@ fn holds_begin_and_end_at_either_end_of_time() {
         let mut ledger = SeatLedger::default();
         let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms: SaleTerms { opens_at: None, ..terms() } };
         let release = SeatCommand::Release { request: request(3), event: EVENT, hold: hold_id(1), actor: Actor::System };
-        let sale = [life()[0].clone(), create, life()[2].clone(), hold(1, &[], &[(0, 1)]), hold(2, &[], &[(0, 2)]), release];
+        let sale = [scenario()[0].clone(), create, scenario()[2].clone(), hold(1, &[], &[(0, 1)]), hold(2, &[], &[(0, 2)]), release];
         for command in sale {
-            let answer = ledger.apply(at, &command, &mut Vec::new());
-            assert!(!matches!(answer.outcome, SeatOutcome::Rejected(_)), "{command:?} at {at}: {answer:?}");
+            let reply = ledger.apply(at, &command, &mut Vec::new());
+            assert!(!matches!(reply.outcome, SeatOutcome::Rejected(_)), "{command:?} at {at}: {reply:?}");
             assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?} at {at}");
         }
         assert_eq!(ledger.hold(EVENT, hold_id(2)).unwrap().state, HoldState::Active);

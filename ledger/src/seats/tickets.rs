@@ -82,17 +82,17 @@ impl Gate {
     }
 
     /// Whether an account may scan here; `None` = the event's coordinator.
-    pub fn takes(&self, user: Option<UserId>) -> bool {
+    pub fn allows_scanner(&self, user: Option<UserId>) -> bool {
         !self.is_closed && user.is_none_or(|user| self.users.contains(&user))
     }
 
     /// Whether offline scans of an account are accepted. Those of former accounts are, because people were admitted by them.
-    pub fn took(&self, user: Option<UserId>) -> bool {
+    pub fn accepts_offline_scans(&self, user: Option<UserId>) -> bool {
         user.is_none_or(|user| self.users.contains(&user) || self.until(user).is_some())
     }
 
     /// Whether an account could no longer scan here at this time.
-    pub fn was_over(&self, user: Option<UserId>, at: Timestamp) -> bool {
+    pub fn was_closed_for(&self, user: Option<UserId>, at: Timestamp) -> bool {
         user.and_then(|user| self.until(user)).is_some_and(|until| until <= at)
     }
 

@@ -13,7 +13,7 @@ use crate::command::Delivery;
 use crate::digest::Accumulator;
 use crate::ids::{HoldId, OrderId, UserId};
 use crate::level::Level;
-use crate::orders::{Attempt, Order, Place};
+use crate::orders::{Attempt, Order, TicketPlace};
 use crate::outbox::{Outbox, target_of};
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
@@ -111,14 +111,14 @@ impl Transaction<'_> {
     pub(crate) fn move_items(&mut self, items: &[Item], from: SeatState, to: SeatState, owner: u128) {
         let mut seats = Vec::with_capacity(items.len());
         for item in items {
-            if let Place::Seat(seat) = item.place {
+            if let TicketPlace::Seat(seat) = item.place {
                 self.set_seat(seat, Cell::new(to, owner));
                 seats.push(seat);
             }
         }
         self.emit_seats(seats, from, to);
         for item in items {
-            if let Place::Area(area) = item.place {
+            if let TicketPlace::Area(area) = item.place {
                 self.move_places(area, from, to, item.count);
             }
         }
@@ -198,7 +198,7 @@ impl Transaction<'_> {
         let (promo, allocation) = (hold.promo.clone(), hold.allocation());
         self.free_items(items.as_slice(), from, allocation);
         self.count_hold(user, promo.as_ref(), false);
-        self.weigh_hold(id, false);
+        self.update_demand(id, false);
         let count = items.count();
         self.sale.uncount_origin(origin, count);
         let now = self.now.steady;
@@ -258,7 +258,7 @@ impl Transaction<'_> {
         let event = self.sale.id;
         let Some(order) = self.sale.orders.get(&id) else { return };
         let Some(last) = order.attempts.last() else { return };
-        self.agenda.note_attempt(event, order, last);
+        self.agenda.schedule_attempt(event, order, last);
         self.changes.push(Change::Attempt { event, order: id, attempt: last.id, state: last.state });
     }
 

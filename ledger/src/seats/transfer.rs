@@ -36,8 +36,8 @@ impl Transaction<'_> {
     }
 
     fn offer(&mut self, ticket: TicketId, user: UserId, to: &str, is_silent: bool) -> Result<SeatOutcome, Rejection> {
-        self.own(ticket, user)?;
-        self.may_transfer(ticket)?;
+        self.check_owner(ticket, user)?;
+        self.check_transferable(ticket)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
             return Err(wrong("the ticket is already offered: withdraw that offer first"));
         }
@@ -46,7 +46,7 @@ impl Transaction<'_> {
     }
 
     fn withdraw(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
-        self.own(ticket, user)?;
+        self.check_owner(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_none() {
             return Err(wrong("the ticket is not offered to anyone"));
         }
@@ -55,7 +55,7 @@ impl Transaction<'_> {
 
     /// The owner stays the same, so the event's transfer policy does not apply.
     fn reissue(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
-        self.own(ticket, user)?;
+        self.check_owner(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
             return Err(wrong("the ticket is offered to someone: withdraw the offer to get a new code"));
         }
@@ -70,14 +70,14 @@ impl Transaction<'_> {
         if !offered {
             return Err(not_found("offer"));
         }
-        self.may_transfer(ticket)?;
+        self.check_transferable(ticket)?;
         self.move_ticket(ticket, user, None)
     }
 
     /// Moves a guest's ticket to the account that has the guest's e-mail address. It is the same person, so the event's transfer policy
     /// does not apply, and the ticket may have been used. Their identity was checked before.
     fn hand_over(&mut self, ticket: TicketId, user: UserId, to: UserId) -> Result<SeatOutcome, Rejection> {
-        self.own(ticket, user)?;
+        self.check_owner(ticket, user)?;
         if user == to {
             return Err(wrong("the ticket already belongs to this account"));
         }
@@ -85,7 +85,7 @@ impl Transaction<'_> {
     }
 
     /// Checks that a ticket belongs to this user and is not void.
-    fn own(&self, ticket: TicketId, user: UserId) -> Result<(), Rejection> {
+    fn check_owner(&self, ticket: TicketId, user: UserId) -> Result<(), Rejection> {
         let (order, _, issued) = self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?;
         if self.sale.holder_of(order, ticket) != user {
             return Err(not_found("ticket"));
@@ -93,7 +93,7 @@ impl Transaction<'_> {
         if issued.void { Err(wrong("the ticket is void")) } else { Ok(()) }
     }
 
-    fn may_transfer(&self, ticket: TicketId) -> Result<(), Rejection> {
+    fn check_transferable(&self, ticket: TicketId) -> Result<(), Rejection> {
         let terms = self.sale.terms.entry;
         if !terms.transfer {
             return Err(wrong("tickets of this event cannot be transferred"));
@@ -156,7 +156,7 @@ impl Transaction<'_> {
     }
 
     /// Whether the actor may void these tickets of an order. A buyer may not if one of them was used, transferred or offered.
-    pub(crate) fn may_void(&self, order: &Order, ordinals: &[u16], actor: Actor) -> Result<(), Rejection> {
+    pub(crate) fn check_voidable(&self, order: &Order, ordinals: &[u16], actor: Actor) -> Result<(), Rejection> {
         if !matches!(actor, Actor::User(_)) {
             return Ok(());
         }
@@ -197,6 +197,6 @@ impl Transaction<'_> {
 }
 
 /// Whether a text can be the e-mail address of an offer. It does not check whether the address exists.
-pub(crate) fn fits_email(text: &str) -> bool {
+pub(crate) fn is_valid_email(text: &str) -> bool {
     text.len() <= crate::limits::EMAIL_BYTES_MAX && text.rsplit_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
 }

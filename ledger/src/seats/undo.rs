@@ -21,7 +21,7 @@ impl Transaction<'_> {
         let next = match (action, state) {
             (SaleAction::Open, Published) | (SaleAction::Resume, Paused) => OnSale,
             (SaleAction::Open, OnSale) if self.sale.terms.opens_at.is_some_and(|opens_at| opens_at > self.now.clock) => {
-                self.open_before_its_time();
+                self.open_early();
                 OnSale
             }
             (SaleAction::Pause, OnSale) => Paused,
@@ -44,13 +44,13 @@ impl Transaction<'_> {
             }
             let event = self.sale.id;
             let orders = self.sale.orders.sorted().into_iter();
-            self.agenda.backlog.extend(orders.filter(|(_, order)| order.admits()).map(|(&id, _)| (event, id)));
+            self.agenda.backlog.extend(orders.filter(|(_, order)| order.has_valid_ticket()).map(|(&id, _)| (event, id)));
         }
         Ok(SeatOutcome::Sale(next))
     }
 
     /// Removes `opens_at` from the terms, so that the sale opens now.
-    fn open_before_its_time(&mut self) {
+    fn open_early(&mut self) {
         self.digest.remove(self.sale.head_hash());
         let terms = SaleTerms { opens_at: None, ..SaleTerms::clone(&self.sale.terms) };
         self.sale.head.terms_hash = hashes::terms(self.sale.id, self.sale.plan_hash, &terms);

@@ -10,7 +10,7 @@ use alloc::format;
 use alloc::string::String;
 
 use super::event::EventSale;
-use super::transfer::fits_email;
+use super::transfer::is_valid_email;
 use crate::command::{Choice, SaleTerms, SeatCommand};
 use crate::ids::{EventId, HoldId, OrderId, TicketId};
 use crate::limits::{
@@ -19,7 +19,7 @@ use crate::limits::{
 use crate::orders::order_of;
 use crate::outcome::Rejection;
 use crate::plan::{AreaIndex, SeatIndex};
-use crate::pricing::policies_fault;
+use crate::pricing::invalid_policies_field;
 use crate::tickets::{GATE_BYTES_MAX, GATE_USERS_MAX, TicketAction};
 
 const ACKS_MAX: usize = 4096;
@@ -63,27 +63,27 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
     match command {
         SeatCommand::CreateEvent { terms, .. } => check_terms(terms),
         SeatCommand::Hold { event, hold, choice, promo, .. } => {
-            same_slot_hold(*event, *hold)?;
+            check_hold_slot(*event, *hold)?;
             promo.as_deref().map_or(Ok(()), |code| promo::check_code("/promo", code))?;
             check_choice(choice, sale)
         }
-        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } => same_slot_hold(*event, *hold),
+        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } => check_hold_slot(*event, *hold),
         SeatCommand::PayBegin { event, hold, order, method, .. } => {
-            same_slot_hold(*event, *hold)?;
+            check_hold_slot(*event, *hold)?;
             new_order(*event, *order)?;
             at_most("/method", method, PAYMENT_METHOD_BYTES_MAX)
         }
         SeatCommand::PayFail { event, order, code, .. } => {
-            same_slot_order(*event, *order)?;
+            check_order_slot(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
         }
         SeatCommand::Confirm { event, order, reference, .. } => {
-            same_slot_order(*event, *order)?;
+            check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)
         }
         SeatCommand::Money(command) => money::check(command),
         SeatCommand::Queue(command) => queue::check(command),
-        SeatCommand::PayUnknown { event, order, .. } | SeatCommand::Captured { event, order, .. } => same_slot_order(*event, *order),
+        SeatCommand::PayUnknown { event, order, .. } | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
         SeatCommand::Void { tickets, reason, .. } => {
             at_most("/reason", reason, REASON_BYTES_MAX)?;
             check_tickets(tickets)
@@ -99,7 +99,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::Promo { action, .. } => promo::check(action, sale),
         SeatCommand::SetPolicy { policy, reason, .. } => {
             at_most("/reason", reason, REASON_BYTES_MAX)?;
-            policy.fault(None).map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/policy{pointer}"), detail)))
+            policy.invalid_field(None).map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/policy{pointer}"), detail)))
         }
         SeatCommand::OutboxAck { acks } => {
             if acks.len() > ACKS_MAX || !acks.is_sorted_by(|left, right| left.0 < right.0) {
@@ -123,16 +123,16 @@ pub(crate) fn malformed(pointer: impl Into<String>, detail: impl Into<String>) -
     Rejection::Malformed { pointer: pointer.into(), detail: detail.into() }
 }
 
-fn same_slot_hold(event: EventId, hold: HoldId) -> Result<(), Rejection> {
+fn check_hold_slot(event: EventId, hold: HoldId) -> Result<(), Rejection> {
     if event.slot() == hold.slot() { Ok(()) } else { Err(malformed("/hold", "a hold's id must carry the slot of its event")) }
 }
 
-fn same_slot_order(event: EventId, order: OrderId) -> Result<(), Rejection> {
+fn check_order_slot(event: EventId, order: OrderId) -> Result<(), Rejection> {
     if event.slot() == order.slot() { Ok(()) } else { Err(malformed("/order", "an order's id must carry the slot of its event")) }
 }
 
 fn new_order(event: EventId, order: OrderId) -> Result<(), Rejection> {
-    same_slot_order(event, order)?;
+    check_order_slot(event, order)?;
     if order_of(TicketId(order.0)).1 != 0 {
         return Err(malformed("/order", "the low 16 bits of an order's id must be zero: they number its tickets"));
     }
@@ -148,13 +148,13 @@ fn check_terms(terms: &SaleTerms) -> Result<(), Rejection> {
     if terms.hold_ttl < shortest || terms.hold_ttl > longest {
         return Err(malformed("/terms/hold_ttl", format!("{} ms: 1 second to 30 minutes are allowed", terms.hold_ttl.0)));
     }
-    if let Some((pointer, detail)) = terms.refunds.fault() {
+    if let Some((pointer, detail)) = terms.refunds.invalid_field() {
         return Err(malformed(pointer, detail));
     }
-    if let Some(problem) = terms.entry.problem() {
+    if let Some(problem) = terms.entry.invalid_field() {
         return Err(malformed("/terms/entry", problem));
     }
-    if let Some((pointer, detail)) = policies_fault(&terms.pricing, &terms.prices) {
+    if let Some((pointer, detail)) = invalid_policies_field(&terms.pricing, &terms.prices) {
         return Err(malformed(format!("/terms/pricing{pointer}"), detail));
     }
     match terms.prices.iter().position(|&price| price > PRICE_MAX) {
@@ -170,7 +170,7 @@ fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> 
             return check_gate(&scan.gate);
         }
         TicketAction::Offer { ticket, to: email, .. } | TicketAction::Claim { ticket, email, .. } => {
-            if !fits_email(email) {
+            if !is_valid_email(email) {
                 return Err(malformed("/to", "an e-mail address of at most 254 bytes"));
             }
             ticket

@@ -79,7 +79,7 @@ impl SeatLedger {
         let attempt = order.attempts.iter().find(|known| known.id == attempt && known.is_open())?.clone();
         let (total, currency) = (order.total, sale.terms.currency);
         let must_cancel = match attempt.state {
-            AttemptState::Authorized => order.is_undone(),
+            AttemptState::Authorized => order.is_fully_refunded(),
             AttemptState::Cancelling => true,
             _ => sale.head.state == SaleState::Cancelled,
         };

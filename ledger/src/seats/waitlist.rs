@@ -178,7 +178,7 @@ impl EventSale {
     }
 
     /// The highest present price that is not above this one. Buyers for whom it is the same can use the same seats.
-    fn within_reach(&self, max_price: Option<u64>) -> Option<u64> {
+    fn highest_affordable_price(&self, max_price: Option<u64>) -> Option<u64> {
         let prices = (0..self.terms.prices.len() as u16).map(|level| self.price(LevelIndex(level)));
         prices.filter(|&price| max_price.is_none_or(|most| price <= most)).max()
     }
@@ -187,7 +187,7 @@ impl EventSale {
 impl Transaction<'_> {
     /// Adds a buyer for whom nothing is on sale. A buyer who is on the list keeps their place, or gets a better one.
     pub(crate) fn join_waitlist(&mut self, new: Waiting, bounds: HoldBounds) -> Decision {
-        self.sale_is_on(bounds.sales_end)?;
+        self.check_on_sale(bounds.sales_end)?;
         let known = self.sale.waitlist.buyers.get(&new.user).copied();
         if known.is_some_and(|known| known.offer.is_some()) {
             return Err(wrong("seats are held for you: buy or release them first"));
@@ -196,8 +196,8 @@ impl Transaction<'_> {
             return Err(wrong("the waiting list is full"));
         }
         let has = self.sale.user_count(new.user);
-        self.within_limit(has, new.quantity)?;
-        if self.sale.within_reach(new.max_price).is_some_and(|price| self.seats_for(new.quantity, price).is_ok()) {
+        self.check_user_limit(has, new.quantity)?;
+        if self.sale.highest_affordable_price(new.max_price).is_some_and(|price| self.seats_for(new.quantity, price).is_ok()) {
             return Err(wrong("seats that fit are on sale"));
         }
         let (since, position) = known.map_or((new.since, NO_PLACE), |known| (known.waiting.since, known.waiting.position));
@@ -267,7 +267,7 @@ impl Transaction<'_> {
 
     /// Offers free seats to all buyers on the list who can use them now, in the order of their turns.
     pub(crate) fn offer_seats(&mut self) {
-        self.note_sold_out();
+        self.mark_sold_out();
         while core::mem::take(&mut self.sale.waitlist.is_outdated) && self.has_offers() {
             let (lines, mut unfit) = (self.sale.waitlist.lines.clone(), BTreeSet::new());
             // The next buyer of each line, with those behind them.
@@ -277,7 +277,7 @@ impl Transaction<'_> {
                 turns.extend(others.next().map(|first| (first, others)));
             }
             while let Some((next, mut others)) = turns.pop_first() {
-                let Some(price) = self.sale.within_reach(next.max_price) else { continue };
+                let Some(price) = self.sale.highest_affordable_price(next.max_price) else { continue };
                 if unfit.contains(&(next.quantity, price)) {
                     continue;
                 }
@@ -296,7 +296,7 @@ impl Transaction<'_> {
     fn has_offers(&self) -> bool {
         let Waitlist { lines, sales_end, .. } = &self.sale.waitlist;
         let is_served = !lines.is_empty() && self.sale.queue().is_none_or(Queue::serves_waitlist);
-        is_served && self.sale_is_on(*sales_end).is_ok() && self.sale.sells(self.now.clock)
+        is_served && self.check_on_sale(*sales_end).is_ok() && self.sale.has_ordinary_on_sale(self.now.clock)
     }
 
     fn offer_to(&mut self, next: Waiting, max_price: u64) -> Result<(), Rejection> {
@@ -304,9 +304,9 @@ impl Transaction<'_> {
         let entry = self.sale.waitlist.buyers.get(&user).copied().ok_or_else(|| not_found("waiting list entry"))?;
         // `reserve` checks these limits, too. But a search for seats costs more.
         let has = self.sale.user_count(user);
-        self.may_hold_again(has)?;
-        self.within_limit(has, next.quantity)?;
-        self.within_origin_limit(&entry.bounds, has, next.quantity, true)?;
+        self.check_lapses(has)?;
+        self.check_user_limit(has, next.quantity)?;
+        self.check_origin_limit(&entry.bounds, has, next.quantity, true)?;
         let picked = self.seats_for(next.quantity, max_price)?;
         // The same on every replica. Offers to one buyer at the same time differ in the number of holds.
         let hash = RecordHasher::new(OFFER).u128(event.0).u128(user.0).u64(self.now.steady.0).u64(self.sale.holds.len() as u64).finish();

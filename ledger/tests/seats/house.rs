@@ -99,8 +99,8 @@ pub fn provision(plan: &Plan, terms: &SaleTerms) -> Vec<SeatCommand> {
 pub fn published(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
     let mut ledger = SeatLedger::default();
     for command in provision(plan, terms) {
-        let answer = ledger.apply(START, &command, &mut Vec::new());
-        assert_eq!(answer.outcome, SeatOutcome::Done);
+        let reply = ledger.apply(START, &command, &mut Vec::new());
+        assert_eq!(reply.outcome, SeatOutcome::Done);
     }
     ledger
 }

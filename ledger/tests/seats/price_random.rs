@@ -6,7 +6,7 @@ use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, S
 use boxoffice_ledger::ids::{Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::outcome::{Answer, Rejection, SeatOutcome};
+use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::plan::{AreaIndex, LevelIndex, SeatIndex};
 use boxoffice_ledger::pricing::{Demand, Policy, PriceChange, Tier, Trail};
 use boxoffice_ledger::seats::SeatLedger;
@@ -117,7 +117,7 @@ impl Run {
 
     /// Applies a command. A confirmation has authorized the order's total, and a price step starts at the current price and mostly at the
     /// current version.
-    fn step(&mut self, (pause, command): &(u64, SeatCommand)) -> Result<(Answer<SeatOutcome>, Vec<Change>), TestCaseError> {
+    fn step(&mut self, (pause, command): &(u64, SeatCommand)) -> Result<(Reply<SeatOutcome>, Vec<Change>), TestCaseError> {
         let mut command = command.clone();
         match &mut command {
             SeatCommand::Confirm { event, order, authorized, .. } => {
@@ -133,10 +133,10 @@ impl Run {
         let mut at = self.ledger.at().plus(Millis::from_secs(*pause));
         at.0 += 1;
         let mut changes = Vec::new();
-        let answer = self.ledger.apply(at, &command, &mut changes);
+        let reply = self.ledger.apply(at, &command, &mut changes);
         self.follow(&changes)?;
-        self.check_quote(&command, &answer, &before)?;
-        Ok((answer, changes))
+        self.check_quote(&command, &reply, &before)?;
+        Ok((reply, changes))
     }
 
     /// Every change follows from its inputs, and the prices match the changes.
@@ -157,16 +157,16 @@ impl Run {
     }
 
     /// A hold costs as much as its seats did before the command, and never more than the buyer expected.
-    fn check_quote(&self, command: &SeatCommand, answer: &Answer<SeatOutcome>, prices: &[u64]) -> Result<(), TestCaseError> {
+    fn check_quote(&self, command: &SeatCommand, reply: &Reply<SeatOutcome>, prices: &[u64]) -> Result<(), TestCaseError> {
         let SeatCommand::Hold { expect_total, .. } = command else { return Ok(()) };
-        match &answer.outcome {
-            SeatOutcome::Hold(hold) if !answer.replayed => {
+        match &reply.outcome {
+            SeatOutcome::Hold(hold) if !reply.replayed => {
                 let seat = |seat: &SeatIndex| prices[usize::from(seat.0 >= 12)];
                 let areas: u64 = hold.areas.iter().map(|&(_, count)| u64::from(count) * prices[1]).sum();
                 prop_assert_eq!(hold.total, hold.seats.iter().map(seat).sum::<u64>() + areas);
                 prop_assert!(expect_total.is_none_or(|most| hold.total <= most));
             }
-            SeatOutcome::Rejected(Rejection::PriceChanged { total, .. }) if !answer.replayed => {
+            SeatOutcome::Rejected(Rejection::PriceChanged { total, .. }) if !reply.replayed => {
                 prop_assert!(expect_total.is_some_and(|most| *total > most));
             }
             _ => (),

@@ -123,7 +123,7 @@ impl Run {
     }
 
     /// Applies a command. A confirmation has authorized the order's total.
-    fn step(&mut self, (pause, command): &(u64, SeatCommand)) -> (boxoffice_ledger::outcome::Answer<SeatOutcome>, Vec<Change>) {
+    fn step(&mut self, (pause, command): &(u64, SeatCommand)) -> (boxoffice_ledger::outcome::Reply<SeatOutcome>, Vec<Change>) {
         let mut command = command.clone();
         if let SeatCommand::Confirm { event, order, authorized, .. } = &mut command {
             *authorized = self.0.order(*event, *order).map_or(0, |view| view.order.total);
@@ -131,8 +131,8 @@ impl Run {
         let mut at = self.0.at().plus(Millis::from_secs(*pause));
         at.0 += 1;
         let mut changes = Vec::new();
-        let answer = self.0.apply(at, &command, &mut changes);
-        (answer, changes)
+        let reply = self.0.apply(at, &command, &mut changes);
+        (reply, changes)
     }
 
     /// Recomputes discounts and refunds from the orders alone.
@@ -176,15 +176,15 @@ proptest! {
             if number == cut {
                 other = Some(Run(through_snapshot(&live.0)));
             }
-            let answer = live.step(entry);
+            let reply = live.step(entry);
             if let Err(what) = live.0.check_invariants() {
                 prop_assert!(false, "after {:?}: {}", entry, what);
             }
             live.check_money()?;
             if let Some(other) = &mut other {
-                prop_assert_eq!(&other.step(entry), &answer, "restored from a snapshot at {}, entry {}", cut, number);
+                prop_assert_eq!(&other.step(entry), &reply, "restored from a snapshot at {}, entry {}", cut, number);
             }
-            for change in answer.1 {
+            for change in reply.1 {
                 if let Change::Seats { seats, state, .. } = change {
                     seats.into_iter().for_each(|seat| map[seat.0 as usize] = state);
                 }

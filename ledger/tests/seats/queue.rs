@@ -1,11 +1,11 @@
 //! Commands about the queue, as text:
-//! `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand] [life=1]`, `queue join p1 p2`,
-//! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [life=1] [beacon=07ab]`, `queue enter p1 number=0 user=1`,
-//! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue restored life=2`.
+//! `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand] [incarnation=1]`, `queue join p1 p2`,
+//! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=07ab]`, `queue enter p1 number=0 user=1`,
+//! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue restored incarnation=2`.
 //!
 //! Those about the waiting list: `queue wait user=1 best=2 [max=N] [position=N] [until=600s]`, `queue leave user=1`, `queue ends end=600s`.
 //!
-//! In incarnation `life` of the cluster, the secret of the draw has 32 times the byte 7 + `life`.
+//! The secret of the draw has 32 times the byte 7 + `incarnation`.
 
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{PersonId, Request};
@@ -21,12 +21,12 @@ pub fn person(name: &str) -> PersonId {
     PersonId(number(name))
 }
 
-pub fn secret(life: u64) -> Hash {
-    Hash([7 + life as u8; 32])
+pub fn secret(incarnation: u64) -> Hash {
+    Hash([7 + incarnation as u8; 32])
 }
 
-pub fn promise(life: u64) -> Commitment {
-    Commitment { incarnation: life, hash: commitment(&secret(life)) }
+pub fn promise(number: u64) -> Commitment {
+    Commitment { incarnation: number, hash: commitment(&secret(number)) }
 }
 
 fn terms(words: &Words<'_>) -> QueueTerms {
@@ -47,13 +47,13 @@ fn terms(words: &Words<'_>) -> QueueTerms {
 }
 
 pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
-    let (event, life) = (event(), words.number("life").unwrap_or(0));
+    let (event, incarnation) = (event(), words.number("incarnation").unwrap_or(0));
     let reason = words.get("reason").map_or_else(|| "because".into(), repeated);
     let control = |action| QueueCommand::Control { request, event, action, reason: reason.clone() };
     let user = || user_id(words.number("user").unwrap());
     let people = || words.plain[2..].iter().map(|name| person(name));
     match words.plain[1] {
-        "create" => QueueCommand::Create { request, event, terms: terms(words), commitment: promise(life) },
+        "create" => QueueCommand::Create { request, event, terms: terms(words), commitment: promise(incarnation) },
         "join" => {
             let (from, many) = (words.number("from").unwrap_or(0), words.number("many").unwrap_or(0));
             QueueCommand::Join { event, people: people().chain((from..from + many).map(|number| PersonId(number.into()))).collect() }
@@ -61,7 +61,7 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
         "close" => QueueCommand::Close { event },
         "draw" => {
             let beacon = words.get("beacon").map(repeated);
-            QueueCommand::Draw { event, secret: secret(life), beacon, distinct: words.number("distinct").unwrap() }
+            QueueCommand::Draw { event, secret: secret(incarnation), beacon, distinct: words.number("distinct").unwrap() }
         }
         "enter" => QueueCommand::Enter { event, person: person(words.plain[2]), number: words.number("number").unwrap(), user: user() },
         "admit" => QueueCommand::Admit { event, is_slow: words.has("slow") },
@@ -69,7 +69,7 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
         "resume" => control(QueueAction::Resume),
         "drain" => control(QueueAction::Drain),
         "bypass" => control(QueueAction::Bypass(person(words.plain[2]))),
-        "restored" => QueueCommand::Restored { event, commitment: promise(life) },
+        "restored" => QueueCommand::Restored { event, commitment: promise(incarnation) },
         "wait" => QueueCommand::JoinWaitlist {
             request,
             event,

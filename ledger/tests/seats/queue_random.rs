@@ -7,7 +7,7 @@ use boxoffice_ledger::ids::{PersonId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::merkle::{Hash, leaf, root};
 use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::outcome::{Answer, SeatOutcome};
+use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::queue::{Commitment, Identity, Positions, QueueAction, QueueTerms, late_position, seed};
 use boxoffice_ledger::seats::{QueueStep, SeatLedger};
@@ -104,8 +104,8 @@ impl Run {
         let mut ledger = house::on_sale(&house::plan("S A=12"), &house::terms());
         let request = Request { id: RequestId(u128::MAX - 1), fingerprint: 0 };
         let create = QueueCommand::Create { request, event: event(), terms: terms.clone(), commitment: promise(0) };
-        let answer = ledger.apply(START, &SeatCommand::Queue(create), &mut Vec::new());
-        assert_eq!(answer.outcome, SeatOutcome::Done);
+        let reply = ledger.apply(START, &SeatCommand::Queue(create), &mut Vec::new());
+        assert_eq!(reply.outcome, SeatOutcome::Done);
         Self { ledger, list: Vec::new(), threshold: 0 }
     }
 
@@ -127,7 +127,7 @@ impl Run {
         })
     }
 
-    fn step(&mut self, (pause, action): &(u64, Action)) -> (Answer<SeatOutcome>, Vec<Change>) {
+    fn step(&mut self, (pause, action): &(u64, Action)) -> (Reply<SeatOutcome>, Vec<Change>) {
         let at = Timestamp(self.ledger.at().0 + pause * 100_000 + 1);
         let mut command = match action {
             Action::Step { is_slow } => self.next_step(at, *is_slow),
@@ -138,18 +138,18 @@ impl Run {
             *person = self.list.get(*number as usize).copied().unwrap_or(*person);
         }
         let mut changes = Vec::new();
-        let answer = self.ledger.apply(at, &command, &mut changes);
+        let reply = self.ledger.apply(at, &command, &mut changes);
         for change in &changes {
             if let Change::Joined { first, people, .. } = change {
                 assert_eq!(*first, self.list.len() as u64);
                 self.list.extend(people);
             }
         }
-        (answer, changes)
+        (reply, changes)
     }
 
     /// Whether the threshold is at least as high as at the last call.
-    fn has_risen(&mut self) -> bool {
+    fn record_threshold(&mut self) -> bool {
         let threshold = self.ledger.event(event()).unwrap().queue().unwrap().threshold();
         std::mem::replace(&mut self.threshold, threshold) <= threshold
     }
@@ -193,13 +193,13 @@ proptest! {
                 let ledger = through_snapshot(&live.ledger);
                 other = Some(Run { ledger, list: live.list.clone(), threshold: live.threshold });
             }
-            let answer = live.step(action);
+            let reply = live.step(action);
             if let Err(what) = live.ledger.check_invariants() {
                 prop_assert!(false, "after {:?}: {}", action, what);
             }
-            prop_assert!(live.has_risen(), "the threshold fell after {:?}", action);
+            prop_assert!(live.record_threshold(), "the threshold fell after {:?}", action);
             if let Some(other) = &mut other {
-                prop_assert_eq!(&other.step(action), &answer, "restored from a snapshot at {}, action {}", cut, number);
+                prop_assert_eq!(&other.step(action), &reply, "restored from a snapshot at {}, action {}", cut, number);
             }
         }
         live.verify()?;

@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Refun
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::orders::DisputeState;
-use boxoffice_ledger::outcome::{Answer, SeatOutcome};
+use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState};
@@ -191,12 +191,12 @@ impl Run {
         Self { ledger: house::on_sale(&house::plan(HOUSE), terms), at: house::START }
     }
 
-    fn step(&mut self, (pause, command): &(u64, SeatCommand)) -> (Answer<SeatOutcome>, Vec<Change>) {
+    fn step(&mut self, (pause, command): &(u64, SeatCommand)) -> (Reply<SeatOutcome>, Vec<Change>) {
         self.at = self.at.plus(Millis::from_secs(*pause));
         self.at.0 += 1;
         let mut changes = Vec::new();
-        let answer = self.ledger.apply(self.at, command, &mut changes);
-        (answer, changes)
+        let reply = self.ledger.apply(self.at, command, &mut changes);
+        (reply, changes)
     }
 }
 
@@ -221,18 +221,18 @@ proptest! {
                 frozen = Some((live.ledger.clone(), live.ledger.digest()));
                 other = Some(Run { ledger: through_snapshot(&live.ledger), at: live.at });
             }
-            let answer = live.step(entry);
+            let reply = live.step(entry);
             if let Err(what) = live.ledger.check_invariants() {
                 prop_assert!(false, "after {:?}: {}", entry, what);
             }
             if let Some(other) = &mut other {
-                prop_assert_eq!(&other.step(entry), &answer, "restored from a snapshot at {}, entry {}", cut, number);
+                prop_assert_eq!(&other.step(entry), &reply, "restored from a snapshot at {}, entry {}", cut, number);
             }
-            said.push(answer);
+            said.push(reply);
         }
         let mut again = Run::new(&terms);
-        for (entry, answer) in entries.iter().zip(&said) {
-            prop_assert_eq!(&again.step(entry), answer);
+        for (entry, reply) in entries.iter().zip(&said) {
+            prop_assert_eq!(&again.step(entry), reply);
         }
         prop_assert_eq!(again.ledger.digest(), live.ledger.digest());
         if let (Some((frozen, digest)), Some(other)) = (frozen, other) {
@@ -255,11 +255,11 @@ proptest! {
         let mut run = Run::new(&terms);
         for entry in &entries {
             let before = run.ledger.clone();
-            let (answer, _) = run.step(entry);
+            let (reply, _) = run.step(entry);
             let SeatCommand::Ticket { action: TicketAction::Scan(scan), .. } = &entry.1 else { continue };
             let Some(Claim { ticket, epoch, .. }) = scan.claim else { continue };
-            let SeatOutcome::Ticket(TicketOutcome::Scanned(done)) = &answer.outcome else { continue };
-            if answer.replayed || scan.offline_at.is_some() {
+            let SeatOutcome::Ticket(TicketOutcome::Scanned(done)) = &reply.outcome else { continue };
+            if reply.replayed || scan.offline_at.is_some() {
                 continue;
             }
             prop_assert_eq!(done.conflict, None);
@@ -296,8 +296,8 @@ proptest! {
             let at = Timestamp(ledger.at().0.saturating_add(pause >> (pause % 64)));
             let bytes = SeatLedger::encode_command(command);
             prop_assert_eq!(&SeatLedger::decode_command(&bytes).unwrap(), command);
-            let answer = ledger.apply(at, command, &mut Vec::new());
-            prop_assert_eq!(SeatLedger::decode_answer(&SeatLedger::encode_answer(&answer)).unwrap(), answer);
+            let reply = ledger.apply(at, command, &mut Vec::new());
+            prop_assert_eq!(SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)).unwrap(), reply);
             if let Err(what) = ledger.check_invariants() {
                 prop_assert!(false, "after {:?}: {}", command, what);
             }
@@ -312,7 +312,7 @@ proptest! {
         cut in any::<prop::sample::Index>(),
     ) {
         let _ = SeatLedger::decode_command(&bytes);
-        let _ = SeatLedger::decode_answer(&bytes);
+        let _ = SeatLedger::decode_reply(&bytes);
         let _ = SeatLedger::read_snapshot(&mut vec![bytes].into_iter());
         let mut encoded = SeatLedger::encode_command(&command);
         encoded.truncate(cut.index(encoded.len()));

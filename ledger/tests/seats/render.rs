@@ -1,10 +1,10 @@
-//! Shows answers, seats and records as short text.
+//! Shows replies, seats and records as short text.
 
 use boxoffice_ledger::change::{Change, TicketChange};
 use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, RefundId, TicketId, UserId};
 use boxoffice_ledger::orders::{OpenAttempt, OpenRefund, Order, order_of};
-use boxoffice_ledger::outcome::{Answer, HoldInfo, Rejection, SeatOutcome};
+use boxoffice_ledger::outcome::{HoldInfo, Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::queue::QueueSession;
 use boxoffice_ledger::seats::{AllocationView, Counts, DeadCode, EventSale, Gate, OrderView, Promo, Tally, WaitlistView};
@@ -92,8 +92,8 @@ pub fn counts(counts: Counts) -> String {
     format!("available={} held={} sold={} blocked={}", counts.available, counts.held, counts.sold, counts.blocked)
 }
 
-pub fn answer(sale: &EventSale, answer: &Answer<SeatOutcome>) -> String {
-    let text = match &answer.outcome {
+pub fn reply(sale: &EventSale, reply: &Reply<SeatOutcome>) -> String {
+    let text = match &reply.outcome {
         SeatOutcome::Done => "done".to_string(),
         SeatOutcome::Sale(state) => format!("{state:?}"),
         SeatOutcome::Hold(hold) => info(sale, hold),
@@ -110,7 +110,7 @@ pub fn answer(sale: &EventSale, answer: &Answer<SeatOutcome>) -> String {
         SeatOutcome::Entered(entered) => format!("entered {}", session(entered)),
         SeatOutcome::Rejected(why) => format!("refused {}", rejection(sale, why)),
     };
-    if answer.replayed { format!("again: {text}") } else { text }
+    if reply.replayed { format!("again: {text}") } else { text }
 }
 
 fn ticket(done: &TicketOutcome) -> String {

@@ -158,8 +158,8 @@ proptest! {
             } else if !done.is_empty() {
                 let before = effects(&script);
                 let line = pick.get(&done);
-                let answer = script.run(line);
-                prop_assert_eq!(effects(&script), before, "{} -> {}", line, answer);
+                let reply = script.run(line);
+                prop_assert_eq!(effects(&script), before, "{} -> {}", line, reply);
             }
         }
     }

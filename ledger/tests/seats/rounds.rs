@@ -7,7 +7,7 @@ use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, Sea
 use boxoffice_ledger::ids::{HoldId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::outcome::{Answer, Rejection, SeatOutcome};
+use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Millis, Now, Timestamp};
@@ -80,14 +80,14 @@ impl World {
         self.replicas[age].clone()
     }
 
-    fn append(&mut self, command: &SeatCommand) -> Answer<SeatOutcome> {
+    fn append(&mut self, command: &SeatCommand) -> Reply<SeatOutcome> {
         self.now = self.now.plus(Millis(self.below(300)));
-        let answer = self.ledger.apply(self.now, command, &mut Vec::new());
+        let reply = self.ledger.apply(self.now, command, &mut Vec::new());
         if self.replicas.len() > LAG {
             self.replicas.pop_front();
         }
         self.replicas.push_back(self.ledger.clone());
-        answer
+        reply
     }
 
     fn next_request(&mut self) -> Request {
@@ -107,7 +107,7 @@ impl World {
         self.holds.push(Tracked { request, hold: HoldId::new(2, SLOT, self.entries), choice, round, has_succeeded: None });
     }
 
-    /// A copy reaches a node, which answers it or sends it to the log.
+    /// A copy reaches a node, which decides it or sends it to the log.
     fn arrive_at_node(&mut self) -> Result<(), Contradiction> {
         let (node, now, number) = (self.replica(), Now::from(self.now), self.below(self.holds.len() as u64) as usize);
         let Tracked { request, choice, round, .. } = &self.holds[number];
@@ -119,12 +119,12 @@ impl World {
         }
         let decided = match self.rules {
             Rules::NoRounds if node.event(event()).is_some_and(|sale| sale.is_sold_out(now)) => {
-                Some(Answer { outcome: SeatOutcome::Rejected(Rejection::SoldOut), replayed: false })
+                Some(Reply { outcome: SeatOutcome::Rejected(Rejection::SoldOut), replayed: false })
             }
             _ => node.decided_hold(request, event(), choice, round, now),
         };
         match decided {
-            Some(answer) => self.note(number, &answer, "a node"),
+            Some(reply) => self.note(number, &reply, "a node"),
             None => {
                 self.travelling.push((number, round));
                 Ok(())
@@ -144,14 +144,14 @@ impl World {
         }
         let Tracked { request, hold, choice, .. } = &self.holds[number];
         let command = hold_of(*request, *hold, choice.clone(), round);
-        let answer = self.append(&command);
-        self.note(number, &answer, "the log")
+        let reply = self.append(&command);
+        self.note(number, &reply, "the log")
     }
 
-    fn note(&mut self, number: usize, answer: &Answer<SeatOutcome>, by: &str) -> Result<(), Contradiction> {
-        let has_succeeded = matches!(answer.outcome, SeatOutcome::Hold(_));
+    fn note(&mut self, number: usize, reply: &Reply<SeatOutcome>, by: &str) -> Result<(), Contradiction> {
+        let has_succeeded = matches!(reply.outcome, SeatOutcome::Hold(_));
         let known = self.holds[number].has_succeeded.get_or_insert(has_succeeded);
-        if *known == has_succeeded { Ok(()) } else { Err(format!("first it was {known}, then {answer:?} by {by}")) }
+        if *known == has_succeeded { Ok(()) } else { Err(format!("first it was {known}, then {reply:?} by {by}")) }
     }
 
     /// Something else happens to the event.

@@ -11,9 +11,9 @@
 //! a new one.
 //!
 //! Every command takes `at=10s` (default: one second after the previous command), `key=k1` (default: a new key) and `body=2`. The actor
-//! is `user=1`, `staff=1`, or by default the system. `times=5` at the end of a line runs it five times; the last answer counts.
+//! is `user=1`, `staff=1`, or by default the system. `times=5` at the end of a line runs it five times; the last reply counts.
 //!
-//! `node hold ...` is a hold that arrives at a node: its answer, or `to the log`.
+//! `node hold ...` is a hold that arrives at a node: its reply, or `to the log`.
 //!
 //! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`, `area Floor`, `has user=1`, `see h1`,
 //! `promos`, `allocations`, `price 0`, `history 0`, `due`, `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`,
@@ -119,7 +119,7 @@ impl Script {
         self.ledger.event(event()).unwrap()
     }
 
-    /// Runs a line and returns its answer as text.
+    /// Runs a line and returns its reply as text.
     pub fn run(&mut self, line: &str) -> String {
         if let Some((line, times)) = line.split_once(" times=") {
             return (0..times.parse().unwrap()).map(|_| self.run(line)).last().unwrap_or_default();
@@ -128,8 +128,8 @@ impl Script {
             return self.at_node(&Words::of(hold));
         }
         let words = Words::of(line);
-        if let Some(answer) = self.ask(&words) {
-            return answer;
+        if let Some(reply) = self.ask(&words) {
+            return reply;
         }
         let at = words.get("at").map(|at| {
             let seconds: f64 = at.strip_suffix('s').unwrap().parse().unwrap();
@@ -140,10 +140,10 @@ impl Script {
         self.changes.clear();
         let bytes = SeatLedger::encode_command(&command);
         assert_eq!(SeatLedger::decode_command(&bytes), Ok(command.clone()));
-        let answer = self.ledger.apply(self.at, &command, &mut self.changes);
-        assert_eq!(SeatLedger::decode_answer(&SeatLedger::encode_answer(&answer)), Ok(answer.clone()));
+        let reply = self.ledger.apply(self.at, &command, &mut self.changes);
+        assert_eq!(SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)), Ok(reply.clone()));
         self.ledger.check_invariants().unwrap_or_else(|what| panic!("after {line:?}: {what}"));
-        render::answer(self.sale(), &answer)
+        render::reply(self.sale(), &reply)
     }
 
     /// What a node does with a hold before it goes to the log.
@@ -151,7 +151,7 @@ impl Script {
         let SeatCommand::Hold { request, event, choice, promo, bounds, .. } = self.command(words) else { panic!("only holds") };
         let now = words.get("at").map_or(self.ledger.now(), |at| moment(at).into());
         let decided = self.ledger.decided_hold(request, event, &choice, bounds.sale_round.filter(|_| promo.is_none()), now);
-        decided.map_or_else(|| "to the log".into(), |answer| render::answer(self.sale(), &answer))
+        decided.map_or_else(|| "to the log".into(), |reply| render::reply(self.sale(), &reply))
     }
 
     fn ask(&self, words: &Words<'_>) -> Option<String> {

@@ -1,10 +1,10 @@
 //! Runs the tables in `tests/cases/seats`. A case is a block of lines: `case: what it shows`, `house: ...` (see `house.rs`), optionally
-//! `terms: ...`, then lines `command -> answer`.
+//! `terms: ...`, then lines `command -> reply`.
 //!
 //! Terms: `limit=4`, `lapses=3`, `ttl=8m`, `orphan`, `prices=1,2`, `opens=10s`, `refunds=buyer`, `until=10s`, `keep=1000+50`, `unopened`,
 //! `times=2`, `out-then-in`, `stay`, `stay-from=10s`, `pricing=fixed|tiers:...` (see `price.rs`).
 //!
-//! With `UPDATE_CASES` set, the answers in the files are replaced by the actual ones. Review the difference before you keep it.
+//! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the difference before you keep it.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -78,7 +78,7 @@ fn end(script: Option<Script>, title: &str) {
     assert_eq!(frames(&copy), frames(&script.ledger), "{title}: the snapshot of the snapshot is another");
 }
 
-/// Runs a file. Returns its text with the actual answers, and a description of each line that differs.
+/// Runs a file. Returns its text with the actual replies, and a description of each line that differs.
 fn run(text: &str, name: &str) -> (String, Vec<String>) {
     let (mut out, mut wrong) = (String::new(), Vec::new());
     let (mut script, mut title, mut plan) = (None, "", "");
@@ -94,11 +94,11 @@ fn run(text: &str, name: &str) -> (String, Vec<String>) {
         } else if !line.trim().is_empty() && !line.starts_with('#') {
             let (command, expected) = line.split_once("->").unwrap_or((line, ""));
             let script = script.as_mut().unwrap_or_else(|| panic!("{name}:{}: no house", number + 1));
-            let answer = script.run(command.trim());
-            if answer != expected.trim() {
-                wrong.push(format!("{name}:{} ({title})\n  {command}\n  expected {}\n  came     {answer}", number + 1, expected.trim()));
+            let reply = script.run(command.trim());
+            if reply != expected.trim() {
+                wrong.push(format!("{name}:{} ({title})\n  {command}\n  expected {}\n  came     {reply}", number + 1, expected.trim()));
             }
-            writeln!(out, "{} -> {answer}", command.trim()).unwrap();
+            writeln!(out, "{} -> {reply}", command.trim()).unwrap();
             continue;
         }
         writeln!(out, "{line}").unwrap();
@@ -108,7 +108,7 @@ fn run(text: &str, name: &str) -> (String, Vec<String>) {
 }
 
 #[test]
-fn every_command_of_the_tables_gets_its_answer() {
+fn every_command_of_the_tables_gets_its_reply() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/seats");
     let mut files: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));

@@ -13,8 +13,8 @@ use prost::Message;
 use super::format::{BaseNote, End, Entries, Head, Logged, Manifest, Part, Round, VERSION, name, time_of};
 use super::reading::{Stored, read_round};
 use super::seal::{self, Sealed};
-use super::status::{Running, Standing};
-use super::target::{Target, Throttle, aside};
+use super::status::{Running, SharedStatus};
+use super::target::{Target, Throttle, run_in_background};
 
 /// Maximum size of the entries in a round, and in one frame of it.
 const ROUND_BYTES: usize = 16 * 1024 * 1024;
@@ -22,15 +22,15 @@ const FRAME_BYTES: usize = 1024 * 1024;
 
 /// The cluster that a backup belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct About {
+pub struct ClusterInfo {
     pub cluster: ClusterId,
-    /// The life of the cluster.
+    /// The incarnation of the cluster.
     pub incarnation: u64,
     pub counts: GroupCounts,
 }
 
 /// A group's history up to an applied entry.
-pub struct Reach {
+pub struct GroupHistory {
     pub history: History,
     /// Index of that entry.
     pub end: u64,
@@ -44,7 +44,7 @@ pub struct Cut {
     pub until_us: u64,
     /// Cluster time after the ends of all groups were known.
     pub read_us: u64,
-    pub groups: BTreeMap<GroupId, Reach>,
+    pub groups: BTreeMap<GroupId, GroupHistory>,
 }
 
 /// A backup that can be extended.
@@ -61,7 +61,7 @@ pub struct Chain {
 #[derive(Clone)]
 pub struct Reading {
     /// Gets the progress.
-    pub standing: Arc<Standing>,
+    pub standing: Arc<SharedStatus>,
     /// Rate limit in MiB per second, for snapshots and for entries.
     pub mib_per_second: u32,
 }
@@ -70,7 +70,7 @@ pub struct Reading {
 ///
 /// # Errors
 /// When something cannot be read or written. Then there is no such backup.
-pub async fn make(target: &Target, about: &About, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<Chain> {
+pub async fn make(target: &Target, about: &ClusterInfo, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<Chain> {
     begin(target, about, backup, cut, reading).await?.complete(target, cut).await
 }
 
@@ -92,7 +92,7 @@ impl PendingBackup {
 }
 
 /// Starts a full backup: copies the snapshots, which can take long, and the first part of the log.
-pub async fn begin(target: &Target, about: &About, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<PendingBackup> {
+pub async fn begin(target: &Target, about: &ClusterInfo, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<PendingBackup> {
     let groups = cut.groups.len() as u32;
     reading.standing.change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));
     let (mut bases, mut next) = (Vec::new(), BTreeMap::new());
@@ -101,7 +101,7 @@ pub async fn begin(target: &Target, about: &About, backup: BackupId, cut: &Cut, 
         next.insert(*group, base.as_ref().map_or(0, |base| base.last.index) + 1);
         bases.push(match base {
             Some(base) => {
-                ensure!(base.incarnation == about.incarnation, "group {group} belongs to another life of the cluster");
+                ensure!(base.incarnation == about.incarnation, "group {group} belongs to another incarnation of the cluster");
                 put_base(target, backup, *group, base, cut, reading).await?
             }
             None => BaseNote { group: group.0, ..BaseNote::default() },
@@ -136,7 +136,7 @@ async fn put_base(target: &Target, backup: BackupId, group: GroupId, base: Base,
             let frame = frame?;
             writer.frame(&frame)?;
             reading.standing.read(frame.len());
-            std::thread::sleep(pace.done(frame.len()));
+            std::thread::sleep(pace.throttle(frame.len()));
         }
         Ok(())
     };
@@ -145,12 +145,12 @@ async fn put_base(target: &Target, backup: BackupId, group: GroupId, base: Base,
 }
 
 impl Chain {
-    /// Opens an existing backup to extend it; `None` if it belongs to another life of the cluster.
+    /// Opens an existing backup to extend it; `None` if it belongs to another incarnation of the cluster.
     ///
     /// # Errors
     /// When it cannot be read or is damaged.
-    pub async fn resume(target: &Target, about: &About, stored: &Stored, mib_per_second: u32) -> anyhow::Result<Option<Self>> {
-        if stored.about() != *about {
+    pub async fn resume(target: &Target, about: &ClusterInfo, stored: &Stored, mib_per_second: u32) -> anyhow::Result<Option<Self>> {
+        if stored.cluster_info() != *about {
             return Ok(None);
         }
         let mut head = stored.head.clone();
@@ -203,12 +203,12 @@ impl Chain {
         let seal = move || {
             let frames = frames.into_iter().map(|entries| {
                 let frame = entries.encode_to_vec();
-                std::thread::sleep(pace.done(frame.len()));
+                std::thread::sleep(pace.throttle(frame.len()));
                 frame
             });
             seal::object(&named, key.as_ref(), std::iter::once(first).chain(frames))
         };
-        let (bytes, sealed) = aside(seal)?.await.context("the backup thread stopped unexpectedly")??;
+        let (bytes, sealed) = run_in_background(seal)?.await.context("the backup thread stopped unexpectedly")??;
         ensure!(target.create(&place, bytes.clone()).await?, "another process also writes to {}", self.backup);
         self.head = next_head(&self.head, &round, &bytes, sealed.hash);
         for part in &round.parts {
@@ -237,7 +237,7 @@ impl Chain {
                     Logged { index: id.index, term: id.term, payload: entry.payload }
                 });
                 frames.push(Entries { group: group.0, entries: entries.collect() });
-                tokio::time::sleep(pace.done(bytes)).await;
+                tokio::time::sleep(pace.throttle(bytes)).await;
             }
             whole &= next > reach.end;
             if next > first {

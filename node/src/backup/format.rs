@@ -16,7 +16,7 @@ pub struct Manifest {
     pub backup: String,
     #[prost(string, tag = "3")]
     pub cluster: String,
-    /// The life of the cluster.
+    /// The incarnation of the cluster.
     #[prost(uint64, tag = "4")]
     pub incarnation: u64,
     #[prost(uint32, tag = "5")]

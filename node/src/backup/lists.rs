@@ -50,7 +50,7 @@ pub async fn add(
             }
             let frame = pack(&ids);
             writer.frame(&frame)?;
-            std::thread::sleep(pace.done(frame.len()));
+            std::thread::sleep(pace.throttle(frame.len()));
         }
         Ok(())
     };
@@ -61,7 +61,7 @@ pub async fn add(
 ///
 /// # Errors
 /// When the list there is damaged or incomplete, or cannot be written.
-pub async fn take_out(target: &Target, backup: BackupId, queue: &Queue<'_>, data_dir: &Path) -> anyhow::Result<()> {
+pub async fn add_from_data_dir(target: &Target, backup: BackupId, queue: &Queue<'_>, data_dir: &Path) -> anyhow::Result<()> {
     let mut people = JoinLists::new(data_dir).get(queue.event).read(0, queue.before())?;
     people.extend_from_slice(queue.joined);
     let read = move |tile: u64| Ok(people.chunks(TILE as usize).nth(tile as usize).unwrap_or_default().to_vec());

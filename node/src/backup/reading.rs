@@ -7,7 +7,7 @@ use boxoffice_ledger::ids::BackupId;
 use bytes::Bytes;
 use prost::Message;
 
-use super::chain::About;
+use super::chain::ClusterInfo;
 use super::format::{BaseNote, Entries, Head, Manifest, Round, VERSION, name};
 use super::seal::ObjectReader;
 use super::target::Target;
@@ -60,13 +60,13 @@ impl Stored {
                 return Ok(stored);
             }
         }
-        bail!("no backup at {} starts early enough", target.says())
+        bail!("no backup at {} starts early enough", target.location())
     }
 
     /// The cluster that it belongs to.
-    pub fn about(&self) -> About {
+    pub fn cluster_info(&self) -> ClusterInfo {
         let cluster = ClusterId(self.manifest.cluster.clone());
-        About { cluster, incarnation: self.manifest.incarnation, counts: self.counts() }
+        ClusterInfo { cluster, incarnation: self.manifest.incarnation, counts: self.counts() }
     }
 
     pub fn counts(&self) -> GroupCounts {

@@ -59,7 +59,7 @@ pub trait Replay {
     ///
     /// # Errors
     /// When an entry is missing before it, or this version does not know one of its commands.
-    fn enter(&mut self, round: &Round, entry: Logged, until_us: u64) -> anyhow::Result<()>;
+    fn apply_entry(&mut self, round: &Round, entry: Logged, until_us: u64) -> anyhow::Result<()>;
     fn progress(&self) -> Progress;
     /// Digest of the state.
     fn digest(&self) -> u128;
@@ -87,7 +87,7 @@ impl<M: Machine> Replay for Group<M> {
         Ok(())
     }
 
-    fn enter(&mut self, round: &Round, entry: Logged, until_us: u64) -> anyhow::Result<()> {
+    fn apply_entry(&mut self, round: &Round, entry: Logged, until_us: u64) -> anyhow::Result<()> {
         if self.at.is_over {
             return Ok(());
         }
@@ -140,7 +140,7 @@ impl<M: Machine> Replay for Group<M> {
 
 impl<M> Group<M> {
     /// Applies a command of the restore itself.
-    pub fn carry_out(&mut self, command: &M::Command)
+    pub fn execute(&mut self, command: &M::Command)
     where
         M: Machine,
     {
@@ -201,7 +201,7 @@ impl Replayed {
             for entries in frames {
                 let group = GroupId(entries.group);
                 let replay = all.group(group)?;
-                let entered = entries.entries.into_iter().try_for_each(|entry| replay.enter(&round, entry, until_us));
+                let entered = entries.entries.into_iter().try_for_each(|entry| replay.apply_entry(&round, entry, until_us));
                 entered.with_context(|| format!("group {group}, round {} of {}", round.number, stored.backup))?;
             }
             all.compare(&round).with_context(|| format!("round {} of {}", round.number, stored.backup))?;

@@ -27,7 +27,7 @@ pub struct Plan {
     pub configs: Vec<Config>,
     /// The cut in microseconds since the Unix epoch: entries with a later stamp are left out.
     pub cut_us: u64,
-    /// The new life of the cluster.
+    /// The new incarnation of the cluster.
     pub incarnation: u64,
 }
 
@@ -48,7 +48,7 @@ impl Plan {
         for config in &configs {
             let same = config.cluster == first.cluster && members_of(config) == members && config.groups == first.groups;
             ensure!(same, "the configurations of node {} and node {} belong to different clusters", first.node.0, config.node.0);
-            must_be_empty(&config.data_dir)?;
+            check_empty(&config.data_dir)?;
         }
         let counts = stored.counts();
         ensure!(
@@ -58,9 +58,9 @@ impl Plan {
             counts.users
         );
         let cut_us = until_us.unwrap_or(stored.head.until_us);
-        ensure!(cut_us <= stored.head.until_us, "{} ends at {}: choose an earlier time", stored.backup, moment(stored.head.until_us));
-        ensure!(stored.begins_us() <= cut_us, "{} starts at {}: use an older backup", stored.backup, moment(stored.begins_us()));
-        // In seconds since the Unix epoch, so that each restore has a new life, even of the same backup.
+        ensure!(cut_us <= stored.head.until_us, "{} ends at {}: choose an earlier time", stored.backup, format_time(stored.head.until_us));
+        ensure!(stored.begins_us() <= cut_us, "{} starts at {}: use an older backup", stored.backup, format_time(stored.begins_us()));
+        // In seconds since the Unix epoch, so that each restore has a new incarnation, even of the same backup.
         let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
         Ok(Self { configs, cut_us, incarnation: now_s.max(stored.manifest.incarnation + 1) })
     }
@@ -69,7 +69,7 @@ impl Plan {
     ///
     /// # Errors
     /// When something cannot be written. The incomplete directories must be removed then.
-    pub async fn carry_out(
+    pub async fn execute(
         &self,
         target: &Target,
         stored: &Stored,
@@ -84,7 +84,7 @@ impl Plan {
             asked: 0,
             returned: 0,
         };
-        state.catalog.carry_out(&CatalogCommand::BackupStatus(BackupCommand::Restored(recovery)));
+        state.catalog.execute(&CatalogCommand::BackupStatus(BackupCommand::Restored(recovery)));
         let images = state.images();
         for config in &self.configs {
             let dir = &config.data_dir;
@@ -103,13 +103,13 @@ impl Plan {
             }
             for image in &images {
                 match media::read(target, *image).await? {
-                    Some(bytes) => crate::media::put_back(&config.media, dir, *image, bytes).await?,
+                    Some(bytes) => crate::media::restore(&config.media, dir, *image, bytes).await?,
                     None => told(format!("image {image} is not in the backup")),
                 }
             }
             for queue in state.queues(Timestamp(self.cut_us)) {
                 match lists::read(target, stored.backup, &queue).await {
-                    Ok(Some(bytes)) => JoinLists::new(dir).put_back(queue.event, &bytes).context("cannot write a join list")?,
+                    Ok(Some(bytes)) => JoinLists::new(dir).restore(queue.event, &bytes).context("cannot write a join list")?,
                     Ok(None) => told(format!("the join list of {} is not in the backup", queue.event)),
                     // Everything else is more important than the order of a queue.
                     Err(error) => told(format!("the join list of {} is lost: {error:#}", queue.event)),
@@ -127,13 +127,13 @@ impl Plan {
 ///
 /// # Errors
 /// When the directory is incomplete, and must be removed.
-pub fn must_be_complete(data_dir: &Path) -> anyhow::Result<()> {
+pub fn check_complete(data_dir: &Path) -> anyhow::Result<()> {
     let is_incomplete = data_dir.join(INCOMPLETE).exists();
     ensure!(!is_incomplete, "the restore into {} was interrupted: remove the directory and restore again", data_dir.display());
     Ok(())
 }
 
-fn must_be_empty(dir: &PathBuf) -> anyhow::Result<()> {
+fn check_empty(dir: &PathBuf) -> anyhow::Result<()> {
     match std::fs::read_dir(dir) {
         Ok(mut entries) => {
             ensure!(entries.next().is_none(), "{} is not empty: restore into an empty directory", dir.display());
@@ -145,7 +145,7 @@ fn must_be_empty(dir: &PathBuf) -> anyhow::Result<()> {
 }
 
 /// A time in microseconds since the Unix epoch, for people.
-pub fn moment(at_us: u64) -> String {
+pub fn format_time(at_us: u64) -> String {
     let at = i64::try_from(at_us).ok().and_then(|at_us| jiff::Timestamp::from_microsecond(at_us).ok());
     at.map_or_else(|| at_us.to_string(), |at| at.to_string())
 }

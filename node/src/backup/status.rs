@@ -4,13 +4,13 @@ use boxoffice_ledger::ids::BackupId;
 use parking_lot::Mutex;
 
 #[derive(Default)]
-pub struct Standing {
-    now: Mutex<Now>,
+pub struct SharedStatus {
+    now: Mutex<StatusSnapshot>,
 }
 
 /// The status at one moment.
 #[derive(Clone, Debug, Default)]
-pub struct Now {
+pub struct StatusSnapshot {
     /// The backup that is being made here, with its progress.
     pub running: Option<Running>,
     /// Since when this node makes the backups, in microseconds since the Unix epoch; `None` if another one does.
@@ -29,7 +29,7 @@ pub struct Now {
     pub failure: Option<String>,
 }
 
-impl Now {
+impl StatusSnapshot {
     /// The time from which on the backup lacks the log; `None` if another node makes it. A node that cannot reach the target has not found
     /// the existing backup, but lacks at least what happened since then.
     pub fn lacks_from_us(&self) -> Option<u64> {
@@ -48,12 +48,12 @@ pub struct Running {
     pub bytes: u64,
 }
 
-impl Standing {
-    pub fn now(&self) -> Now {
+impl SharedStatus {
+    pub fn now(&self) -> StatusSnapshot {
         self.now.lock().clone()
     }
 
-    pub fn change(&self, change: impl FnOnce(&mut Now)) {
+    pub fn change(&self, change: impl FnOnce(&mut StatusSnapshot)) {
         change(&mut self.now.lock());
     }
 
@@ -74,9 +74,9 @@ mod tests {
     /// After a change of leader, nothing else would show for a day that the target is unreachable.
     #[test]
     fn a_node_that_has_found_no_backup_yet_reports_what_is_missing() {
-        let looking = Now { since_us: Some(70), ..Now::default() };
+        let looking = StatusSnapshot { since_us: Some(70), ..StatusSnapshot::default() };
         assert_eq!(looking.lacks_from_us(), Some(70));
-        let found = Now { chain: Some(BackupId::new(1, Slot::new(0), 1)), until_us: 50, ..looking };
-        assert_eq!((found.lacks_from_us(), Now::default().lacks_from_us()), (Some(50), None));
+        let found = StatusSnapshot { chain: Some(BackupId::new(1, Slot::new(0), 1)), until_us: 50, ..looking };
+        assert_eq!((found.lacks_from_us(), StatusSnapshot::default().lacks_from_us()), (Some(50), None));
     }
 }

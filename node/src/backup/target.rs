@@ -70,7 +70,7 @@ impl Target {
     }
 
     /// Its location, for people.
-    pub fn says(&self) -> &str {
+    pub fn location(&self) -> &str {
         &self.says
     }
 
@@ -89,7 +89,7 @@ impl Target {
     }
 
     /// A backup must not take the space that its own node needs for bookings.
-    fn must_have_room(&self) -> anyhow::Result<()> {
+    fn check_room(&self) -> anyhow::Result<()> {
         let has_room = self.leaves_free.as_ref().is_none_or(|(dir, bytes)| has_free(dir, *bytes));
         ensure!(has_room, "the disk of the node's data has no room for backups: free some space, or set backup.dir to another disk");
         Ok(())
@@ -100,13 +100,13 @@ impl Target {
     /// # Errors
     /// When the storage fails, or would take space that the node needs. An existing object is then unchanged.
     pub async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
-        self.must_have_room()?;
+        self.check_room()?;
         self.objects.put(&Place::from(name), bytes.into()).await.map(drop).with_context(|| format!("cannot write {name}"))
     }
 
     /// Writes an object unless it exists. Returns whether it did.
     pub async fn create(&self, name: &str, bytes: Bytes) -> anyhow::Result<bool> {
-        self.must_have_room()?;
+        self.check_room()?;
         let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
         match self.objects.put_opts(&Place::from(name), bytes.into(), options).await {
             Ok(_) => Ok(true),
@@ -125,7 +125,7 @@ impl Target {
     {
         let (pieces, mut written) = mpsc::channel::<Bytes>(PIECES_WAITING);
         let (key, own_name) = (self.key.clone(), name.to_owned());
-        let outcome = aside(move || {
+        let outcome = run_in_background(move || {
             let mut sink = |piece: Bytes| pieces.blocking_send(piece).map_err(|_| io::Error::other("the upload was aborted"));
             ObjectWriter::new(&own_name, key.as_ref(), &mut sink).and_then(|mut writer| {
                 fill(&mut writer)?;
@@ -136,7 +136,7 @@ impl Target {
         let mut upload = WriteMultipart::new_with_chunk_size(upload, PART_BYTES);
         let mut sent = Ok(());
         while let Some(piece) = written.recv().await {
-            sent = self.must_have_room().and(upload.wait_for_capacity(PARTS_AT_ONCE).await.map_err(Into::into));
+            sent = self.check_room().and(upload.wait_for_capacity(PARTS_AT_ONCE).await.map_err(Into::into));
             if sent.is_err() {
                 break;
             }
@@ -198,7 +198,7 @@ impl Target {
 ///
 /// # Errors
 /// When no thread can be started.
-pub fn aside<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> anyhow::Result<oneshot::Receiver<T>> {
+pub fn run_in_background<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> anyhow::Result<oneshot::Receiver<T>> {
     let (done, outcome) = oneshot::channel();
     let work = move || {
         // On Linux this changes the calling thread only. The work does not depend on it, so an error is ignored.
@@ -231,7 +231,7 @@ impl Throttle {
     }
 
     /// Records work that was done. Returns how long to wait before the next.
-    pub fn done(&mut self, bytes: usize) -> Duration {
+    pub fn throttle(&mut self, bytes: usize) -> Duration {
         self.bytes += bytes as u64;
         let due = Duration::from_secs_f64(self.bytes as f64 / self.bytes_per_second as f64);
         due.saturating_sub(self.begun.elapsed())

@@ -22,12 +22,12 @@ use bytes::Bytes;
 use prost::Message;
 use tokio::time::Instant;
 
-use super::chain::{self, About, Chain, Cut, Reach, Reading};
+use super::chain::{self, Chain, ClusterInfo, Cut, GroupHistory, Reading};
 use super::format::{Manifest, VERSION, name};
 use super::reading::{Stored, list};
 use super::replay::{Replay, Replayed};
 use super::seal::Key;
-use super::status::Standing;
+use super::status::SharedStatus;
 use super::target::Target;
 use crate::feed::Feed;
 use crate::join_list::JoinLists;
@@ -121,14 +121,14 @@ impl Shop {
             let group = self.group(id);
             insist(async |deadline| group.read_barrier(deadline).await).await;
             let end = group.applied();
-            groups.insert(id, Reach { history: group.history(), end, digest: group.digest_at(end) });
+            groups.insert(id, GroupHistory { history: group.history(), end, digest: group.digest_at(end) });
         }
         Cut { until_us, read_us: self.group(CATALOG).now_us(), groups }
     }
 }
 
-fn about() -> About {
-    About { cluster: ClusterId("shop".into()), incarnation: 0, counts: COUNTS }
+fn about() -> ClusterInfo {
+    ClusterInfo { cluster: ClusterId("shop".into()), incarnation: 0, counts: COUNTS }
 }
 
 fn id(number: u64) -> BackupId {
@@ -136,7 +136,7 @@ fn id(number: u64) -> BackupId {
 }
 
 fn reading() -> Reading {
-    Reading { standing: Arc::new(Standing::default()), mib_per_second: 1_000 }
+    Reading { standing: Arc::new(SharedStatus::default()), mib_per_second: 1_000 }
 }
 
 async fn replayed(target: &Target, backup: BackupId, until_us: u64) -> anyhow::Result<Replayed> {
@@ -178,8 +178,8 @@ async fn a_backup_replays_to_the_state_at_any_time() {
         assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().catalog.digest(), stamps.last().unwrap().1);
         shop.add(1).await;
         assert!(made.add(&target, &shop.cut().await).await.is_err(), "two do not add to one backup");
-        let other = About { incarnation: 5, ..about() };
-        assert!(Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(), "that is another life");
+        let other = ClusterInfo { incarnation: 5, ..about() };
+        assert!(Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(), "that is another incarnation");
     }
     shop.node.shutdown().await;
 }

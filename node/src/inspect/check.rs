@@ -62,9 +62,9 @@ pub fn money(ledger: &SeatLedger) -> Finding {
 
 /// Every ticket and order of an event group is in its owner's group, or waits in the outbox. The account ledgers must be at least as new as
 /// the seat ledger.
-pub fn delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Option<&'a AccountLedger>) -> Finding {
+pub fn check_delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Option<&'a AccountLedger>) -> Finding {
     let mut finding = Finding::new("delivery", "every ticket and order is visible to its owner or waiting for delivery");
-    let waiting = Waiting::of(ledger);
+    let waiting = OutboxRecords::of(ledger);
     for sale in ledger.events() {
         for ticket in issued(sale) {
             let Some(ledger) = accounts(ticket.user) else { continue };
@@ -85,12 +85,12 @@ pub fn delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Option<&'
 
 /// Records in the outbox.
 #[derive(Default)]
-struct Waiting {
+struct OutboxRecords {
     tickets: BTreeSet<(UserId, TicketId, u32)>,
     orders: BTreeSet<(UserId, OrderId, u32)>,
 }
 
-impl Waiting {
+impl OutboxRecords {
     fn of(ledger: &SeatLedger) -> Self {
         let mut waiting = Self::default();
         for target in ledger.outbox_targets() {
@@ -107,7 +107,7 @@ impl Waiting {
 }
 
 /// Every ticket and order in a user group was issued by its event's group. The seat ledgers must be at least as new as the account ledger.
-pub fn shown<'a>(ledger: &AccountLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
+pub fn check_issued<'a>(ledger: &AccountLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
     let mut finding = Finding::new("delivery", "every ticket and order that a user sees was issued to that user");
     for ticket in ledger.tickets() {
         let Some(seats) = seats(ticket.event) else { continue };
@@ -139,7 +139,7 @@ fn not_sold(shown: &OrderRecord, seats: &SeatLedger) -> Option<String> {
 }
 
 /// Every event that the catalog marks as provisioned exists in its group. The seat ledgers must be at least as new as the catalog.
-pub fn provisioned<'a>(catalog: &CatalogLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
+pub fn check_provisioned<'a>(catalog: &CatalogLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
     let mut finding = Finding::new("provisioned", "every event marked as provisioned exists in its group");
     for event in catalog.events().filter(|event| event.provisioned) {
         let Some(seats) = seats(event.id) else { continue };
@@ -178,16 +178,16 @@ pub fn all(machines: &Machines, counts: GroupCounts, node: u64, cut: Cut) -> Vec
     let whole = |finding: &dyn Fn() -> Finding| (cut == Cut::Whole).then(finding);
     let stood = &machines.catalog;
     let mut findings = vec![records(&stood.machine)];
-    findings.extend(whole(&|| provisioned(&stood.machine, seats)));
+    findings.extend(whole(&|| check_provisioned(&stood.machine, seats)));
     let mut found = vec![one(CATALOG, stood.index, stood.machine.at(), stood.machine.digest().0, findings)];
     for (group, stood) in &machines.events {
         let mut findings = of_seats(&stood.machine);
-        findings.extend(whole(&|| delivered(&stood.machine, accounts)));
+        findings.extend(whole(&|| check_delivered(&stood.machine, accounts)));
         found.push(one(*group, stood.index, stood.machine.at(), stood.machine.digest().0, findings));
     }
     for (group, stood) in &machines.users {
         let mut findings = vec![records(&stood.machine)];
-        findings.extend(whole(&|| shown(&stood.machine, seats)));
+        findings.extend(whole(&|| check_issued(&stood.machine, seats)));
         found.push(one(*group, stood.index, stood.machine.at(), stood.machine.digest().0, findings));
     }
     found

@@ -45,7 +45,7 @@ fn command(kind: GroupKind, bytes: &Bytes) -> CommandView {
 
 fn of_catalog(command: &CatalogCommand) -> CommandView {
     let about = match command {
-        CatalogCommand::Audited(audited) => return asked(audited, of_catalog),
+        CatalogCommand::Audited(audited) => return of_audited(audited, of_catalog),
         CatalogCommand::PlanChunk(chunk) => vec![("plan", chunk.hash.to_string()), ("offset", chunk.offset.to_string())],
         CatalogCommand::PutVenue { venue, .. } => vec![("venue", venue.id.to_string()), ("version", venue.version.to_string())],
         CatalogCommand::PutPerformer { performer, .. } => {
@@ -76,7 +76,7 @@ fn of_webhook(command: &WebhookCommand) -> Pairs {
 
 fn of_seats(command: &SeatCommand) -> CommandView {
     let about = match command {
-        SeatCommand::Audited(audited) => return asked(audited, of_seats),
+        SeatCommand::Audited(audited) => return of_audited(audited, of_seats),
         SeatCommand::PlanChunk(chunk) => vec![("plan", chunk.hash.to_string()), ("offset", chunk.offset.to_string())],
         SeatCommand::CreateEvent { event, plan, .. } => vec![("event", event.to_string()), ("plan", plan.to_string())],
         SeatCommand::SetSale { event, action, .. } => vec![("event", event.to_string()), ("action", variant(action))],
@@ -174,7 +174,7 @@ fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pa
 
 fn of_accounts(command: &AccountCommand) -> CommandView {
     match command {
-        AccountCommand::Audited(audited) => asked(audited, of_accounts),
+        AccountCommand::Audited(audited) => of_audited(audited, of_accounts),
         AccountCommand::Register { user, role, .. } | AccountCommand::SetRole { user, role, .. } => {
             named(command, vec![("user", user.to_string()), ("role", variant(role))])
         }
@@ -215,7 +215,7 @@ fn joined(ids: &[impl fmt::Display]) -> String {
 }
 
 /// Describes an audited command, with its caller.
-fn asked<C>(audited: &Audited<C>, of: impl Fn(&C) -> CommandView) -> CommandView {
+fn of_audited<C>(audited: &Audited<C>, of: impl Fn(&C) -> CommandView) -> CommandView {
     let mut view = of(&audited.command);
     view.about.push(About { name: "asked_by", value: audited.actor.to_string() });
     view

@@ -40,7 +40,7 @@ impl Blocks {
         let rest = list.read(tile * TILE + checked, len - checked)?;
         blocks.extend(rest.chunks(BLOCK as usize).map(|block| root(&leaves(block))));
         if tree.tile_root(tile) != Some(root(&blocks)) {
-            list.doubt();
+            list.request_recheck();
             return Err(io::Error::new(io::ErrorKind::InvalidData, format!("tile {tile} of the join list is damaged")));
         }
         if complete > known.len() {

@@ -31,7 +31,7 @@ fn people_are_found_before_and_after_they_are_written() {
     lists.write();
     lists.add(GROUP, EVENT, 300, &[people(300..500), people(7..8)].concat());
     let list = lists.get(EVENT);
-    assert_eq!((list.count(), list.is_whole(), list.distinct(501).unwrap()), (501, true, 500));
+    assert_eq!((list.count(), list.is_verified(), list.distinct(501).unwrap()), (501, true, 500));
     assert_eq!(list.read(298, 4).unwrap(), people(298..302), "from the file and from memory");
     assert_eq!(
         (list.numbers(person(7)), list.numbers(person(499)), list.numbers(person(500))),
@@ -67,14 +67,14 @@ fn after_a_start_the_list_is_checked_and_wrong_tiles_are_replaced() {
         assert!(list.put_tile(tile, &tree, &sent).unwrap() && list.has_tile(tile, &tree));
     }
     list.complete(count - 1, BTreeSet::new()).unwrap();
-    assert!(!list.is_whole(), "somebody was not compared with the ledger");
+    assert!(!list.is_verified(), "somebody was not compared with the ledger");
     list.complete(count, BTreeSet::new()).unwrap();
     assert_eq!((list.numbers(person(3)), list.numbers(person(count + 9))), (Some(vec![3]), Some(vec![])));
     // The group is opened again and replays its log.
     here.sync(GROUP).unwrap();
     here.reset(GROUP);
     here.add(GROUP, EVENT, 4, &people(4..count));
-    assert!(here.get(EVENT).has_tile(1, &tree) && !here.get(EVENT).is_whole());
+    assert!(here.get(EVENT).has_tile(1, &tree) && !here.get(EVENT).is_verified());
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn nobody_loses_their_place_because_the_file_cannot_be_read() {
     lists.write();
     fs::remove_file(dir.path().join(DIR).join(EVENT.to_string())).unwrap();
     let list = lists.get(EVENT);
-    assert_eq!((list.numbers(person(1)), list.is_whole()), (None, false));
+    assert_eq!((list.numbers(person(1)), list.is_verified()), (None, false));
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn without_a_part_that_no_node_has_people_can_join_again() {
     lists.add(GROUP, EVENT, TILE + 5, &[person(3), person(TILE + 3)]);
     assert_eq!(list.numbers(person(3)), Some(vec![TILE + 5]));
     assert_eq!(list.distinct(TILE + 7).unwrap(), TILE + 6);
-    assert!(lists.tile(EVENT, &tree, 0).is_err() && list.is_whole(), "a client's request does not keep others from joining");
+    assert!(lists.tile(EVENT, &tree, 0).is_err() && list.is_verified(), "a client's request does not keep others from joining");
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn a_proof_leads_to_the_root_of_an_earlier_list_too() {
 fn a_list_from_a_backup_is_checked_like_all_others() {
     let dir = tempfile::tempdir().unwrap();
     let lists = JoinLists::new(dir.path());
-    lists.put_back(EVENT, &pack(&people(0..10))).unwrap();
+    lists.restore(EVENT, &pack(&people(0..10))).unwrap();
     let (list, tree) = (lists.open(GROUP, EVENT, 10), tree(10));
     assert!(list.has_tile(0, &tree) && list.numbers(person(4)).is_none());
     list.complete(10, BTreeSet::new()).unwrap();
@@ -152,12 +152,12 @@ fn clients_get_only_tiles_that_match_the_ledger() {
     lists.write();
     list.write_at(TILE + 299, &[person(1)]).unwrap();
     assert!(lists.tile(EVENT, &tree, 1).is_err() && lists.proof(EVENT, &tree, TILE, TILE + 300).is_err());
-    assert!(!list.is_whole(), "the worker compares the list with the ledger again");
+    assert!(!list.is_verified(), "the worker compares the list with the ledger again");
     list.write_at(TILE + 299, &[person(TILE + 299)]).unwrap();
     list.complete(tree.count(), BTreeSet::new()).unwrap();
 
     tree.push(person(TILE + 300));
-    assert!(lists.tile(EVENT, &tree, 1).is_err() && list.is_whole(), "people get into the list a moment after the ledger");
+    assert!(lists.tile(EVENT, &tree, 1).is_err() && list.is_verified(), "people get into the list a moment after the ledger");
     lists.add(GROUP, EVENT, TILE + 300, &people(TILE + 300..TILE + 301));
     assert_eq!(lists.tile(EVENT, &tree, 1).unwrap().len(), 301 * 16);
 }

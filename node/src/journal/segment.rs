@@ -32,7 +32,7 @@ pub struct Segment {
 }
 
 /// A row as read from a file.
-pub struct Found {
+pub struct StoredRow {
     pub row: JournalRow,
     /// Offset of its frame.
     pub begins: u64,
@@ -118,29 +118,29 @@ impl Reader {
     ///
     /// # Errors
     /// When the file cannot be read or is damaged.
-    pub fn next(&mut self) -> io::Result<Option<Found>> {
+    pub fn next(&mut self) -> io::Result<Option<StoredRow>> {
         let begins = self.next - (self.buffer.len() - self.at) as u64;
         if begins >= self.end {
             return Ok(None);
         }
-        self.need(HEAD)?;
+        self.fill_buffer(HEAD)?;
         let head = &self.buffer[self.at..self.at + HEAD];
         let length = u32::from_le_bytes([head[0], head[1], head[2], head[3]]) as usize;
         if length > ROW_BYTES_MAX {
             return Err(damaged());
         }
-        self.need(HEAD + length)?;
+        self.fill_buffer(HEAD + length)?;
         let (head, body) = self.buffer[self.at..self.at + HEAD + length].split_at(HEAD);
         if check(body) != head[4..] {
             return Err(damaged());
         }
         let row = decode_row(body).map_err(|_| damaged())?;
         self.at += HEAD + length;
-        Ok(Some(Found { row, begins, ends: begins + (HEAD + length) as u64 }))
+        Ok(Some(StoredRow { row, begins, ends: begins + (HEAD + length) as u64 }))
     }
 
     /// Fills the buffer until it has at least `bytes` unread bytes.
-    fn need(&mut self, bytes: usize) -> io::Result<()> {
+    fn fill_buffer(&mut self, bytes: usize) -> io::Result<()> {
         let have = self.buffer.len() - self.at;
         if have >= bytes {
             return Ok(());

@@ -90,7 +90,7 @@ fn an_incomplete_row_is_cut_off_and_damaged_files_are_dropped() {
     std::fs::write(&path, &whole[..whole.len() - 5]).unwrap();
     let journal = open(dir.path());
     assert_eq!(read(&journal, at(0, 0)).unwrap(), list(1..=49));
-    journal.restored(GROUP, 0);
+    journal.handle_restore(GROUP, 0);
     apply(&journal, 50..=51);
     assert_eq!(journal.oldest(GROUP), Some(at(49, WHOLE)), "the mark was of a row that is lost: it covers nothing");
     apply(&journal, 52..=4000);
@@ -132,17 +132,17 @@ fn a_snapshot_without_a_mark_restarts_the_journal() {
     apply(&journal, 11..=12);
     drop(journal);
     let journal = open(dir.path());
-    journal.restored(GROUP, 77);
+    journal.handle_restore(GROUP, 77);
     apply(&journal, 11..=15);
     assert_eq!(read(&journal, at(0, 0)).unwrap(), list(1..=15));
     // A newer snapshot from another node.
-    journal.restored(GROUP, 99);
+    journal.handle_restore(GROUP, 99);
     journal.mark(GROUP, 1);
     assert_eq!(journal.oldest(GROUP), None);
     assert_eq!(journal.read(at(15, 1), 40, 100).unwrap_err(), Gone { oldest: None });
     assert!(journal.read(at(40, 0), 40, 100).is_ok_and(|batch| batch.is_end), "who had seen everything missed nothing");
     assert_eq!(journal.newest(GROUP, 40), at(40, WHOLE));
-    journal.begins(GROUP, 40);
+    journal.set_start(GROUP, 40);
     journal.mark(GROUP, 1);
     assert!(journal.read(at(40, 0), 60, 100).is_err_and(|gone| gone.oldest == Some(at(40, WHOLE))));
     assert!(journal.read(at(40, WHOLE), 60, 100).is_ok_and(|batch| batch.is_end), "entries that changed nothing are no gap");

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
-use super::Unsent;
+use super::SendError;
 
 /// The first pause between retries, and the longest. The pause doubles each time.
 const PAUSE: Duration = Duration::from_secs(5);
@@ -56,15 +56,15 @@ impl<K: Ord + Copy> Retries<K> {
 
     /// Records the result of a try: whether the server accepted an e-mail, or there was nothing to send. Returns whether the e-mail is done
     /// or given up.
-    pub fn note(&mut self, key: K, sent: &Result<bool, Unsent>) -> bool {
+    pub fn record_try(&mut self, key: K, sent: &Result<bool, SendError>) -> bool {
         let most = match sent {
             Ok(is_accepted) => {
                 self.taken += u64::from(*is_accepted);
                 self.refused.remove(&key);
                 return true;
             }
-            Err(Unsent::Unwritten(_)) => None,
-            Err(Unsent::Refused(error)) => Some(match error.kind() {
+            Err(SendError::Unwritten(_)) => None,
+            Err(SendError::Refused(error)) => Some(match error.kind() {
                 ErrorKind::InvalidInput => 0,
                 ErrorKind::PermissionDenied => FINAL_MAX,
                 _ => OTHERS_MAX,
@@ -93,25 +93,25 @@ mod tests {
     #[test]
     fn an_email_is_given_up_only_while_others_are_accepted() {
         let mut tries = Retries::default();
-        let refusal = || Err(Unsent::Refused(Error::from(ErrorKind::PermissionDenied)));
-        assert!((0..100).all(|_| !tries.note(1, &refusal())), "no limit while the server accepts nothing");
+        let refusal = || Err(SendError::Refused(Error::from(ErrorKind::PermissionDenied)));
+        assert!((0..100).all(|_| !tries.record_try(1, &refusal())), "no limit while the server accepts nothing");
         assert!(!tries.is_due(&1) && tries.is_due(&2));
-        assert!(tries.note(2, &Ok(true)));
-        assert!(!tries.note(1, &refusal()) && !tries.note(1, &refusal()), "counts once per accepted e-mail");
-        assert!(tries.note(3, &Ok(true)) && tries.note(1, &refusal()));
-        assert!(tries.note(4, &Err(Error::from(ErrorKind::InvalidInput).into())), "an invalid address is given up at once");
+        assert!(tries.record_try(2, &Ok(true)));
+        assert!(!tries.record_try(1, &refusal()) && !tries.record_try(1, &refusal()), "counts once per accepted e-mail");
+        assert!(tries.record_try(3, &Ok(true)) && tries.record_try(1, &refusal()));
+        assert!(tries.record_try(4, &Err(Error::from(ErrorKind::InvalidInput).into())), "an invalid address is given up at once");
     }
 
     #[test]
     fn an_email_is_not_given_up_for_what_is_not_its_fault() {
         let mut tries = Retries::default();
         for _ in 0..2 * OTHERS_MAX {
-            assert!(tries.note(2, &Ok(false)), "there was nothing to send");
-            assert!(!tries.note(1, &Err(Error::from(ErrorKind::TimedOut).into())), "the server may be down");
+            assert!(tries.record_try(2, &Ok(false)), "there was nothing to send");
+            assert!(!tries.record_try(1, &Err(Error::from(ErrorKind::TimedOut).into())), "the server may be down");
         }
         for _ in 0..2 * OTHERS_MAX {
-            assert!(tries.note(2, &Ok(true)));
-            assert!(!tries.note(3, &Err(Failure::NoQuorum(1).into())), "it was not even written");
+            assert!(tries.record_try(2, &Ok(true)));
+            assert!(!tries.record_try(3, &Err(Failure::NoQuorum(1).into())), "it was not even written");
         }
     }
 }

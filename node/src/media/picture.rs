@@ -76,7 +76,7 @@ pub fn media_type(kept: &[u8]) -> Option<&'static str> {
 }
 
 /// Re-encodes an upload: upright, at most 2,560 pixels wide and high, as JPEG, or as PNG if it has transparent pixels.
-pub fn redraw(upload: &[u8]) -> Result<Picture, Fault> {
+pub fn reencode(upload: &[u8]) -> Result<Picture, Fault> {
     let (mut drawn, orientation) = decode(upload)?;
     let (width, height) = (drawn.width(), drawn.height());
     if width.max(height) > SIDE_MAX {
@@ -88,7 +88,7 @@ pub fn redraw(upload: &[u8]) -> Result<Picture, Fault> {
 }
 
 /// Scales a stored image down to this width; `None` when it is not wider.
-pub fn smaller(kept: &[u8], width: u32) -> Result<Option<Picture>, Fault> {
+pub fn scale_down(kept: &[u8], width: u32) -> Result<Option<Picture>, Fault> {
     let (drawn, _) = decode(kept)?;
     if drawn.width() <= width {
         return Ok(None);
@@ -183,39 +183,39 @@ mod tests {
     fn uploads_are_stored_upright_and_without_metadata() {
         let upload = turned(&photo(80, 40));
         assert!(upload.windows(3).any(|bytes| bytes == b"GPS"));
-        let kept = redraw(&upload).unwrap();
+        let kept = reencode(&upload).unwrap();
         assert_eq!((kept.width, kept.height, kept.media_type), (40, 80, JPEG));
         assert!(!kept.bytes.windows(3).any(|bytes| bytes == b"GPS") && !kept.bytes.windows(4).any(|bytes| bytes == b"Exif"));
-        assert_eq!(redraw(&upload).unwrap().bytes, kept.bytes, "the same every time");
+        assert_eq!(reencode(&upload).unwrap().bytes, kept.bytes, "the same every time");
         assert_eq!(media_type(&kept.bytes), Some(JPEG));
     }
 
     #[test]
     fn transparency_is_kept_and_large_images_are_scaled_down() {
         let glass = RgbaImage::from_pixel(3000, 1000, Rgba([1, 2, 3, 100]));
-        let kept = redraw(&png(&glass.clone().into())).unwrap();
+        let kept = reencode(&png(&glass.clone().into())).unwrap();
         assert_eq!((kept.width, kept.height, kept.media_type), (2560, 853, PNG));
         let solid = RgbaImage::from_pixel(64, 64, Rgba([1, 2, 3, 255]));
-        assert_eq!(redraw(&png(&solid.into())).unwrap().media_type, JPEG);
+        assert_eq!(reencode(&png(&solid.into())).unwrap().media_type, JPEG);
         let mut webp = Vec::new();
         photo(64, 32).write_with_encoder(WebPEncoder::new_lossless(&mut webp)).unwrap();
-        assert_eq!(redraw(&webp).unwrap().width, 64);
-        let half = smaller(&kept.bytes, 1280).unwrap().unwrap();
+        assert_eq!(reencode(&webp).unwrap().width, 64);
+        let half = scale_down(&kept.bytes, 1280).unwrap().unwrap();
         assert_eq!((half.width, half.height, half.media_type), (1280, 426, PNG));
-        assert!(smaller(&half.bytes, 1280).unwrap().is_none());
+        assert!(scale_down(&half.bytes, 1280).unwrap().is_none());
     }
 
     #[test]
     fn files_that_are_not_images_are_refused() {
         for text in [&b""[..], b"<html><script>alert(1)</script>", b"%PDF-1.7", b"GIF89a\x01\0\x01\0", b"<svg xmlns='x'/>"] {
-            assert_eq!(redraw(text).unwrap_err(), Fault::NotAnImage);
+            assert_eq!(reencode(text).unwrap_err(), Fault::NotAnImage);
         }
         let whole = png(&photo(64, 64).into());
-        assert_eq!(redraw(&whole[..whole.len() / 2]).unwrap_err(), Fault::Damaged);
+        assert_eq!(reencode(&whole[..whole.len() / 2]).unwrap_err(), Fault::Damaged);
         for place in (0..whole.len()).step_by(97) {
             let mut bad = whole.clone();
             bad[place] ^= 0x55;
-            let _ = redraw(&bad); // The result does not matter, as long as it does not panic.
+            let _ = reencode(&bad); // The result does not matter, as long as it does not panic.
         }
     }
 
@@ -228,7 +228,7 @@ mod tests {
             bomb[20..24].copy_from_slice(&height.to_be_bytes());
             let sum = crc(&bomb[12..29]).to_be_bytes();
             bomb[29..33].copy_from_slice(&sum);
-            assert_eq!(redraw(&bomb).unwrap_err(), Fault::TooManyPixels, "{width}x{height}");
+            assert_eq!(reencode(&bomb).unwrap_err(), Fault::TooManyPixels, "{width}x{height}");
         }
     }
 

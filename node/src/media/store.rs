@@ -67,9 +67,9 @@ impl Store {
     pub async fn read(&self, name: Name) -> Option<Bytes> {
         let found = self.objects.get(&path(name)).await;
         match found {
-            Ok(found) => found.bytes().await.map_err(|error| complain(name, &error)).ok(),
+            Ok(found) => found.bytes().await.map_err(|error| log_read_error(name, &error)).ok(),
             Err(error) => {
-                complain(name, &error);
+                log_read_error(name, &error);
                 None
             }
         }
@@ -117,7 +117,7 @@ fn path(name: Name) -> object_store::path::Path {
 }
 
 /// Logs a failed read, unless the file just does not exist.
-fn complain(name: Name, error: &Error) {
+fn log_read_error(name: Name, error: &Error) {
     if !matches!(error, Error::NotFound { .. }) {
         tracing::warn!(%name, %error, "failed to read an image");
     }

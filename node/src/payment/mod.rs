@@ -1,5 +1,5 @@
 //! The interface to payment providers. Every call names its attempt or refund, so a repeated call has no further effect. Nothing in here
-//! retries or guesses: without an answer the state is unknown until the caller asks again.
+//! retries or guesses: without a response the state is unknown until the caller asks again.
 
 pub mod http;
 pub mod none;
@@ -25,7 +25,7 @@ use crate::secret;
 
 /// State of an attempt at the provider, as of now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum ProviderStatus {
     /// The buyer has to do something, such as 3-D Secure.
     RequiresAction {
         /// The provider's page for that.
@@ -55,7 +55,7 @@ pub enum Standing {
 
 /// State of a refund at the provider, as of now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum RefundStanding {
+pub enum ProviderRefundStatus {
     /// In progress: repeat the call to ask again.
     Pending,
     /// The refund succeeded.
@@ -93,7 +93,7 @@ pub struct Origin {
 
 /// State of an attempt, and the provider's own id of it. The id is empty when the provider refused to create anything; the state is then
 /// [`Standing::Declined`].
-pub type Seen = (Standing, String);
+pub type ProviderAttempt = (ProviderStatus, String);
 
 /// A payment of this cluster in the provider's list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,7 +102,7 @@ pub struct Listed {
     /// The provider's own id of it.
     pub reference: String,
     /// Its state, without refunds.
-    pub standing: Standing,
+    pub status: ProviderStatus,
     pub total: Money,
 }
 
@@ -115,10 +115,10 @@ pub struct Payments {
     pub next: Option<String>,
 }
 
-/// The provider did not answer in time, or its response says nothing about the request. The state is unknown until the caller asks again.
+/// The provider did not respond in time, or its response says nothing about the request. The state is unknown until the caller asks again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the payment provider did not answer")]
-pub struct NoAnswer;
+pub struct NoResponse;
 
 /// The totals that a provider accepts, besides zero, in minor units of ISO 4217. 0 means no limit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -146,55 +146,55 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// A fingerprint of the card behind a payment method, the same for each token of the card; `None` if it is not a card.
     ///
     /// # Errors
-    /// [`NoAnswer`]: unknown.
-    async fn card(&self, _method: &str) -> Result<Option<String>, NoAnswer> {
+    /// [`NoResponse`]: unknown.
+    async fn card(&self, _method: &str) -> Result<Option<String>, NoResponse> {
         Ok(None)
     }
 
     /// Creates and confirms the attempt, to be captured later. A repeated call changes nothing and returns the current state.
     ///
     /// # Errors
-    /// [`NoAnswer`]: it may have happened or not.
-    async fn authorize(&self, charge: &Charge) -> Result<Seen, NoAnswer>;
+    /// [`NoResponse`]: it may have happened or not.
+    async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse>;
 
     /// The state of the attempt. Without a reference this repeats the creation with the same key, which creates the attempt if the provider
     /// never saw it. The caller then continues with it or cancels it.
     ///
     /// # Errors
-    /// [`NoAnswer`]: ask again later.
-    async fn look(&self, charge: &Charge) -> Result<Seen, NoAnswer>;
+    /// [`NoResponse`]: ask again later.
+    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse>;
 
     /// Cancels the attempt unless it is captured, and returns its state afterwards. If a capture was faster, it stays captured.
     ///
     /// # Errors
-    /// [`NoAnswer`]: it may have happened or not.
-    async fn cancel(&self, charge: &Charge) -> Result<Standing, NoAnswer>;
+    /// [`NoResponse`]: it may have happened or not.
+    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse>;
 
     /// Captures the reserved money. [`Standing::Cancelled`] or [`Standing::Declined`] means that it can no longer be captured.
     ///
     /// # Errors
-    /// [`NoAnswer`]: call again later.
-    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer>;
+    /// [`NoResponse`]: call again later.
+    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse>;
 
     /// Refunds `amount` minor units of a captured attempt. A repeated call refunds nothing more and returns the current state.
     ///
     /// # Errors
-    /// [`NoAnswer`]: it may have happened or not.
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<RefundStanding, NoAnswer>;
+    /// [`NoResponse`]: it may have happened or not.
+    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse>;
 
     /// The origin of the attempt with this provider's id; `None` when it is not from this cluster. For messages that do not name it
     /// themselves.
     ///
     /// # Errors
-    /// [`NoAnswer`]: ask again later.
-    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoAnswer>;
+    /// [`NoResponse`]: ask again later.
+    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoResponse>;
 
     /// A page of this cluster's attempts that the provider created at `since_s` (seconds since the Unix epoch) or later. `after` is the
     /// cursor from the previous page.
     ///
     /// # Errors
-    /// [`NoAnswer`]: ask again later.
-    async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoAnswer>;
+    /// [`NoResponse`]: ask again later.
+    async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse>;
 
     /// Verifies and parses a webhook message: its raw body and signature header, at `now_s` seconds since the Unix epoch.
     ///

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::RefundId;
 
 use super::webhook::{Received, Refused};
-use super::{Charge, NoAnswer, Origin, PaymentProvider, Payments, RefundStanding, Seen, Standing};
+use super::{Charge, NoResponse, Origin, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus};
 
 pub struct NoProvider;
 
@@ -15,32 +15,32 @@ impl PaymentProvider for NoProvider {
         false
     }
 
-    async fn authorize(&self, _charge: &Charge) -> Result<Seen, NoAnswer> {
-        Err(NoAnswer)
+    async fn authorize(&self, _charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
+        Err(NoResponse)
     }
 
-    async fn look(&self, _charge: &Charge) -> Result<Seen, NoAnswer> {
-        Err(NoAnswer)
+    async fn fetch_state(&self, _charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
+        Err(NoResponse)
     }
 
-    async fn cancel(&self, _charge: &Charge) -> Result<Standing, NoAnswer> {
-        Err(NoAnswer)
+    async fn cancel(&self, _charge: &Charge) -> Result<ProviderStatus, NoResponse> {
+        Err(NoResponse)
     }
 
-    async fn capture(&self, _charge: &Charge) -> Result<Standing, NoAnswer> {
-        Err(NoAnswer)
+    async fn capture(&self, _charge: &Charge) -> Result<ProviderStatus, NoResponse> {
+        Err(NoResponse)
     }
 
-    async fn refund(&self, _charge: &Charge, _refund: RefundId, _amount: u64) -> Result<RefundStanding, NoAnswer> {
-        Err(NoAnswer)
+    async fn refund(&self, _charge: &Charge, _refund: RefundId, _amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
+        Err(NoResponse)
     }
 
-    async fn origin(&self, _reference: &str) -> Result<Option<Origin>, NoAnswer> {
-        Err(NoAnswer)
+    async fn origin(&self, _reference: &str) -> Result<Option<Origin>, NoResponse> {
+        Err(NoResponse)
     }
 
-    async fn list(&self, _since_s: u64, _after: Option<&str>) -> Result<Payments, NoAnswer> {
-        Err(NoAnswer)
+    async fn list(&self, _since_s: u64, _after: Option<&str>) -> Result<Payments, NoResponse> {
+        Err(NoResponse)
     }
 
     fn receive(&self, _body: &[u8], _signature: &str, _now_s: u64) -> Result<Received, Refused> {

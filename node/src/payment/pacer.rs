@@ -25,7 +25,7 @@ const LATE: Duration = Duration::from_secs(1);
 const BACKGROUND_FIRST: usize = 24;
 const BACKGROUND_MAX: usize = 512;
 
-/// The number grows when as many requests were answered within this time. Below [`BACKGROUND_FIRST`], it also grows with slow responses.
+/// The number grows when as many requests got a response within this time. Below [`BACKGROUND_FIRST`], it also grows with slow responses.
 const QUICK: Duration = Duration::from_secs(1);
 
 /// How long the number does not grow after the provider has refused a request.
@@ -56,7 +56,7 @@ struct Window {
     running: usize,
     most: usize,
     /// Number of responses after `since`.
-    answered: usize,
+    responded: usize,
     since: Instant,
     halved_at: Option<Instant>,
     /// It does not grow before this time.
@@ -71,9 +71,9 @@ impl Window {
     }
 
     /// Counts a response.
-    fn note_answer(&mut self) {
-        self.answered += 1;
-        if self.answered < self.most {
+    fn count_response(&mut self) {
+        self.responded += 1;
+        if self.responded < self.most {
             return;
         }
         let now = Instant::now();
@@ -81,7 +81,7 @@ impl Window {
         if can_grow && now >= self.grows_at {
             self.most = (self.most + self.most.div_ceil(4)).min(BACKGROUND_MAX);
         }
-        (self.answered, self.since) = (0, now);
+        (self.responded, self.since) = (0, now);
     }
 
     /// Halves the number, but not below `least`. Then it does not grow for the time `calm`. Many requests fail together, so those that were
@@ -92,7 +92,7 @@ impl Window {
         }
         let now = Instant::now();
         self.most = (self.most / 2).max(least.min(self.most));
-        (self.answered, self.since, self.halved_at) = (0, now, Some(now));
+        (self.responded, self.since, self.halved_at) = (0, now, Some(now));
         self.grows_at = self.grows_at.max(now + calm);
     }
 }
@@ -101,7 +101,7 @@ impl Pacer {
     /// `per_second` is the number of requests that the provider accepts from the whole cluster; `None` = no limit.
     pub fn new(per_second: Option<u32>) -> Self {
         let now = Instant::now();
-        let window = Window { running: 0, most: BACKGROUND_FIRST, answered: 0, since: now, halved_at: None, grows_at: now };
+        let window = Window { running: 0, most: BACKGROUND_FIRST, responded: 0, since: now, halved_at: None, grows_at: now };
         Self {
             interval: per_second.and_then(|count| Duration::from_secs(1).checked_div(count)),
             nodes: AtomicU32::new(1),
@@ -131,7 +131,7 @@ impl Pacer {
     }
 
     /// Waits until an urgent request may be sent. `None` if that takes too long: do not send it.
-    pub async fn urgent(&self) -> Option<Turn<'_>> {
+    pub async fn acquire_urgent(&self) -> Option<Permit<'_>> {
         let asked_at = Instant::now();
         let waiting = timeout(WAIT_MAX, async {
             let permit = self.urgent.acquire().await.ok();
@@ -142,16 +142,16 @@ impl Pacer {
         if permit.is_none() || asked_at.elapsed() > LATE {
             self.late.fetch_add(1, Relaxed);
         }
-        permit.map(|permit| Turn { pacer: self, permit: Some(permit), sent_at: Instant::now() })
+        permit.map(|permit| Permit { pacer: self, permit: Some(permit), sent_at: Instant::now() })
     }
 
     /// Waits until a background request may be sent.
-    pub async fn background(&self) -> Turn<'_> {
+    pub async fn acquire_background(&self) -> Permit<'_> {
         let _first = self.background.lock().await;
         while !self.has_started() {
             self.ended.notified().await;
         }
-        let mut turn = Turn { pacer: self, permit: None, sent_at: Instant::now() };
+        let mut turn = Permit { pacer: self, permit: None, sent_at: Instant::now() };
         self.keep_rate().await;
         turn.sent_at = Instant::now();
         turn
@@ -172,14 +172,14 @@ impl Pacer {
 }
 
 /// The permission to send one request. It ends when this is dropped.
-pub struct Turn<'a> {
+pub struct Permit<'a> {
     pacer: &'a Pacer,
     /// Only urgent requests have one.
     permit: Option<SemaphorePermit<'a>>,
     sent_at: Instant,
 }
 
-impl Turn<'_> {
+impl Permit<'_> {
     /// Ends the request. `status` is that of the HTTP response; `None` = there was none.
     pub fn end(self, status: Option<u16>) {
         let window = &self.pacer.window;
@@ -191,12 +191,12 @@ impl Turn<'_> {
             // How long an authorization takes depends on the buyer's bank, too.
             _ if self.permit.is_some() => {}
             None | Some(500..) => window.lock().halve(self.sent_at, BACKGROUND_FIRST, Duration::ZERO),
-            Some(_) => window.lock().note_answer(),
+            Some(_) => window.lock().count_response(),
         }
     }
 }
 
-impl Drop for Turn<'_> {
+impl Drop for Permit<'_> {
     fn drop(&mut self) {
         if self.permit.is_none() {
             self.pacer.window.lock().running -= 1;
@@ -214,14 +214,14 @@ mod tests {
 
     use super::*;
 
-    const ANSWER_TIME: Duration = Duration::from_millis(400);
+    const RESPONSE_TIME: Duration = Duration::from_millis(400);
 
     async fn capture(pacer: &Pacer, status: Option<u16>) {
-        capture_in(ANSWER_TIME, pacer, status).await;
+        capture_in(RESPONSE_TIME, pacer, status).await;
     }
 
     async fn capture_in(time: Duration, pacer: &Pacer, status: Option<u16>) {
-        let turn = pacer.background().await;
+        let turn = pacer.acquire_background().await;
         sleep(time).await;
         turn.end(status);
     }
@@ -293,7 +293,7 @@ mod tests {
         let buyer = async {
             sleep(Duration::from_secs(1)).await;
             let asked_at = Instant::now();
-            pacer.urgent().await.unwrap().end(Some(200));
+            pacer.acquire_urgent().await.unwrap().end(Some(200));
             asked_at.elapsed()
         };
         let (_, waited) = tokio::join!(captures, buyer);
@@ -306,7 +306,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_backlog_of_buyers_is_noticed() {
         let pacer = Pacer::new(Some(10));
-        let sent = join_all((0..100).map(|_| pacer.urgent())).await.into_iter().flatten().count();
+        let sent = join_all((0..100).map(|_| pacer.acquire_urgent())).await.into_iter().flatten().count();
         assert!((49..=52).contains(&sent), "in five seconds: {sent}");
         let (refused, late) = pacer.limited();
         assert!(refused == 0 && late >= 85, "all but those of the first second: {late}");

@@ -20,13 +20,13 @@ use boxoffice_ledger::money::{Currency, Money};
 use serde_json::Value;
 
 pub use amounts::{has_valid_decimals, minor_units, payable, read as read_amount};
-pub use reading::{is_reference, refund_standing, standing};
+pub use reading::{is_reference, payment_status, refund_status};
 pub use wire::API_VERSION;
-use wire::{Answer, Wire};
+use wire::{ApiResponse, Wire};
 
 use super::pacer::Pacer;
 use super::webhook::{Inbox, Received, Refused};
-use super::{Charge, NoAnswer, Origin, Payable, PaymentProvider, Payments, RefundStanding, Seen, Standing};
+use super::{Charge, NoResponse, Origin, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus};
 
 /// Intents per page, and the maximum number of pages, when an attempt is searched.
 const PAGE: &str = "100";
@@ -69,7 +69,7 @@ impl StripeProvider {
         Ok(Self { wire, return_url: access.return_url, cluster: access.cluster, inbox })
     }
 
-    async fn create(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
+    async fn create(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         let (attempt, amount) = (charge.attempt.to_string(), amounts::write(charge.total));
         let currency = charge.total.currency.code().to_ascii_lowercase();
         let metadata = self.metadata(charge);
@@ -86,13 +86,13 @@ impl StripeProvider {
         match self.wire.post("/v1/payment_intents", Some(&attempt), &form).await? {
             // A replayed response has the state at creation, so fetch the current one. If that fails, the reference is still worth
             // returning.
-            Answer::Object { object, replayed: true } | Answer::Refused { object: Some(object), replayed: true, .. } => {
+            ApiResponse::Object { object, replayed: true } | ApiResponse::Refused { object: Some(object), replayed: true, .. } => {
                 let reference = reading::id(&object)?;
-                self.fetch(reference).await.or_else(|NoAnswer| Ok((Standing::Processing, reference.to_owned())))
+                self.fetch(reference).await.or_else(|NoResponse| Ok((ProviderStatus::Processing, reference.to_owned())))
             }
-            Answer::Object { object, .. } | Answer::Refused { object: Some(object), .. } => seen(&object),
-            Answer::Refused { code, .. } => Ok((Standing::Declined { code }, String::new())),
-            Answer::KeyReused => {
+            ApiResponse::Object { object, .. } | ApiResponse::Refused { object: Some(object), .. } => provider_attempt(&object),
+            ApiResponse::Refused { code, .. } => Ok((ProviderStatus::Declined { code }, String::new())),
+            ApiResponse::KeyReused => {
                 tracing::error!(%attempt, "the provider knows this attempt with other parameters; was the configuration changed?");
                 self.search(&attempt).await
             }
@@ -109,29 +109,29 @@ impl StripeProvider {
         ]
     }
 
-    async fn fetch(&self, reference: &str) -> Result<Seen, NoAnswer> {
-        seen(&self.intent(reference).await?.ok_or(NoAnswer)?)
+    async fn fetch(&self, reference: &str) -> Result<ProviderAttempt, NoResponse> {
+        provider_attempt(&self.intent(reference).await?.ok_or(NoResponse)?)
     }
 
     /// The intent with this reference; `None` when the provider has none.
-    async fn intent(&self, reference: &str) -> Result<Option<Value>, NoAnswer> {
+    async fn intent(&self, reference: &str) -> Result<Option<Value>, NoResponse> {
         if !is_reference(reference) {
             return Ok(None);
         }
         match self.wire.get(&format!("/v1/payment_intents/{reference}"), &[EXPAND]).await? {
-            Answer::Object { object, .. } => Ok(Some(object)),
-            Answer::Refused { .. } | Answer::KeyReused => Ok(None),
+            ApiResponse::Object { object, .. } => Ok(Some(object)),
+            ApiResponse::Refused { .. } | ApiResponse::KeyReused => Ok(None),
         }
     }
 
     /// Searches the newest intents for an attempt, by its metadata.
-    async fn search(&self, attempt: &str) -> Result<Seen, NoAnswer> {
+    async fn search(&self, attempt: &str) -> Result<ProviderAttempt, NoResponse> {
         let mut last = String::new();
         for _ in 0..PAGES_MAX {
             let mut query = vec![("limit", PAGE)];
             query.extend((!last.is_empty()).then_some(("starting_after", last.as_str())));
-            let Answer::Object { object, .. } = self.wire.get("/v1/payment_intents", &query).await? else { return Err(NoAnswer) };
-            let intents = object["data"].as_array().ok_or(NoAnswer)?;
+            let ApiResponse::Object { object, .. } = self.wire.get("/v1/payment_intents", &query).await? else { return Err(NoResponse) };
+            let intents = object["data"].as_array().ok_or(NoResponse)?;
             if let Some(found) = intents.iter().find(|intent| intent["metadata"]["attempt"] == attempt) {
                 return self.fetch(reading::id(found)?).await;
             }
@@ -140,29 +140,29 @@ impl StripeProvider {
                 _ => break,
             }
         }
-        Err(NoAnswer)
+        Err(NoResponse)
     }
 
     /// The provider's id of an attempt. Without a known reference this repeats the creation, which also returns the attempt's state.
-    async fn reference(&self, charge: &Charge) -> Result<(Option<Standing>, String), NoAnswer> {
+    async fn reference(&self, charge: &Charge) -> Result<(Option<ProviderStatus>, String), NoResponse> {
         match &charge.reference {
             Some(reference) => Ok((None, reference.clone())),
-            None => self.create(charge).await.map(|(standing, reference)| (Some(standing), reference)),
+            None => self.create(charge).await.map(|(status, reference)| (Some(status), reference)),
         }
     }
 
     /// Cancels or captures an intent. Returns its state afterwards, whether that worked or not.
-    async fn step(&self, charge: &Charge, verb: &str) -> Result<Standing, NoAnswer> {
-        let (standing, reference) = self.reference(charge).await?;
-        if let Some(over @ (Standing::Declined { .. } | Standing::Cancelled)) = standing {
+    async fn step(&self, charge: &Charge, verb: &str) -> Result<ProviderStatus, NoResponse> {
+        let (status, reference) = self.reference(charge).await?;
+        if let Some(over @ (ProviderStatus::Declined { .. } | ProviderStatus::Cancelled)) = status {
             return Ok(over);
         }
         if !is_reference(&reference) {
-            return Err(NoAnswer);
+            return Err(NoResponse);
         }
         match self.wire.post(&format!("/v1/payment_intents/{reference}/{verb}"), None, &[EXPAND]).await? {
-            Answer::Object { object, .. } => standing_of(&object),
-            Answer::Refused { .. } | Answer::KeyReused => self.fetch(&reference).await.map(|(standing, _)| standing),
+            ApiResponse::Object { object, .. } => status_of(&object),
+            ApiResponse::Refused { .. } | ApiResponse::KeyReused => self.fetch(&reference).await.map(|(status, _)| status),
         }
     }
 }
@@ -173,68 +173,68 @@ impl PaymentProvider for StripeProvider {
         amounts::payable(currency)
     }
 
-    async fn card(&self, method: &str) -> Result<Option<String>, NoAnswer> {
+    async fn card(&self, method: &str) -> Result<Option<String>, NoResponse> {
         if !is_reference(method) {
             return Ok(None);
         }
         match self.wire.get(&format!("/v1/payment_methods/{method}"), &[]).await? {
-            Answer::Object { object, .. } => Ok(object["card"]["fingerprint"].as_str().map(str::to_owned)),
+            ApiResponse::Object { object, .. } => Ok(object["card"]["fingerprint"].as_str().map(str::to_owned)),
             // A payment with this method is refused too, with a reason.
-            Answer::Refused { .. } | Answer::KeyReused => Ok(None),
+            ApiResponse::Refused { .. } | ApiResponse::KeyReused => Ok(None),
         }
     }
 
-    async fn authorize(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
-        self.look(charge).await
+    async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
+        self.fetch_state(charge).await
     }
 
-    async fn look(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
+    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         match &charge.reference {
             Some(reference) => self.fetch(reference).await,
             None => self.create(charge).await,
         }
     }
 
-    async fn cancel(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
+    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
         self.step(charge, "cancel").await
     }
 
-    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
+    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
         self.step(charge, "capture").await
     }
 
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<RefundStanding, NoAnswer> {
+    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
         let (_, reference) = self.reference(charge).await?;
         let (key, amount) = (refund.to_string(), amounts::write(Money { amount, ..charge.total }));
         let metadata = self.metadata(charge);
         let mut form = vec![("payment_intent", reference.as_str()), ("amount", &amount), ("metadata[refund]", &key)];
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         match self.wire.post("/v1/refunds", Some(&key), &form).await? {
-            Answer::Object { object, replayed: false } => Ok(refund_standing(&object)),
-            Answer::Object { object, .. } => match self.wire.get(&format!("/v1/refunds/{}", reading::id(&object)?), &[]).await? {
-                Answer::Object { object, .. } => Ok(refund_standing(&object)),
-                Answer::Refused { .. } | Answer::KeyReused => Err(NoAnswer),
+            ApiResponse::Object { object, replayed: false } => Ok(refund_status(&object)),
+            ApiResponse::Object { object, .. } => match self.wire.get(&format!("/v1/refunds/{}", reading::id(&object)?), &[]).await? {
+                ApiResponse::Object { object, .. } => Ok(refund_status(&object)),
+                ApiResponse::Refused { .. } | ApiResponse::KeyReused => Err(NoResponse),
             },
-            Answer::Refused { code, .. } => Ok(RefundStanding::Failed { code }),
-            Answer::KeyReused => {
+            ApiResponse::Refused { code, .. } => Ok(ProviderRefundStatus::Failed { code }),
+            ApiResponse::KeyReused => {
                 tracing::error!(refund = %key, "the provider knows this refund with other parameters");
-                Err(NoAnswer)
+                Err(NoResponse)
             }
         }
     }
 
-    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoAnswer> {
+    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoResponse> {
         let intent = self.intent(reference).await?;
         let origin = intent.and_then(|intent| Origin::of_metadata(&intent["metadata"]));
         Ok(origin.filter(|origin| origin.cluster == self.cluster))
     }
 
-    async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoAnswer> {
+    async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
         let since = since_s.to_string();
         let mut query = vec![("limit", PAGE), ("created[gte]", since.as_str())];
         query.extend(after.map(|after| ("starting_after", after)));
-        let Answer::Object { object, .. } = self.wire.get("/v1/payment_intents", &query).await? else { return Err(NoAnswer) };
-        let intents = object["data"].as_array().ok_or(NoAnswer)?;
+        let ApiResponse::Object { object, .. } = self.wire.get("/v1/payment_intents", &query).await? else { return Err(NoResponse) };
+        let intents = object["data"].as_array().ok_or(NoResponse)?;
         let next = intents.last().filter(|_| object["has_more"] == true).map(|last| reading::id(last).map(str::to_owned)).transpose()?;
         let ours = intents.iter().filter_map(|intent| Some((Origin::of_metadata(&intent["metadata"])?, intent)));
         let ours = ours.filter(|(origin, _)| origin.cluster == self.cluster);
@@ -251,10 +251,10 @@ impl PaymentProvider for StripeProvider {
     }
 }
 
-fn standing_of(intent: &Value) -> Result<Standing, NoAnswer> {
-    standing(intent).ok_or(NoAnswer)
+fn status_of(intent: &Value) -> Result<ProviderStatus, NoResponse> {
+    payment_status(intent).ok_or(NoResponse)
 }
 
-fn seen(intent: &Value) -> Result<Seen, NoAnswer> {
-    Ok((standing_of(intent)?, reading::id(intent)?.to_owned()))
+fn provider_attempt(intent: &Value) -> Result<ProviderAttempt, NoResponse> {
+    Ok((status_of(intent)?, reading::id(intent)?.to_owned()))
 }

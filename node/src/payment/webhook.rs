@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 
 pub use super::signature::Refused;
-use super::{Origin, RefundStanding, Standing, signature, stripe};
+use super::{Origin, ProviderRefundStatus, ProviderStatus, signature, stripe};
 
 /// Number of handled message ids that a node remembers.
 const REMEMBERED_MAX: usize = 10_000;
@@ -27,18 +27,18 @@ pub struct ProviderEvent {
     /// The attempt's origin, if the message has it. If not, the provider can be asked, with the reference.
     pub origin: Option<Origin>,
     /// What the message is about, in its state at that time.
-    pub about: About,
+    pub about: Subject,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum About {
-    Attempt(Standing),
+pub enum Subject {
+    Attempt(ProviderStatus),
     Refund {
         /// Our id of the refund, if we requested it.
         refund: Option<RefundId>,
         /// In minor units.
         amount: u64,
-        standing: RefundStanding,
+        status: ProviderRefundStatus,
     },
     /// The buyer asked their bank to reverse the payment.
     Dispute {
@@ -122,17 +122,17 @@ fn parse(message: &Value) -> Result<Option<ProviderEvent>, Refused> {
     let origin = Origin::of_metadata(&object["metadata"]);
     let amount = stripe::read_amount(object, &object["amount"]).unwrap_or_default();
     let (reference, about) = match object["object"].as_str().ok_or(Refused::Malformed)? {
-        "payment_intent" if origin.is_some() => (&object["id"], stripe::standing(object).map_or(About::Other, About::Attempt)),
+        "payment_intent" if origin.is_some() => (&object["id"], stripe::payment_status(object).map_or(Subject::Other, Subject::Attempt)),
         "refund" => {
             let refund = object["metadata"]["refund"].as_str().and_then(|text| RefundId::parse(text).ok());
-            (&object["payment_intent"], About::Refund { refund, amount, standing: stripe::refund_standing(object) })
+            (&object["payment_intent"], Subject::Refund { refund, amount, status: stripe::refund_status(object) })
         }
         "dispute" => {
             let id = text(&object["id"]).ok_or(Refused::Malformed)?;
             let word = |name: &str| text(&object[name]).unwrap_or_default();
-            (&object["payment_intent"], About::Dispute { id, amount, status: word("status"), reason: word("reason") })
+            (&object["payment_intent"], Subject::Dispute { id, amount, status: word("status"), reason: word("reason") })
         }
-        "charge" => (&object["payment_intent"], About::Other),
+        "charge" => (&object["payment_intent"], Subject::Other),
         _ => return Ok(None),
     };
     let Some(reference) = text(reference).filter(|text| stripe::is_reference(text)) else { return Ok(None) };
@@ -179,7 +179,7 @@ mod tests {
     #[test]
     fn an_attempt_is_read_with_its_origin() {
         let event = fresh(&intent("requires_capture", "arena"));
-        assert_eq!(event.about, About::Attempt(Standing::Authorized { amount: 700 }));
+        assert_eq!(event.about, Subject::Attempt(ProviderStatus::Authorized { amount: 700 }));
         let origin = event.origin.unwrap();
         assert_eq!((origin.attempt, origin.event, origin.order), (AttemptId(5), EventId(9), OrderId(7)));
         assert_eq!((event.reference.as_str(), event.created_s), ("pi_1", NOW));
@@ -193,13 +193,13 @@ mod tests {
             "metadata": {"refund": refund.to_string()},
         });
         let event = fresh(&message("refund.created", object));
-        assert_eq!(event.about, About::Refund { refund: Some(refund), amount: 300, standing: RefundStanding::Pending });
+        assert_eq!(event.about, Subject::Refund { refund: Some(refund), amount: 300, status: ProviderRefundStatus::Pending });
         let object = json!({
             "id": "dp_1", "object": "dispute", "amount": 700, "currency": "eur", "status": "needs_response", "reason": "fraudulent",
             "payment_intent": "pi_1", "metadata": {},
         });
         let event = fresh(&message("charge.dispute.created", object));
-        assert!(matches!(event.about, About::Dispute { amount: 700, .. }) && event.origin.is_none());
+        assert!(matches!(event.about, Subject::Dispute { amount: 700, .. }) && event.origin.is_none());
     }
 
     #[test]

@@ -23,7 +23,7 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{AccountCommand, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{PersonId, RequestId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::outcome::{Answer, SeatOutcome};
+use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_raft::env::{SystemClock, WallClock};
 use boxoffice_raft::planted::has;
@@ -49,7 +49,7 @@ struct PlantedMachine {
     has_accounts: bool,
 }
 
-/// A command for the ledger, and the answer that its caller gets if that is not the ledger's.
+/// A command for the ledger, and the reply that its caller gets if that is not the ledger's.
 type Changed = (Bytes, Option<Bytes>);
 
 impl PlantedMachine {
@@ -87,8 +87,8 @@ fn change_for_seats(seats: &Replica<SeatLedger>, command: &[u8], leads: bool) ->
             Some((SeatLedger::encode_command(&command).into(), None))
         }
         SeatCommand::Release { event, hold, .. } if has("ack-before-commit") => {
-            let answer = Answer { outcome: SeatOutcome::Hold(seats.read().hold(*event, *hold)?), replayed: false };
-            Some((SeatLedger::encode_command(&SeatCommand::Pulse).into(), Some(SeatLedger::encode_answer(&answer).into())))
+            let reply = Reply { outcome: SeatOutcome::Hold(seats.read().hold(*event, *hold)?), replayed: false };
+            Some((SeatLedger::encode_command(&SeatCommand::Pulse).into(), Some(SeatLedger::encode_reply(&reply).into())))
         }
         SeatCommand::Queue(QueueCommand::Join { .. }) if has("join-before-commit") && !leads => {
             Some((SeatLedger::encode_command(&SeatCommand::Pulse).into(), None))
@@ -137,18 +137,18 @@ impl StateMachine for PlantedMachine {
         }
         let leads = replies.is_some();
         let changed = commands.iter().map(|command| self.change(command, leads));
-        let (mut commands, answers): (Vec<Bytes>, Vec<Option<Bytes>>) = changed.unzip();
+        let (mut commands, results): (Vec<Bytes>, Vec<Option<Bytes>>) = changed.unzip();
         if has("threshold-before-commit") && leads {
             commands.extend(self.admissions());
         }
         self.machine.apply(position, stamp, &commands, replies.as_deref_mut())?;
         if let Some(replies) = &mut replies {
             // Nobody asked for the others.
-            replies.truncate(answers.len());
+            replies.truncate(results.len());
         }
-        for (reply, answer) in replies.into_iter().flatten().zip(answers) {
-            if let Some(answer) = answer {
-                *reply = answer;
+        for (reply, result) in replies.into_iter().flatten().zip(results) {
+            if let Some(result) = result {
+                *reply = result;
             }
         }
         Ok(())

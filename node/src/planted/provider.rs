@@ -3,7 +3,7 @@
 //! | bug | what is wrong |
 //! |---|---|
 //! | `double-charge` | each try to reserve money is a new payment for the provider |
-//! | `free-without-answer` | a payment counts as declined if the provider does not answer soon, although money may be reserved |
+//! | `free-without-answer` | a payment counts as declined if the provider does not respond soon, although money may be reserved |
 //! | `capture-forgotten` | money counts as captured although the provider was never asked to |
 
 use std::sync::Arc;
@@ -17,10 +17,12 @@ use tokio::time::timeout;
 
 use crate::new_id;
 use crate::payment::webhook::{Received, Refused};
-use crate::payment::{Charge, NoAnswer, Origin, Payable, PaymentProvider, Payments, RefundStanding, Seen, Standing};
+use crate::payment::{
+    Charge, NoResponse, Origin, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus,
+};
 
-/// How long `free-without-answer` waits. The simulated provider takes up to 80 ms, if it answers at all.
-const ANSWER_MAX: Duration = Duration::from_millis(100);
+/// How long `free-without-answer` waits. The simulated provider takes up to 80 ms, if it responds at all.
+const RESPONSE_MAX: Duration = Duration::from_millis(100);
 
 pub struct PlantedProvider(pub Arc<dyn PaymentProvider>);
 
@@ -34,11 +36,11 @@ impl PaymentProvider for PlantedProvider {
         self.0.takes_payments()
     }
 
-    async fn card(&self, method: &str) -> Result<Option<String>, NoAnswer> {
+    async fn card(&self, method: &str) -> Result<Option<String>, NoResponse> {
         self.0.card(method).await
     }
 
-    async fn authorize(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
+    async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         let mut charge = charge.clone();
         if has("double-charge") {
             charge.attempt = AttemptId(new_id::entropy());
@@ -46,36 +48,36 @@ impl PaymentProvider for PlantedProvider {
         if !has("free-without-answer") {
             return self.0.authorize(&charge).await;
         }
-        match timeout(ANSWER_MAX, self.0.authorize(&charge)).await {
+        match timeout(RESPONSE_MAX, self.0.authorize(&charge)).await {
             Ok(Ok(seen)) => Ok(seen),
-            Ok(Err(_)) | Err(_) => Ok((Standing::Declined { code: "timed_out".to_owned() }, String::new())),
+            Ok(Err(_)) | Err(_) => Ok((ProviderStatus::Declined { code: "timed_out".to_owned() }, String::new())),
         }
     }
 
-    async fn look(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
-        self.0.look(charge).await
+    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
+        self.0.fetch_state(charge).await
     }
 
-    async fn cancel(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
+    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
         self.0.cancel(charge).await
     }
 
-    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
+    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
         if has("capture-forgotten") {
-            return Ok(Standing::Captured { amount: charge.total.amount, refunded: 0 });
+            return Ok(ProviderStatus::Captured { amount: charge.total.amount, refunded: 0 });
         }
         self.0.capture(charge).await
     }
 
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<RefundStanding, NoAnswer> {
+    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
         self.0.refund(charge, refund, amount).await
     }
 
-    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoAnswer> {
+    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoResponse> {
         self.0.origin(reference).await
     }
 
-    async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoAnswer> {
+    async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
         self.0.list(since_s, after).await
     }
 

@@ -6,8 +6,8 @@ use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
-use super::events::need;
-use super::{Applied, Service, asked, refused};
+use super::events::check_role;
+use super::{Applied, Service, audited, refused};
 use crate::new_id;
 use crate::passwords::Busy;
 
@@ -18,7 +18,7 @@ impl From<Busy> for Failure {
 }
 
 /// The parts of an account that callers see.
-pub fn shown(account: &Account) -> backend::Account {
+pub fn account_view(account: &Account) -> backend::Account {
     let (email, name) = (account.email.to_string(), account.name.clone());
     backend::Account { user: account.id, email, name, role: account.role, version: account.version }
 }
@@ -42,7 +42,7 @@ impl Service {
         let taken = |applied: &Applied<AccountOutcome>| applied.outcome == AccountOutcome::Rejected(Rejection::EmailTaken);
         if taken(&applied) && self.free_if_stale(cx, &email).await? {
             // The rejection is stored under the request's id, so retry with an id derived from it.
-            let request = follows(request);
+            let request = derived_request(request);
             let command = with_request(command, request);
             applied = self.write_account(cx, user, &command).await?;
         }
@@ -85,7 +85,7 @@ impl Service {
             Some(session) => format!("{session}@session"),
             None => format!("{}@session", caller.user),
         };
-        self.guessed(cx, self.user_group(caller.user), &name, account, password).await
+        self.check_password_throttled(cx, self.user_group(caller.user), &name, account, password).await
     }
 
     /// The account, if the password is right. Without an account, the refusal takes as long.
@@ -98,18 +98,18 @@ impl Service {
     pub async fn account(&self, cx: Context, user: UserId) -> Answer<Read<backend::Account>> {
         let group = self.user_group(user);
         let accounts = self.accounts(group)?;
-        self.find(cx, accounts, |ledger| ledger.user(user).map(shown)).await?.ok_or(Failure::NotFound("user"))
+        self.find(cx, accounts, |ledger| ledger.user(user).map(account_view)).await?.ok_or(Failure::NotFound("user"))
     }
 
     /// Sets the role of an account.
     pub async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> Answer<Written<backend::Account>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Admin)?;
+        check_role(caller, Role::Admin)?;
         if role == Role::Admin && !self.claimed(cx).await? {
-            self.end_claim(WriteContext { request: follows(request), ..write }).await?;
+            self.end_claim(WriteContext { request: derived_request(request), ..write }).await?;
         }
         let command = AccountCommand::SetRole { request, user, role, actor: caller.user };
-        let applied = self.write_account(cx, user, &AccountCommand::Audited(asked(cx, caller, command))).await?;
+        let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
         match applied.outcome {
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => return Err(Failure::LoggedOut),
             AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
@@ -141,7 +141,7 @@ impl Service {
 }
 
 /// A request that is part of another one. Its id is derived from the other's.
-pub fn follows(request: Request) -> Request {
+pub fn derived_request(request: Request) -> Request {
     let mut id = [0; 16];
     id.copy_from_slice(&blake3::hash(&request.id.0.to_le_bytes()).as_bytes()[..16]);
     Request { id: boxoffice_ledger::ids::RequestId(u128::from_le_bytes(id)), ..request }

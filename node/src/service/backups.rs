@@ -19,11 +19,11 @@ use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::history::History;
 
-use super::events::need;
+use super::events::check_role;
 use super::recovery::Selling;
-use super::{Service, asked, refused};
-use crate::backup::chain::{About, Cut, Reach};
-use crate::backup::status::{Running, Standing};
+use super::{Service, audited, refused};
+use crate::backup::chain::{ClusterInfo, Cut, GroupHistory};
+use crate::backup::status::{Running, SharedStatus};
 use crate::new_id;
 
 /// How long a group may take to confirm its position.
@@ -34,7 +34,7 @@ pub struct BackupJobs {
     pub config: Backup,
     /// The node's data directory.
     pub data_dir: PathBuf,
-    pub standing: Arc<Standing>,
+    pub standing: Arc<SharedStatus>,
     pub(super) selling: Selling,
 }
 
@@ -60,9 +60,9 @@ impl BackupJobs {
 impl Backups for Service {
     async fn ask_backup(&self, write: WriteContext) -> Answer<Written<BackupId>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Operator)?;
+        check_role(caller, Role::Operator)?;
         let command = CatalogCommand::BackupStatus(BackupCommand::Ask { request, backup: self.next_backup_id() });
-        let command = CatalogCommand::Audited(asked(cx, caller, command));
+        let command = CatalogCommand::Audited(audited(cx, caller, command));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         match applied.outcome {
             CatalogOutcome::Stored { id, .. } => {
@@ -122,9 +122,9 @@ fn run_of(running: Running) -> BackupView {
 
 impl Service {
     /// The cluster whose backups this node makes, as far as its groups know.
-    pub fn about_backups(&self) -> About {
+    pub fn about_backups(&self) -> ClusterInfo {
         let incarnation = self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
-        About { cluster: self.cluster.clone(), incarnation, counts: self.counts }
+        ClusterInfo { cluster: self.cluster.clone(), incarnation, counts: self.counts }
     }
 
     /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that time.
@@ -145,7 +145,7 @@ impl Service {
             group.read_barrier(deadline).await?;
             let end = group.applied();
             let history: History = group.history();
-            groups.insert(*id, Reach { history, end, digest: group.digest_at(end) });
+            groups.insert(*id, GroupHistory { history, end, digest: group.digest_at(end) });
         }
         Ok(Cut { until_us, read_us: self.clock().0, groups })
     }

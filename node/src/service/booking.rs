@@ -33,13 +33,13 @@ const SHED: Failure = Failure::Overloaded(1_000);
 impl Booking for Service {
     async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
-        self.must_be_open()?;
+        self.check_open()?;
         let sale_round = self.round_number(cx, event, input.sale_round).await?;
         if let Some(applied) = self.decided_hold(request, event, &input, sale_round)? {
             return hold_of(applied);
         }
         let in_flight = self.shed_if_overloaded(caller, event, &input)?;
-        let _permit = self.permit_to_hold(event)?;
+        let _permit = self.acquire_sold_out_permit(event)?;
         let command = self.hold_command(write, event, input, sale_round).await?;
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         self.pace_batches(event, in_flight)?;
@@ -47,7 +47,7 @@ impl Booking for Service {
     }
 
     fn can_take_hold(&self, event: EventId) -> Answer<()> {
-        let is_refused = self.hold_limiters.get(&self.event_group(event)).is_some_and(|limiter| limiter.refuses(Arrival::now()));
+        let is_refused = self.hold_limiters.get(&self.event_group(event)).is_some_and(|limiter| limiter.shed(Arrival::now()));
         if is_refused { Err(SHED) } else { Ok(()) }
     }
 
@@ -63,7 +63,7 @@ impl Booking for Service {
 
     async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
-        belongs(event, hold)?;
+        check_same_slot(event, hold)?;
         if self.sale_view(event).is_some_and(|sale| sale.stage == SaleStage::Closed) {
             // Held seats can still be paid until the hold expires, but not extended.
             let (revision, _) = self.fresh(cx, self.event_group(event)).await?;
@@ -75,19 +75,19 @@ impl Booking for Service {
 
     async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
-        belongs(event, hold)?;
-        self.leave_bank(write, event, hold, None).await?;
+        check_same_slot(event, hold)?;
+        self.cancel_authentication(write, event, hold, None).await?;
         let command = SeatCommand::Release { request, event, hold, actor: Actor::User(caller.user) };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 }
 
 impl Service {
-    /// The number by which the ledger knows a sale round. Rounds of earlier lives of the cluster are over, like round 0.
+    /// The number by which the ledger knows a sale round. Rounds of earlier incarnations of the cluster are over, like round 0.
     async fn round_number(&self, cx: Context, event: EventId, round: Option<SaleRound>) -> Answer<Option<u64>> {
         let Some(round) = round else { return Ok(None) };
         let group = self.event_group(event);
-        // A new node does not know the life of the cluster before it has data.
+        // A new node does not know the incarnation of the cluster before it has data.
         if self.seats(event)?.read().event(event).is_none() {
             self.barrier(cx, group).await?;
         }
@@ -116,7 +116,7 @@ impl Service {
 
     /// Reports a committed hold to the limiter. During an overload, the group then sends fewer, larger batches.
     fn pace_batches(&self, event: EventId, in_flight: Option<HoldPermit<'_>>) -> Answer<()> {
-        if let Some(Pace { interval, until }) = in_flight.and_then(|in_flight| in_flight.committed(Instant::now())) {
+        if let Some(Pace { interval, until }) = in_flight.and_then(|in_flight| in_flight.record_commit(Instant::now())) {
             self.group(self.event_group(event))?.pace(interval, until.into());
         }
         Ok(())
@@ -135,7 +135,7 @@ impl Service {
         Some(SaleRound { incarnation: self.groups.get(&group)?.incarnation(), number })
     }
 
-    /// The answer to a hold of which no copy can succeed any more, from this node's replica: without a log entry, and without a quorum.
+    /// The reply to a hold of which no copy can succeed any more, from this node's replica: without a log entry, and without a quorum.
     fn decided_hold(
         &self,
         request: Request,
@@ -150,7 +150,7 @@ impl Service {
         let named = sale_round.filter(|_| input.promo.is_none());
         let decided = outside.or_else(|| ledger.decided_hold(request, event, &input.choice, named, now));
         let revision = Revision { incarnation, group: group.0, index: replica.index() };
-        Ok(decided.map(|answer| Applied { outcome: answer.outcome, replayed: answer.replayed, revision }))
+        Ok(decided.map(|reply| Applied { outcome: reply.outcome, replayed: reply.replayed, revision }))
     }
 
     /// When nothing is left, a hold needs a permit before it may go to the log, so that a crowd does not delay payments. So does a person
@@ -158,7 +158,7 @@ impl Service {
     ///
     /// # Errors
     /// 503 if there is no permit left.
-    pub(super) fn permit_to_hold(&self, event: EventId) -> Answer<Option<SemaphorePermit<'_>>> {
+    pub(super) fn acquire_sold_out_permit(&self, event: EventId) -> Answer<Option<SemaphorePermit<'_>>> {
         let group = self.event_group(event);
         let now = self.times(group);
         if self.seats(event)?.read().event(event).is_none_or(|sale| !sale.is_sold_out(now)) {
@@ -192,7 +192,7 @@ impl Service {
 }
 
 /// Refuses a hold of another event without a log entry, if its slot differs from the event's.
-pub(super) fn belongs(event: EventId, hold: HoldId) -> Answer<()> {
+pub(super) fn check_same_slot(event: EventId, hold: HoldId) -> Answer<()> {
     if hold.slot() == event.slot() { Ok(()) } else { Err(invalid("/hold", "wrong_event", "the hold belongs to another event")) }
 }
 

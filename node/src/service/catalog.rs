@@ -18,8 +18,8 @@ use boxoffice_ledger::plan::encode_plan;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 
-use super::events::{bad_cursor, invalid, need};
-use super::{Applied, Service, asked, refused};
+use super::events::{bad_cursor, check_role, invalid};
+use super::{Applied, Service, audited, refused};
 use crate::mail::templates;
 use crate::new_id;
 
@@ -56,7 +56,7 @@ impl Catalog for Service {
 
     async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput) -> Answer<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, .. } = write;
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let mut venue = match target {
             Some((id, version)) => Venue { version, ..self.own_venue(cx, caller, id).await? },
             None => Venue {
@@ -80,7 +80,7 @@ impl Catalog for Service {
             return Err(invalid("/time_zone", "unknown_time_zone", "use an IANA name such as America/New_York"));
         }
         if venue.version != 0 && shown != [&venue.name, &venue.city, &venue.country, &venue.time_zone].map(String::clone) {
-            self.must_not_show_elsewhere(caller, |event| event.venue == venue.id)?;
+            self.check_not_shown_elsewhere(caller, |event| event.venue == venue.id)?;
         }
         self.put_venue_entry(write, venue).await
     }
@@ -100,7 +100,7 @@ impl Catalog for Service {
     /// Writes the chunks of the plan first, then the venue with the plan's hash.
     async fn put_plan(&self, write: WriteContext, id: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, .. } = write;
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let venue = self.own_venue(cx, caller, id).await?;
         let capacity = plan.capacity();
         let bytes = encode_plan(&plan);
@@ -141,11 +141,11 @@ impl Catalog for Service {
         input: PerformerInput,
     ) -> Answer<Written<Arc<Performer>>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let mut performer = match target {
             Some((id, version)) => {
                 let performer = Performer::clone(&self.performer(cx, id).await?.value);
-                must_own(caller, performer.owner, "this performer belongs to another organiser")?;
+                check_owner(caller, performer.owner, "this performer belongs to another organiser")?;
                 Performer { version, ..performer }
             }
             None => Performer {
@@ -160,11 +160,11 @@ impl Catalog for Service {
         performer.name = input.name.unwrap_or(performer.name);
         performer.genre = input.genre.unwrap_or(performer.genre);
         if performer.version != 0 && shown != (performer.name.clone(), performer.genre.clone()) {
-            self.must_not_show_elsewhere(caller, |event| event.performers.contains(&performer.id))?;
+            self.check_not_shown_elsewhere(caller, |event| event.performers.contains(&performer.id))?;
         }
-        let command = CatalogCommand::Audited(asked(cx, caller, CatalogCommand::PutPerformer { request, performer }));
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutPerformer { request, performer }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
-        let id = PerformerId(self.stored(cx, &applied).await?);
+        let id = PerformerId(self.wait_for_stored(cx, &applied).await?);
         let performer = self.catalog.read().performer(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
         Ok(applied.written(performer))
     }
@@ -174,12 +174,12 @@ impl Service {
     /// A venue that the caller may change.
     async fn own_venue(&self, cx: Context, caller: Caller, id: VenueId) -> Answer<Venue> {
         let venue = Venue::clone(&self.venue(cx, id).await?.value);
-        must_own(caller, venue.owner, "this venue belongs to another organiser: suggest a correction with POST /venue/{id}/correction")?;
+        check_owner(caller, venue.owner, "this venue belongs to another organiser: suggest a correction with POST /venue/{id}/correction")?;
         Ok(venue)
     }
 
     /// Refuses a change that is visible on the public pages of other coordinators' events. Operators can make it.
-    fn must_not_show_elsewhere(&self, caller: Caller, shows: impl Fn(&Event) -> bool) -> Answer<()> {
+    fn check_not_shown_elsewhere(&self, caller: Caller, shows: impl Fn(&Event) -> bool) -> Answer<()> {
         let now = self.clock();
         let is_others = |event: &Event| event.owner != caller.user && event.status == EventStatus::Published && event.over_at() > now;
         if caller.role < Role::Operator && self.catalog.read().events().any(|event| shows(event) && is_others(event)) {
@@ -190,15 +190,15 @@ impl Service {
 
     async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> Answer<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, request } = write;
-        let command = CatalogCommand::Audited(asked(cx, caller, CatalogCommand::PutVenue { request, venue }));
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutVenue { request, venue }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
-        let id = VenueId(self.stored(cx, &applied).await?);
+        let id = VenueId(self.wait_for_stored(cx, &applied).await?);
         let venue = self.catalog.read().venue(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
         Ok(applied.written(venue))
     }
 
     /// The id of a stored object, once this node has applied the write.
-    async fn stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> Answer<u128> {
+    async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> Answer<u128> {
         match &applied.outcome {
             CatalogOutcome::Stored { id, .. } => {
                 self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
@@ -246,7 +246,7 @@ pub(super) fn owner_of_new(caller: Caller) -> Option<UserId> {
     (caller.role < Role::Operator).then_some(caller.user)
 }
 
-fn must_own(caller: Caller, owner: Option<UserId>, detail: &'static str) -> Answer<()> {
+fn check_owner(caller: Caller, owner: Option<UserId>, detail: &'static str) -> Answer<()> {
     if caller.role >= Role::Operator || owner == Some(caller.user) { Ok(()) } else { Err(Failure::Forbidden(detail)) }
 }
 

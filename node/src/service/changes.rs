@@ -15,7 +15,7 @@ use boxoffice_ledger::money::Currency;
 use tokio::sync::watch;
 
 use super::Service;
-use super::events::{invalid, need};
+use super::events::{check_role, invalid};
 use crate::journal::{Batch, Gone, WHOLE};
 
 /// Bytes per read of the journal.
@@ -45,7 +45,7 @@ pub struct ChangeBatch {
 #[async_trait]
 impl ChangeFeed for Service {
     async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> Answer<ChangePage> {
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         if let Some(event) = filter.event {
             self.own_event(cx, caller, event).await?;
         }
@@ -60,7 +60,7 @@ impl ChangeFeed for Service {
                 page.is_end = false;
                 continue;
             }
-            match self.stretch(cx, place, &scope, limit - page.items.len()).await? {
+            match self.read_batch(cx, place, &scope, limit - page.items.len()).await? {
                 Ok(stretch) => {
                     page.items.extend(stretch.items);
                     page.next.push(stretch.next);
@@ -73,13 +73,13 @@ impl ChangeFeed for Service {
     }
 
     fn change_news(&self) -> watch::Receiver<u64> {
-        self.feed.journal().news()
+        self.feed.journal().subscribe()
     }
 }
 
 impl Service {
     /// The groups whose changes can be followed.
-    pub fn followed(&self) -> impl Iterator<Item = GroupId> + '_ {
+    pub fn followable_groups(&self) -> impl Iterator<Item = GroupId> + '_ {
         std::iter::once(CATALOG).chain(self.counts.event_groups())
     }
 
@@ -107,12 +107,12 @@ impl Service {
             filter.group.is_none_or(|only| only == group.0)
                 && filter.event.is_none_or(|event| *group == CATALOG || *group == self.event_group(event))
         };
-        let groups: Vec<GroupId> = self.followed().filter(wanted).collect();
-        if filter.group.is_some_and(|only| !self.followed().any(|group| group.0 == only)) {
+        let groups: Vec<GroupId> = self.followable_groups().filter(wanted).collect();
+        if filter.group.is_some_and(|only| !self.followable_groups().any(|group| group.0 == only)) {
             return Err(Failure::NotFound("group"));
         }
         let places: &[ChangeId] = if let After::Places(places) = after { places } else { &[] };
-        if places.iter().any(|place| !self.followed().any(|group| group.0 == place.group)) {
+        if places.iter().any(|place| !self.followable_groups().any(|group| group.0 == place.group)) {
             return Err(invalid("?after", "invalid", "there is no such group"));
         }
         let begin = |group: GroupId| match places.iter().find(|place| place.group == group.0) {
@@ -124,7 +124,7 @@ impl Service {
     }
 
     /// Reads a group's changes after a position, until `limit` of them match or there are no more.
-    pub async fn stretch(&self, cx: Context, after: ChangeId, scope: &Scope<'_>, limit: usize) -> Answer<Result<ChangeBatch, Gone>> {
+    pub async fn read_batch(&self, cx: Context, after: ChangeId, scope: &Scope<'_>, limit: usize) -> Answer<Result<ChangeBatch, Gone>> {
         let mut stretch = ChangeBatch { items: Vec::new(), next: after, is_end: false };
         for _ in 0..READS_MAX {
             let (place, applied, feed) = (stretch.next, self.applied(GroupId(after.group)), self.feed.clone());

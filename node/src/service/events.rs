@@ -16,13 +16,13 @@ use boxoffice_ledger::limits::EVENT_DURATION_MAX;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection, SeatOutcome};
 use boxoffice_ledger::plan::SeatIndex;
-use boxoffice_ledger::requests::{Requests, Seen};
+use boxoffice_ledger::requests::{Lookup, Requests};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_raft::crash_point;
 
-use super::{Service, asked, refused};
+use super::{Service, audited, refused};
 use crate::event_lists::Rank;
 use crate::new_id;
 use crate::replica::Replica;
@@ -34,7 +34,7 @@ impl Events for Service {
     async fn list_events(&self, cx: Context, filter: &EventFilter, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<EventView>>> {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         let after = cursor.map(parse_rank).transpose()?;
-        self.popular.follow(&self.catalog, || self.feed.take_unranked());
+        self.popular.update(&self.catalog, || self.feed.take_unranked());
         let mut ranks = self.popular.page(filter, self.clock(), after, limit, |id| !filter.on_sale || self.can_be_held(id));
         let more = ranks.len() > limit;
         ranks.truncate(limit);
@@ -53,13 +53,13 @@ impl Events for Service {
 
     async fn create_event(&self, write: WriteContext, new: NewEvent) -> Answer<Written<CreatedEvent>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let venue = self.find(cx, &self.catalog, |catalog| catalog.venue(new.venue).map(|venue| venue.plan)).await?;
         let Some(venue) = venue else { return Err(invalid("/venue", "no_such_venue", "this venue does not exist")) };
         let Some(plan) = venue.value else {
             return Err(invalid("/venue", "no_plan", "the venue has no seating plan yet: POST /venue/{id}/plan first"));
         };
-        self.must_be_payable(&new.terms)?;
+        self.check_payable(&new.terms)?;
         self.check_images(&new.images).await?;
         let duration = new.ends_at.map(|end| duration(new.starts_at, end)).transpose()?;
         let published = new.status == EventStatus::Published;
@@ -86,7 +86,7 @@ impl Events for Service {
             duration,
         };
         check_sale_times(&event, "/sales_end_at")?;
-        let command = CatalogCommand::Audited(asked(cx, caller, CatalogCommand::PutEvent { request, event }));
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = match &applied.outcome {
             CatalogOutcome::Stored { id, .. } => EventId(*id),
@@ -115,7 +115,7 @@ impl Events for Service {
         event.sales_end = patch.sales_end.or(event.sales_end);
         event.performers = patch.performers.unwrap_or(event.performers);
         if let Some(pricing) = patch.pricing {
-            self.policies_must_be_payable(event.terms.currency, &pricing, &event.terms.prices)?;
+            self.check_policies_payable(event.terms.currency, &pricing, &event.terms.prices)?;
             event.terms.pricing = pricing;
         }
         if let Some(images) = patch.images {
@@ -123,7 +123,7 @@ impl Events for Service {
             event.images = images;
         }
         let checked = match (patch.starts_at, patch.sales_end) {
-            (Some(_), _) => self.must_be_sellable(&event),
+            (Some(_), _) => self.check_sellable(&event),
             (None, Some(_)) => check_sale_times(&event, "/sales_end_at"),
             (None, None) => Ok(()),
         };
@@ -159,7 +159,7 @@ impl Events for Service {
         let before = event.starts_at;
         move_start(&mut event, starts_at);
         event.previous_start = Some(before);
-        if let Err(refusal) = self.must_be_sellable(&event) {
+        if let Err(refusal) = self.check_sellable(&event) {
             self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
         }
         self.put_event(write, event).await
@@ -172,7 +172,7 @@ impl Events for Service {
             let refusal = invalid("/sales_end_at", "in_the_past", "the sale has ended: PATCH /event/{id} with a later sales_end_at first");
             self.refuse_if_new(cx, self.seats(id)?, SeatLedger::requests, request, refusal).await?;
         }
-        let command = SeatCommand::Audited(asked(cx, caller, SeatCommand::SetSale { request, event: id, action }));
+        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetSale { request, event: id, action }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(id), &command).await?;
         let cancels = action == SaleAction::Cancel && event.status != EventStatus::Cancelled;
         let state = match &applied.outcome {
@@ -203,8 +203,8 @@ impl Events for Service {
         self.own_event(cx, caller, event).await?;
         let command = SeatCommand::Block { request, event, seats, action, reason };
         #[cfg(feature = "next-level")]
-        let command = boxoffice_ledger::next_level::asked(command);
-        let command = SeatCommand::Audited(asked(cx, caller, command));
+        let command = boxoffice_ledger::next_level::upgrade_command(command);
+        let command = SeatCommand::Audited(audited(cx, caller, command));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match &applied.outcome {
             SeatOutcome::Blocked { revoked } => Ok(applied.written(revoked.clone())),
@@ -280,7 +280,7 @@ impl Service {
         }
     }
 
-    /// Refuses a request unless it is a retry. A retry gets its first answer, even if the request would be invalid by now.
+    /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request would be invalid by now.
     pub(super) async fn refuse_if_new<M: Machine>(
         &self,
         cx: Context,
@@ -290,12 +290,12 @@ impl Service {
         refusal: Failure,
     ) -> Answer<()> {
         self.barrier(cx, replica.group()).await?;
-        let is_new = requests(&replica.read()).check(request) == Seen::New;
+        let is_new = requests(&replica.read()).check(request) == Lookup::New;
         if is_new { Err(refusal) } else { Ok(()) }
     }
 
     /// Refuses a new start that leaves no time for sales. The end of the sale moves with the start.
-    fn must_be_sellable(&self, event: &Event) -> Answer<()> {
+    fn check_sellable(&self, event: &Event) -> Answer<()> {
         let end = event.sales_end();
         if event.status != EventStatus::Cancelled && end <= self.clock() {
             return Err(invalid("/sales_end_at", "in_the_past", "the sale would end in the past: change sales_end_at, too"));
@@ -305,15 +305,15 @@ impl Service {
 
     /// An event that the caller may manage: one of their own, or any event for operators.
     pub(super) async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> Answer<Event> {
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let event = self.find(cx, &self.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
-        if manages(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
+        if may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
     }
 
     async fn put_event(&self, write: WriteContext, event: Event) -> Answer<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let id = event.id;
-        let command = CatalogCommand::Audited(asked(cx, caller, CatalogCommand::PutEvent { request, event }));
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         if let CatalogOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
@@ -337,7 +337,7 @@ fn check_sale_times(event: &Event, changed: &str) -> Answer<()> {
 }
 
 /// Whether the caller may manage an event: one of their own, or any event for operators.
-pub(super) fn manages(caller: Caller, event: &Event) -> bool {
+pub(super) fn may_manage(caller: Caller, event: &Event) -> bool {
     caller.role >= Role::Operator || (caller.role >= Role::Coordinator && event.owner == caller.user)
 }
 
@@ -373,7 +373,7 @@ fn may_see(event: &Event, caller: Option<Caller>) -> bool {
 }
 
 /// Refuses a caller below `role`.
-pub fn need(caller: Caller, role: Role) -> Answer<()> {
+pub fn check_role(caller: Caller, role: Role) -> Answer<()> {
     if caller.role >= role {
         return Ok(());
     }

@@ -17,9 +17,9 @@ use boxoffice_ledger::tickets::{Claim, Direction, Scan, ScanReason, Scanned, Tic
 use boxoffice_ledger::time::Timestamp;
 
 use super::catalog::page_of;
-use super::events::{bad_cursor, manages};
-use super::{Service, asked, refused};
-use crate::tickets::keys::typed;
+use super::events::{bad_cursor, may_manage};
+use super::{Service, audited, refused};
+use crate::tickets::keys::from_keyboard_input;
 
 #[async_trait]
 impl Gates for Service {
@@ -27,7 +27,7 @@ impl Gates for Service {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let action = TicketAction::SetGate { gate: gate.name, users: gate.users, is_closed: gate.is_closed };
-        let command = SeatCommand::Audited(asked(cx, caller, SeatCommand::Ticket { request, event, action }));
+        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Ticket { request, event, action }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match applied.outcome {
             SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
@@ -37,15 +37,15 @@ impl Gates for Service {
 
     async fn scan(&self, cx: Context, caller: Caller, input: ScanInput) -> Answer<Written<ScanView>> {
         let named = match input.event {
-            Some(event) => Some(self.door_event(cx, caller, event, Gate::takes).await?),
+            Some(event) => Some(self.door_event(cx, caller, event, Gate::allows_scanner).await?),
             None => None,
         };
-        let pass = self.keyring.verify(&typed(&input.code)).ok_or(Failure::NotAdmitted(ScanReason::BadCode))?;
+        let pass = self.keyring.verify(&from_keyboard_input(&input.code)).ok_or(Failure::NotAdmitted(ScanReason::BadCode))?;
         let (event, by) = match named {
             Some(found) if found.0.id == pass.event => found,
             Some(_) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
             // A scan that names no event counts for the ticket's event, if the caller may scan there.
-            None => match self.door_event(cx, caller, pass.event, Gate::takes).await {
+            None => match self.door_event(cx, caller, pass.event, Gate::allows_scanner).await {
                 Err(Failure::NotFound(_)) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
                 other => other?,
             },
@@ -71,7 +71,7 @@ impl Gates for Service {
         gate: String,
         scans: Vec<OfflineScan>,
     ) -> Answer<Written<Vec<Uploaded>>> {
-        let (event, by) = self.door_event(cx, caller, event, Gate::took).await?;
+        let (event, by) = self.door_event(cx, caller, event, Gate::accepts_offline_scans).await?;
         let claims: Vec<Option<Claim>> = scans.iter().map(|scan| self.claim(&scan.code)).collect();
         let mut uploaded = Vec::with_capacity(scans.len());
         let mut last: Option<(Revision, bool)> = None;
@@ -99,7 +99,7 @@ impl Gates for Service {
     }
 
     async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<GateView>> {
-        let (event, _) = self.door_event(cx, caller, event, Gate::takes).await?;
+        let (event, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
         let dead = self.frozen_sale(cx, event.id).await?.map(|sale| sale.dead_codes());
         Ok(dead.map(|dead| GateView { doors: doors(&event), event: Arc::new(event), dead }))
     }
@@ -148,7 +148,7 @@ impl Gates for Service {
 
 impl Service {
     fn claim(&self, code: &str) -> Option<Claim> {
-        let pass = self.keyring.verify(&typed(code))?;
+        let pass = self.keyring.verify(&from_keyboard_input(code))?;
         Some(Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch })
     }
 
@@ -163,7 +163,7 @@ impl Service {
     ) -> Answer<(Event, Option<UserId>)> {
         let found = self.find(cx, &self.catalog, |catalog| catalog.event(event).cloned()).await?;
         let event = found.ok_or(Failure::NotFound("event"))?.value;
-        if manages(caller, &event) {
+        if may_manage(caller, &event) {
             return Ok((event, None));
         }
         let is_registered =

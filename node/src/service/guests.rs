@@ -12,11 +12,11 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::tickets::TicketAction;
 use boxoffice_ledger::time::Millis;
 
-use super::accounts::shown;
+use super::accounts::account_view;
 use super::identity::done_by_link;
 use super::{Service, refused};
 use crate::credentials::{Kind, Named};
-use crate::mail::{Email, Unsent, notices, templates};
+use crate::mail::{Email, SendError, notices, templates};
 use crate::new_id;
 
 /// Maximum number of a guest's orders in one e-mail.
@@ -57,7 +57,7 @@ impl Guests for Service {
         {
             tracing::warn!(user = %account.id, ?failure, "failed to replace the ticket codes of a guest who corrected their address");
         }
-        Ok(shown(&account))
+        Ok(account_view(&account))
     }
 
     async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> Answer<Opened> {
@@ -65,14 +65,14 @@ impl Guests for Service {
         if account.heir.is_some() {
             return Err(Failure::LinkOver);
         }
-        self.guest_session(cx, shown(&account), visitor).await
+        self.guest_session(cx, account_view(&account), visitor).await
     }
 
     async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> Answer<Written<()>> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
         let hash = self.passwords.hash(password).await?;
         self.barrier(cx, self.user_group(user)).await?;
-        let first = self.accounts(self.user_group(user))?.read().first_answer(request);
+        let first = self.accounts(self.user_group(user))?.read().first_reply(request);
         // By the time of a retry the account is not a guest any more, so only the first request checks the link.
         if first.is_none() {
             let guest = self.guest_of_link(cx, token).await?;
@@ -102,14 +102,14 @@ impl Guests for Service {
 
 impl Service {
     /// Mails a guest the link to their tickets, with the orders that they have had no e-mail about.
-    pub async fn mail_new_orders(&self, cx: Context, user: UserId) -> Result<bool, Unsent> {
+    pub async fn mail_new_orders(&self, cx: Context, user: UserId) -> Result<bool, SendError> {
         let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
         self.mailer.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;
         Ok(true)
     }
 
     /// Records how many orders a guest has been e-mailed about. `change` is the number of address corrections when the e-mail was sent.
-    pub async fn note_invited(&self, cx: Context, user: UserId, orders: u32, change: u32) -> Answer<()> {
+    pub async fn mark_mailed(&self, cx: Context, user: UserId, orders: u32, change: u32) -> Answer<()> {
         self.guest_write(cx, user, GuestCommand::Invited { orders, change }).await
     }
 
@@ -135,7 +135,7 @@ impl Service {
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all access.
     pub(super) async fn guest_link(&self, cx: Context, guest: &Account) -> Answer<String> {
-        let token = self.credentials.lasting(Kind::Guest, Named { user: guest.id, object: guest.version.into() });
+        let token = self.credentials.stable(Kind::Guest, Named { user: guest.id, object: guest.version.into() });
         let hash = self.credentials.hash(&token);
         let at = self.accounts(self.user_group(guest.id))?.read().at();
         if !guest.is_guest_link(hash, at.plus(RENEW_BEFORE)) {

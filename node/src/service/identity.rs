@@ -8,7 +8,7 @@ mod passwords;
 mod sessions;
 mod trail;
 
-pub use devices::Turns;
+pub use devices::AddressLocks;
 pub(super) use passwords::done_by_link;
 
 use async_trait::async_trait;
@@ -39,7 +39,7 @@ impl Identity for Service {
     }
 
     async fn refresh(&self, cx: Context, token: &str) -> Answer<Opened> {
-        self.go_on(cx, token).await
+        self.refresh_session(cx, token).await
     }
 
     fn owner_of_device(&self, text: &str) -> Option<UserId> {

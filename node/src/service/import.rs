@@ -23,8 +23,8 @@ use boxoffice_ledger::time::Millis;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::catalog::owner_of_new;
-use super::events::need;
-use super::{Service, asked, chunks, refused};
+use super::events::check_role;
+use super::{Service, audited, chunks, refused};
 pub use names::Names;
 
 /// Concurrent commands.
@@ -53,7 +53,7 @@ struct Import<'a> {
 #[async_trait]
 impl Imports for Service {
     async fn import_events(&self, cx: Context, caller: Caller, items: Vec<ImportItem>) -> Answer<Written<ImportReport>> {
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         // This node must know what other nodes have imported, or it would create it again.
         let (revision, _) = self.barrier(cx, CATALOG).await?;
         let mut import = Import { service: self, cx, caller, revision };
@@ -162,8 +162,8 @@ impl Import<'_> {
                     continue;
                 }
                 let fault =
-                    (item.price > 0).then(|| self.service.currency_fault(item.currency)).flatten().map(|detail| ("/currency", detail));
-                let fault = fault.or_else(|| Some(("/price", self.service.price_fault(item.currency, item.price)?)));
+                    (item.price > 0).then(|| self.service.currency_error(item.currency)).flatten().map(|detail| ("/currency", detail));
+                let fault = fault.or_else(|| Some(("/price", self.service.price_error(item.currency, item.price)?)));
                 if let Some((pointer, detail)) = fault {
                     *outcome = Some(problem(pointer, "not_payable", detail));
                     continue;
@@ -217,7 +217,7 @@ impl Import<'_> {
     async fn put_all(&mut self, commands: Vec<(u128, CatalogCommand)>) -> Answer<Vec<Put>> {
         let (service, cx, caller) = (self.service, self.cx, self.caller);
         let put = |(_, command): (u128, CatalogCommand)| async move {
-            let command = CatalogCommand::Audited(asked(cx, caller, command));
+            let command = CatalogCommand::Audited(audited(cx, caller, command));
             service.write::<CatalogLedger>(cx, CATALOG, &command).await
         };
         let applied: Vec<_> = stream::iter(commands).map(put).buffered(AT_ONCE).try_collect().await?;

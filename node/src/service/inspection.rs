@@ -55,37 +55,37 @@ impl Inspection for Service {
 }
 
 /// The time of a replica, its digest, and the findings.
-type Found = (Timestamp, u128, Vec<Finding>);
+type CheckResult = (Timestamp, u128, Vec<Finding>);
 
 impl Service {
-    async fn check_catalog(&self, cx: Context) -> Answer<Found> {
+    async fn check_catalog(&self, cx: Context) -> Answer<CheckResult> {
         let catalog = self.catalog.read().clone();
         let (seats, counts) = (self.freeze_events(cx).await?, self.counts);
         elsewhere(move || {
             let of = |event: EventId| seats.get(&counts.of_event_slot(event.slot().number()));
-            (catalog.at(), catalog.digest().0, vec![check::records(&catalog), check::provisioned(&catalog, of)])
+            (catalog.at(), catalog.digest().0, vec![check::records(&catalog), check::check_provisioned(&catalog, of)])
         })
         .await
     }
 
-    async fn check_seats(&self, cx: Context, group: GroupId) -> Answer<Found> {
+    async fn check_seats(&self, cx: Context, group: GroupId) -> Answer<CheckResult> {
         let seats = self.events.get(&group).ok_or(Failure::NotFound("group"))?.read().clone();
         let (accounts, counts) = (self.freeze_users(cx).await?, self.counts);
         elsewhere(move || {
             let of = |user: UserId| accounts.get(&counts.of_user_slot(user.slot().number()));
             let mut findings = check::of_seats(&seats);
-            findings.push(check::delivered(&seats, of));
+            findings.push(check::check_delivered(&seats, of));
             (seats.at(), seats.digest().0, findings)
         })
         .await
     }
 
-    async fn check_accounts(&self, cx: Context, group: GroupId) -> Answer<Found> {
+    async fn check_accounts(&self, cx: Context, group: GroupId) -> Answer<CheckResult> {
         let accounts = self.accounts(group)?.read().clone();
         let (seats, counts) = (self.freeze_events(cx).await?, self.counts);
         elsewhere(move || {
             let of = |event: EventId| seats.get(&counts.of_event_slot(event.slot().number()));
-            (accounts.at(), accounts.digest().0, vec![check::records(&accounts), check::shown(&accounts, of)])
+            (accounts.at(), accounts.digest().0, vec![check::records(&accounts), check::check_issued(&accounts, of)])
         })
         .await
     }
@@ -111,6 +111,6 @@ impl Service {
     }
 }
 
-async fn elsewhere(look: impl FnOnce() -> Found + Send + 'static) -> Answer<Found> {
+async fn elsewhere(look: impl FnOnce() -> CheckResult + Send + 'static) -> Answer<CheckResult> {
     tokio::task::spawn_blocking(look).await.map_err(|_| Failure::Overloaded(AGAIN_MS))
 }

@@ -21,7 +21,7 @@ impl Service {
     }
 
     /// Refuses a command that some members of a group may not support yet. Nothing has been sent then.
-    pub(super) fn must_be_known(&self, group: GroupId, needed: Level) -> Answer<()> {
+    pub(super) fn check_supported(&self, group: GroupId, needed: Level) -> Answer<()> {
         if needed == Level::FIRST || needed <= self.level(group) {
             return Ok(());
         }

@@ -4,7 +4,7 @@
 use boxoffice_api::backend::{Answer, Context, Failure};
 
 use super::Service;
-use crate::mail::{Email, Unsent};
+use crate::mail::{Email, SendError};
 
 /// A request for a link by e-mail.
 #[derive(Clone, Debug)]
@@ -28,7 +28,7 @@ impl Service {
 
     /// Mails a link. Returns false if there is no account with the address. Runs in a worker, so that its duration reveals nothing to the
     /// client.
-    pub async fn mail_link(&self, cx: Context, link: &LinkRequest) -> Result<bool, Unsent> {
+    pub async fn mail_link(&self, cx: Context, link: &LinkRequest) -> Result<bool, SendError> {
         let messages: Vec<Email> = match link {
             LinkRequest::Password(email) => self.reset_email(cx, email).await?.into_iter().collect(),
             LinkRequest::Tickets(email) => self.guest_emails(cx, email).await?,

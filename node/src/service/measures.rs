@@ -129,7 +129,7 @@ impl Service {
         let now = boxoffice_tls::now_s();
         let left = self
             .certificates
-            .shown()
+            .current()
             .into_iter()
             .map(|(of, certificate)| Sample { labels: vec![("of", of.to_owned())], value: certificate.seconds_left(now) as f64 });
         Measure::gauges("certificate_seconds_left", "Remaining validity of each certificate; negative once it has expired", left.collect())
@@ -154,7 +154,7 @@ impl Service {
         let late = self.events.keys().filter_map(|group| Some((group, self.feed.wakers(*group)?.outbox_age_s()?)));
         let late = late.map(|(group, age_s)| Sample { labels: vec![("group", group.0.to_string())], value: age_s });
         let applied = self.applied_of_catalog();
-        let lag = applied.saturating_sub(self.search.reflects().unwrap_or(0));
+        let lag = applied.saturating_sub(self.search.indexed_upto().unwrap_or(0));
         vec![
             Measure::gauges("outbox_waiting_records", "Records waiting for delivery to users' groups", waiting.collect()),
             Measure::gauges("outbox_age_seconds", "Time since the outbox was last empty, on the group's leader", late.collect()),

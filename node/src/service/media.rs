@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::MediaHash;
 use bytes::Bytes;
 
 use super::Service;
-use super::events::{invalid, need};
+use super::events::{check_role, invalid};
 
 /// How long an upload may wait for a CPU, no matter how long its transfer took.
 const DRAW_TIMEOUT: Duration = Duration::from_secs(5);
@@ -17,7 +17,7 @@ const DRAW_TIMEOUT: Duration = Duration::from_secs(5);
 #[async_trait]
 impl MediaLibrary for Service {
     async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> Answer<StoredMedia> {
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let stored = self.media.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
         tracing::info!(user = %caller.user, image = %stored.hash, bytes = stored.bytes, "image uploaded");
         Ok(stored)

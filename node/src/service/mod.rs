@@ -83,7 +83,7 @@ pub use links::LinkRequest;
 pub use payable::CARDS_MAX;
 pub use payment_webhook::EDGE_OWNS_MS;
 pub use queue::{Join, Joins};
-pub use reconcile::{Step, clip};
+pub use reconcile::{StepOutcome, clip};
 pub use webhooks::scope_of;
 
 /// How long a read waits for a revision that this node has not applied yet.
@@ -134,7 +134,7 @@ pub struct Service {
     /// Hashes passwords on a limited number of threads.
     pub passwords: Arc<Passwords>,
     /// Serialises the password attempts of unknown devices, per account.
-    pub turns: identity::Turns,
+    pub turns: identity::AddressLocks,
     /// Refresh tokens, API keys and links.
     pub credentials: Credentials,
     /// Sends e-mails.
@@ -161,7 +161,7 @@ pub struct Service {
 }
 
 /// Wraps a privileged command with its caller, for the audit trail.
-pub fn asked<C>(cx: Context, caller: Caller, command: C) -> Audited<C> {
+pub fn audited<C>(cx: Context, caller: Caller, command: C) -> Audited<C> {
     let address = cx.from.map(|address| address.to_string()).unwrap_or_default();
     Audited { actor: caller.user, address, version: cx.grant.and_then(|grant| grant.version), command: Box::new(command) }
 }
@@ -177,10 +177,10 @@ fn context_of_system() -> Context {
     }
 }
 
-/// A ledger's answer to a command, with its revision.
+/// A ledger's reply to a command, with its revision.
 pub struct Applied<O> {
     pub outcome: O,
-    /// Whether this is the stored answer to an earlier request with the same id.
+    /// Whether this is the stored reply to an earlier request with the same id.
     pub replayed: bool,
     pub revision: Revision,
 }
@@ -222,17 +222,17 @@ impl Service {
         self.groups.get(&group).ok_or(Failure::NoQuorum(1000))
     }
 
-    /// Proposes a command to a group, and returns the ledger's answer. All commands of this node take this path. It refuses those that some
+    /// Proposes a command to a group, and returns the ledger's reply. All commands of this node take this path. It refuses those that some
     /// members of the group do not support yet.
     pub async fn write<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> Answer<Applied<M::Outcome>> {
-        self.must_be_known(group, M::needed_level(command))?;
+        self.check_supported(group, M::needed_level(command))?;
         let bytes = Bytes::from(M::encode_command(command));
         let committed = self.group(group)?.propose_for(cx.request, bytes, cx.deadline.into()).await.map_err(propose_failure)?;
-        let answer = M::decode_answer(&committed.reply).map_err(|error| {
+        let reply = M::decode_reply(&committed.reply).map_err(|error| {
             tracing::error!(%group, %error, "failed to decode an answer of the ledger");
             Failure::Unknown
         })?;
-        Ok(Applied { outcome: answer.outcome, replayed: answer.replayed, revision: revision_of(&committed) })
+        Ok(Applied { outcome: reply.outcome, replayed: reply.replayed, revision: revision_of(&committed) })
     }
 
     /// Waits until this node's replica of a group is as fresh as the context requires. Returns its revision and its age in milliseconds.
@@ -288,7 +288,7 @@ impl Service {
     /// Reads this node's replica of a ledger once it is as fresh as the context requires.
     pub async fn read<M: Machine, T>(&self, cx: Context, replica: &Replica<M>, look: impl FnOnce(&M) -> T) -> Answer<Read<T>> {
         let reached = self.fresh(cx, replica.group()).await?;
-        Ok(look_at(replica, reached, look))
+        Ok(read_at(replica, reached, look))
     }
 
     /// Reads an item that this replica may not have yet. If it is missing, a quorum confirms that first. So an item that another node has
@@ -299,13 +299,13 @@ impl Service {
             return Ok(some(found));
         }
         let reached = self.barrier(cx, replica.group()).await?;
-        Ok(some(look_at(replica, reached, look)))
+        Ok(some(read_at(replica, reached, look)))
     }
 }
 
 /// Reads a replica that has reached a revision, and returns the revision of the state that was read. Newer entries may have been applied
 /// since, and a client that has seen them must not get an older state from the next node.
-fn look_at<M: Machine, T>(replica: &Replica<M>, (reached, age_ms): (Revision, u64), look: impl FnOnce(&M) -> T) -> Read<T> {
+fn read_at<M: Machine, T>(replica: &Replica<M>, (reached, age_ms): (Revision, u64), look: impl FnOnce(&M) -> T) -> Read<T> {
     let ledger = replica.read();
     let revision = Revision { index: reached.index.max(replica.index()), ..reached };
     Read { value: look(&ledger), revision, age_ms }

@@ -20,8 +20,8 @@ use boxoffice_raft::group::Group;
 use boxoffice_raft::membership::MembershipError;
 use boxoffice_raft::status::{NodeStatus, Role as GroupRole};
 
-use super::events::{invalid, need};
-use super::{Applied, Service, asked, propose_failure, refused};
+use super::events::{check_role, invalid};
+use super::{Applied, Service, audited, propose_failure, refused};
 use crate::credentials::{Kind, Named};
 use crate::members::{book, voters_without};
 
@@ -34,7 +34,7 @@ impl Membership for Service {
 
     async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Admin)?;
+        check_role(caller, Role::Admin)?;
         let token = self.credentials.of_request(Kind::Join, Named { user: caller.user, object: 0 }, request);
         let command = MemberCommand::Invite { request, peer, http, token: self.credentials.hash(&token), ttl };
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
@@ -56,7 +56,7 @@ impl Membership for Service {
         let command = MemberCommand::Join { request, token, level };
         let (node, applied) = match self.change_registry(cx, None, command).await {
             Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => return Err(Failure::LinkOver),
-            answer => answer?,
+            reply => reply?,
         };
         let book = book(&self.catalog.read(), &BTreeSet::new()).ok_or(Failure::Unknown)?;
         tracing::info!(node, "node joining");
@@ -74,25 +74,25 @@ impl Membership for Service {
 
     async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> Answer<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Operator)?;
+        check_role(caller, Role::Operator)?;
         let command = if drain { MemberCommand::Drain { request, node } } else { MemberCommand::Undrain { request, node } };
         self.moved_member(cx, caller, command).await
     }
 
     async fn remove_member(&self, write: WriteContext, node: u64) -> Answer<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Admin)?;
+        check_role(caller, Role::Admin)?;
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
         let known = self.catalog.read().members().get(node).map(|member| member.state);
-        // A request to remove a removed node may be a retry, which gets the first answer.
+        // A request to remove a removed node may be a retry, which gets the first reply.
         if known.is_some_and(|state| !matches!(state, MemberState::Removed | MemberState::Invited)) {
-            self.can_be_spared(node)?;
+            self.check_removable(node)?;
         }
         self.moved_member(cx, caller, MemberCommand::Remove { request, node }).await
     }
 
     async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> Answer<()> {
-        need(caller, Role::Operator)?;
+        check_role(caller, Role::Operator)?;
         self.fresh(cx, CATALOG).await?;
         let handle = self.groups.get(&GroupId(group)).ok_or(Failure::NotFound("group"))?;
         if !self.catalog.read().members().present().any(|member| member.node == node) {
@@ -102,7 +102,7 @@ impl Membership for Service {
     }
 
     async fn rebalance(&self, _: Context, caller: Caller) -> Answer<Vec<(u32, u64)>> {
-        need(caller, Role::Operator)?;
+        check_role(caller, Role::Operator)?;
         let mut moved = Vec::new();
         for (id, group) in &self.groups {
             let Some(to) = group.preferred_leader().filter(|to| group.leader() != Some(*to)) else { continue };
@@ -113,7 +113,7 @@ impl Membership for Service {
     }
 
     async fn reset_time(&self, cx: Context, caller: Caller) -> Answer<Vec<(u32, u64)>> {
-        need(caller, Role::Operator)?;
+        check_role(caller, Role::Operator)?;
         let mut reset = Vec::new();
         for group in self.raft.status().groups.into_iter().filter(|group| group.ahead_us > 0) {
             let (id, ahead_ms) = (group.group, group.ahead_us / 1000);
@@ -155,7 +155,7 @@ impl Service {
     async fn change_registry(&self, cx: Context, caller: Option<Caller>, command: MemberCommand) -> Answer<(u64, Applied<CatalogOutcome>)> {
         let plain = CatalogCommand::Member(command);
         let command = match caller {
-            Some(caller) => CatalogCommand::Audited(asked(cx, caller, plain)),
+            Some(caller) => CatalogCommand::Audited(audited(cx, caller, plain)),
             None => plain,
         };
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
@@ -177,7 +177,7 @@ impl Service {
 
     /// Checks that the removal of a node leaves every group with a quorum: of its current voters, which must agree to the change, and of
     /// its future ones.
-    fn can_be_spared(&self, node: u64) -> Answer<()> {
+    fn check_removable(&self, node: u64) -> Answer<()> {
         let members = self.catalog.read().members().clone();
         let status = self.raft.status();
         let is_there = |voter: &NodeId| *voter == self.node || status.reachable.contains(voter);

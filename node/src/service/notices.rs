@@ -13,14 +13,14 @@ use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::webhooks::Webhook;
 
 use super::{Service, context_of_system};
-use crate::mail::{Email, Unsent, notices, templates};
+use crate::mail::{Email, SendError, notices, templates};
 
 /// Maximum number of items in an e-mail about what was set up with an account.
 const LISTED_MAX: usize = 30;
 
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
-    pub async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, Unsent> {
+    pub async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
         let Some(message) = self.render(group, notice).await? else { return Ok(false) };
         self.mailer.send(message).await?;
         Ok(true)
@@ -116,7 +116,7 @@ impl Service {
         list.extend(had_reset_links.then(|| "links to set a new password".to_owned()));
         list.extend((*offers > 0).then(|| format!("ticket offers that were not accepted yet ({offers})")));
         list.extend(self.paused_webhooks(account.id).iter().map(|hook| format!("the webhook to {}, until you enable it again", hook.url)));
-        templates::access_ended(to, why, &list, &self.set_up_by(account))
+        templates::access_ended(to, why, &list, &self.grants_of(account))
     }
 
     /// An account's webhooks that may no longer be called.
@@ -128,7 +128,7 @@ impl Service {
     }
 
     /// Things that a coordinator's account has set up and that give rights to others, as text. They do not end with its sessions.
-    fn set_up_by(&self, account: &Account) -> Vec<String> {
+    fn grants_of(&self, account: &Account) -> Vec<String> {
         let now = self.clock();
         let (mut found, events) = {
             let catalog = self.catalog.read();

@@ -15,10 +15,10 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::AttemptState;
 
-use super::{Service, asked, refused};
+use super::{Service, audited, refused};
 
 /// An order with its event and currency, from one read.
-type Found = (EventId, Currency, boxoffice_ledger::seats::OrderView);
+type FoundOrder = (EventId, Currency, boxoffice_ledger::seats::OrderView);
 
 #[async_trait]
 impl Orders for Service {
@@ -30,7 +30,7 @@ impl Orders for Service {
         let actor = if view.order.user == caller.user && !needs_staff {
             Actor::User(caller.user)
         } else {
-            self.staff_of(cx, caller, event).await?;
+            self.check_staff(cx, caller, event).await?;
             Actor::Staff(caller.user)
         };
         let refund = refund_of(request, event);
@@ -47,7 +47,7 @@ impl Orders for Service {
             until: self.catalog.read().event(event).and_then(Event::refunds_until),
             step: self.payable_totals(currency).total_step,
         });
-        let command = if let Actor::Staff(_) = actor { SeatCommand::Audited(asked(cx, caller, command)) } else { command };
+        let command = if let Actor::Staff(_) = actor { SeatCommand::Audited(audited(cx, caller, command)) } else { command };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         boxoffice_raft::crash_point!("saga.after_refund_begin");
         match &applied.outcome {
@@ -103,20 +103,20 @@ impl Orders for Service {
 
 impl Service {
     /// An order that the caller may see. This searches all events of the group, because the id of an order does not contain its event.
-    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> Answer<(Found, Read<()>)> {
+    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> Answer<(FoundOrder, Read<()>)> {
         let group = self.counts.of_event_slot(order.slot().number());
         let seats = self.events.get(&group).ok_or(Failure::NotFound("order"))?;
         let look =
             |ledger: &SeatLedger| ledger.events().find_map(|sale| sale.order(order).map(|view| (sale.id(), sale.terms().currency, view)));
         let Read { value: found, revision, age_ms } = self.find(cx, seats, look).await?.ok_or(Failure::NotFound("order"))?;
         if found.2.order.user != caller.user {
-            self.staff_of(cx, caller, found.0).await?;
+            self.check_staff(cx, caller, found.0).await?;
         }
         Ok((found, Read { value: (), revision, age_ms }))
     }
 
     /// Fails with "not found" if the caller is not staff of the event, so that the response does not reveal the order.
-    async fn staff_of(&self, cx: Context, caller: Caller, event: EventId) -> Answer<()> {
+    async fn check_staff(&self, cx: Context, caller: Caller, event: EventId) -> Answer<()> {
         if caller.role < Role::Coordinator {
             return Err(Failure::NotFound("order"));
         }

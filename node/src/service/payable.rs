@@ -28,19 +28,19 @@ impl Service {
     }
 
     /// Why nothing can be sold in a currency; `None` if the provider supports it.
-    pub(super) fn currency_fault(&self, currency: Currency) -> Option<String> {
+    pub(super) fn currency_error(&self, currency: Currency) -> Option<String> {
         let is_unsupported = self.provider.payable(currency).is_none();
         is_unsupported
             .then(|| format!("the payment provider does not support {}: use another currency, such as EUR or USD", currency.code()))
     }
 
     /// Why the provider does not accept a price or total; `None` if it does.
-    pub(super) fn price_fault(&self, currency: Currency, price: u64) -> Option<String> {
+    pub(super) fn price_error(&self, currency: Currency, price: u64) -> Option<String> {
         let bounds = self.payable_totals(currency);
         if bounds.allow(price) {
             return None;
         }
-        if let Some(detail) = self.currency_fault(currency) {
+        if let Some(detail) = self.currency_error(currency) {
             return Some(detail);
         }
         let money = |amount| Money { amount, currency };
@@ -51,23 +51,23 @@ impl Service {
     }
 
     /// Refuses the terms of an event that is not free if the provider does not support its currency, or does not accept one of its prices.
-    pub(super) fn must_be_payable(&self, terms: &SaleTerms) -> Answer<()> {
+    pub(super) fn check_payable(&self, terms: &SaleTerms) -> Answer<()> {
         let currency = terms.currency;
         if terms.prices.iter().any(|price| *price > 0)
-            && let Some(detail) = self.currency_fault(currency)
+            && let Some(detail) = self.currency_error(currency)
         {
             return Err(invalid("/currency", "not_payable", &detail));
         }
-        let fault = |(at, &price): (usize, &u64)| Some((at, self.price_fault(currency, price)?));
+        let fault = |(at, &price): (usize, &u64)| Some((at, self.price_error(currency, price)?));
         match terms.prices.iter().enumerate().find_map(fault) {
             Some((at, detail)) => Err(invalid(&format!("/prices/{at}"), "not_payable", &detail)),
-            None => self.policies_must_be_payable(currency, &terms.pricing, &terms.prices),
+            None => self.check_policies_payable(currency, &terms.pricing, &terms.prices),
         }
     }
 
     /// Refuses price policies if they can reach a price that the provider does not accept.
-    pub(super) fn policies_must_be_payable(&self, currency: Currency, policies: &[Policy], prices: &[u64]) -> Answer<()> {
-        let fault = |price| self.price_fault(currency, price);
+    pub(super) fn check_policies_payable(&self, currency: Currency, policies: &[Policy], prices: &[u64]) -> Answer<()> {
+        let fault = |price| self.price_error(currency, price);
         let has_steps = self.payable_totals(currency).total_step > 1;
         let wrong = |(at, (policy, &price)): (usize, (&Policy, &u64))| {
             let detail = match policy {
@@ -87,18 +87,18 @@ impl Service {
     }
 
     /// A keyed hash of the card behind a payment method, if the event limits the tickets per buyer. It is also `None` when the method is
-    /// not a card, or the provider does not answer in time: the payment then continues without this limit.
+    /// not a card, or the provider does not respond in time: the payment then continues without this limit.
     pub(super) async fn card_of(&self, event: EventId, method: &str) -> Option<u64> {
         let is_limited = self.seats(event).ok()?.read().event(event)?.terms().per_user_limit > 0;
         if !is_limited || method.is_empty() {
             return None;
         }
-        let key = self.credentials.mark(method.as_bytes());
+        let key = self.credentials.short_hash(method.as_bytes());
         if let Some(known) = self.cards.get(&key) {
             return known;
         }
         let asked = tokio::time::timeout(CARD_TIME, self.provider.card(method)).await;
-        let card = asked.ok()?.ok()?.map(|fingerprint| self.credentials.mark(fingerprint.as_bytes()));
+        let card = asked.ok()?.ok()?.map(|fingerprint| self.credentials.short_hash(fingerprint.as_bytes()));
         self.cards.put(key, card);
         card
     }

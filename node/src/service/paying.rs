@@ -17,14 +17,14 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::{AttemptState, HoldState};
 use boxoffice_raft::crash_point;
 
-use super::booking::belongs;
+use super::booking::check_same_slot;
 use super::orders::progress;
 use super::reconcile::{Subject, clip, confirms, decline_of};
 use super::{Applied, Service, refused};
 use crate::new_id;
-use crate::payment::{Charge, Seen, Standing};
+use crate::payment::{Charge, ProviderAttempt, ProviderStatus};
 
-/// Part of a request's time that is reserved for recording the provider's answer.
+/// Part of a request's time that is reserved for recording the provider's response.
 const WRITE_TIME: Duration = Duration::from_secs(2);
 
 /// A payment that this request handles.
@@ -51,14 +51,14 @@ impl ActivePayment {
 impl Checkout for Service {
     async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> Answer<Written<Payment>> {
         let WriteContext { cx, caller, request } = write;
-        belongs(event, hold)?;
-        self.must_be_open()?;
+        check_same_slot(event, hold)?;
+        self.check_open()?;
         if !self.provider.takes_payments() {
-            self.must_be_free(cx, caller, event, hold).await?;
+            self.check_free(cx, caller, event, hold).await?;
         }
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let attempt = attempt_of(request, event);
-        self.leave_bank(write, event, hold, Some(attempt)).await?;
+        self.cancel_authentication(write, event, hold, Some(attempt)).await?;
         // The provider limits the number of requests, so only buyers who can pay may cause one.
         let found = self.get_hold(cx, caller, event, hold).await;
         let can_pay = found.is_ok_and(|found| matches!(found.value.hold.state, HoldState::Active | HoldState::Paying));
@@ -73,7 +73,7 @@ impl Checkout for Service {
                 let order = info.order.unwrap_or(order);
                 let begun = ActivePayment { cx, subject: Subject { event, order, attempt }, info, revision, replayed };
                 // These futures are large, and free orders do not need them.
-                if replayed { Box::pin(self.rejoin(begun)).await } else { Box::pin(self.authorize(begun, method)).await }
+                if replayed { Box::pin(self.resume_payment(begun)).await } else { Box::pin(self.authorize(begun, method)).await }
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
             _ => Err(Failure::Unknown),
@@ -88,7 +88,13 @@ impl Service {
     ///
     /// # Errors
     /// `AttemptLive` while another payment is in progress. This refusal is not in the log, so the same request can succeed later.
-    pub(super) async fn leave_bank(&self, write: WriteContext, event: EventId, hold: HoldId, new: Option<AttemptId>) -> Answer<()> {
+    pub(super) async fn cancel_authentication(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        new: Option<AttemptId>,
+    ) -> Answer<()> {
         let WriteContext { cx, caller, request } = write;
         let (seats, group) = (self.seats(event)?, self.event_group(event));
         let paid_by_another = || {
@@ -96,7 +102,7 @@ impl Service {
             let held = seats.hold(event, hold).filter(|held| held.user == caller.user && held.state == HoldState::Paying)?;
             let order = seats.order(event, held.order?)?.order;
             let is_repeated =
-                seats.requests().check(request) != requests::Seen::New || order.attempts.iter().any(|known| Some(known.id) == new);
+                seats.requests().check(request) != requests::Lookup::New || order.attempts.iter().any(|known| Some(known.id) == new);
             (!is_repeated).then_some(order)
         };
         if paid_by_another().is_none() {
@@ -109,7 +115,7 @@ impl Service {
         let waits = |last: &&Attempt| matches!(last.state, AttemptState::RequiresAction | AttemptState::Cancelling);
         if let Some(last) = order.attempts.last().filter(waits).filter(|_| can_retry) {
             let (order, attempt) = (order.id, last.id);
-            Box::pin(self.say(cx, SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt }), event)).await?;
+            Box::pin(self.write_payment(cx, SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt }), event)).await?;
             self.barrier(cx, group).await?;
             let open = seats.read().open_attempt(event, order, attempt);
             if let Some(open) = open {
@@ -125,12 +131,12 @@ impl Service {
     }
 
     /// Without a payment provider, refuses a hold that is not free, before its seats are pinned.
-    async fn must_be_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> Answer<()> {
+    async fn check_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> Answer<()> {
         let held = self.get_hold(cx, caller, event, hold).await?.value;
         if held.hold.total == 0 { Ok(()) } else { Err(Failure::NoProvider) }
     }
 
-    /// Authorizes the payment at the provider, and records the answer.
+    /// Authorizes the payment at the provider, and records the response.
     async fn authorize(&self, begun: ActivePayment, method: String) -> Answer<Written<Payment>> {
         let charge = Charge {
             attempt: begun.subject.attempt,
@@ -144,11 +150,11 @@ impl Service {
         let seen = tokio::time::timeout_at(until.into(), self.provider.authorize(&charge)).await;
         crash_point!("saga.after_authorize");
         match seen {
-            Ok(Ok(seen)) => self.settle(begun, seen).await,
+            Ok(Ok(seen)) => self.record_authorization(begun, seen).await,
             Ok(Err(_)) | Err(_) => {
-                // The money may be reserved. The attempt stays open, and the payment worker asks the provider until there is an answer.
+                // The money may be reserved. The attempt stays open, and the payment worker asks the provider until there is a response.
                 let Subject { event, order, attempt } = begun.subject;
-                let noted = self.say(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event).await;
+                let noted = self.write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event).await;
                 crash_point!("saga.after_unknown");
                 let revision = noted.map_or(begun.revision, |applied| applied.revision);
                 Ok(begun.pending(AttemptState::Unknown, None, revision))
@@ -156,32 +162,32 @@ impl Service {
         }
     }
 
-    /// Records the provider's answer: the order is confirmed, its seats are held again, or the payment is still pending.
-    async fn settle(&self, begun: ActivePayment, (standing, reference): Seen) -> Answer<Written<Payment>> {
+    /// Records the provider's response: the order is confirmed, its seats are held again, or the payment is still pending.
+    async fn record_authorization(&self, begun: ActivePayment, (status, reference): ProviderAttempt) -> Answer<Written<Payment>> {
         let Subject { event, order, attempt } = begun.subject;
         let total = begun.info.total;
-        let (state, action, command) = match &standing {
-            Standing::Authorized { amount } | Standing::Captured { amount, .. } if confirms(&standing, total) => {
+        let (state, action, command) = match &status {
+            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, .. } if confirms(&status, total) => {
                 (AttemptState::Authorized, None, SeatCommand::Confirm { event, order, attempt, authorized: *amount, reference })
             }
-            Standing::Authorized { .. } | Standing::Captured { .. } => {
+            ProviderStatus::Authorized { .. } | ProviderStatus::Captured { .. } => {
                 (AttemptState::Cancelling, None, SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt }))
             }
-            Standing::Declined { .. } | Standing::Cancelled => {
-                let code = decline_of(&standing);
+            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
+                let code = decline_of(&status);
                 (AttemptState::Failed, None, SeatCommand::PayFail { event, order, attempt, code })
             }
-            Standing::RequiresAction { url } => {
+            ProviderStatus::RequiresAction { url } => {
                 let action = Some(clip(url, 2048));
                 let note = MoneyCommand::Note { event, order, attempt, reference, action: action.clone() };
                 (AttemptState::RequiresAction, action, SeatCommand::Money(note))
             }
-            Standing::Processing => {
+            ProviderStatus::Processing => {
                 let note = MoneyCommand::Note { event, order, attempt, reference, action: None };
                 (AttemptState::Unknown, None, SeatCommand::Money(note))
             }
         };
-        let Ok(applied) = self.say(begun.cx, command, event).await else {
+        let Ok(applied) = self.write_payment(begun.cx, command, event).await else {
             // The result is unknown to the buyer only. The ledger has the attempt, and the worker asks the provider again.
             return Ok(begun.pending(AttemptState::Unknown, None, begun.revision));
         };
@@ -189,22 +195,20 @@ impl Service {
         let revision = applied.revision;
         match applied.outcome {
             SeatOutcome::Confirmed(confirmation) => Ok(begun.written(Payment::Confirmed(confirmation), revision)),
-            SeatOutcome::Hold(hold) => {
-                Err(Failure::Declined { code: decline_of(&standing), hold: Box::new(hold) }.replayed(begun.replayed))
-            }
+            SeatOutcome::Hold(hold) => Err(Failure::Declined { code: decline_of(&status), hold: Box::new(hold) }.replayed(begun.replayed)),
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, begun.replayed),
             _ => Ok(begun.pending(state, action, revision)),
         }
     }
 
-    /// Writes a command about a payment. It has its own deadline, so that the provider's answer is not lost when the buyer stops waiting.
-    async fn say(&self, cx: Context, command: SeatCommand, event: EventId) -> Answer<Applied<SeatOutcome>> {
+    /// Writes a command about a payment. It has its own deadline, so that the provider's response is not lost when the buyer stops waiting.
+    async fn write_payment(&self, cx: Context, command: SeatCommand, event: EventId) -> Answer<Applied<SeatOutcome>> {
         let cx = Context { deadline: Instant::now() + WRITE_TIME, ..cx };
         self.write::<SeatLedger>(cx, self.event_group(event), &command).await
     }
 
     /// Handles a retry of a payment: returns the result of the attempt, or continues it.
-    async fn rejoin(&self, begun: ActivePayment) -> Answer<Written<Payment>> {
+    async fn resume_payment(&self, begun: ActivePayment) -> Answer<Written<Payment>> {
         let Subject { event, order, attempt } = begun.subject;
         self.barrier(begun.cx, self.event_group(event)).await?;
         let order = self.seats(event)?.read().order(event, order).ok_or(Failure::NotFound("order"))?.order;

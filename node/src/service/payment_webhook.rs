@@ -10,7 +10,7 @@ use boxoffice_ledger::states::AttemptState;
 
 use super::{Service, reconcile::clip};
 use crate::payment::Origin;
-use crate::payment::webhook::{About, Received, Refused};
+use crate::payment::webhook::{Received, Refused, Subject};
 
 /// For how long the request that created an attempt is the only one to handle it, in milliseconds. After that, workers and messages may
 /// continue it.
@@ -30,10 +30,10 @@ impl PaymentMessages for Service {
             None => self.provider.origin(&message.reference).await.map_err(|_| Failure::Overloaded(5_000))?,
         };
         if let Some(origin) = origin {
-            if let About::Dispute { id, amount, status, .. } = &message.about {
-                self.note_dispute(cx, &origin, clip(id, 255), *amount, status).await?;
+            if let Subject::Dispute { id, amount, status, .. } = &message.about {
+                self.record_dispute(cx, &origin, clip(id, 255), *amount, status).await?;
             }
-            self.ring(&origin).await;
+            self.resume_for_message(&origin).await;
         }
         self.provider.remember(&message.id);
         Ok(())
@@ -41,7 +41,7 @@ impl PaymentMessages for Service {
 }
 
 impl Service {
-    async fn note_dispute(&self, cx: Context, origin: &Origin, dispute: String, amount: u64, status: &str) -> Answer<()> {
+    async fn record_dispute(&self, cx: Context, origin: &Origin, dispute: String, amount: u64, status: &str) -> Answer<()> {
         let state = match status {
             "won" | "warning_closed" => DisputeState::Won,
             "lost" => DisputeState::Lost,
@@ -55,7 +55,7 @@ impl Service {
     }
 
     /// Continues the payment or refunds that a message concerns, if this node knows of any. If it does not, the group's worker does it.
-    async fn ring(&self, origin: &Origin) {
+    async fn resume_for_message(&self, origin: &Origin) {
         let Origin { event, order, .. } = *origin;
         let Ok(seats) = self.seats(event) else { return };
         let (attempt, refunds) = {

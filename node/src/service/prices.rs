@@ -10,12 +10,12 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 
-use super::{Service, asked, refused};
+use super::{Service, audited, refused};
 
 #[async_trait]
 impl Pricing for Service {
     async fn prices(&self, cx: Context, event: EventId) -> Answer<Read<PricesView>> {
-        let prices = self.of_prices(cx, event, |sale| Some(view(sale)), "event").await?;
+        let prices = self.read_prices(cx, event, |sale| Some(view(sale)), "event").await?;
         // A sale also opens and closes by time.
         let stage = self.sale_view(event).map(|sale| sale.stage);
         Ok(prices.map(|prices| PricesView { stage: stage.unwrap_or(prices.stage), ..prices }))
@@ -29,7 +29,7 @@ impl Pricing for Service {
         after: Option<PricePosition>,
         limit: usize,
     ) -> Answer<Read<PriceHistory>> {
-        self.of_prices(cx, event, |sale| history(sale, level, after, limit), "price level").await
+        self.read_prices(cx, event, |sale| history(sale, level, after, limit), "price level").await
     }
 
     async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> Answer<Written<PricesView>> {
@@ -37,20 +37,20 @@ impl Pricing for Service {
         let terms = self.own_event(cx, caller, event).await?.terms;
         let PolicyChange { level, policy, reason } = change;
         let price = terms.prices.get(usize::from(level.0)).copied().unwrap_or(0);
-        self.policies_must_be_payable(terms.currency, std::slice::from_ref(&policy), &[price])?;
-        let command = SeatCommand::Audited(asked(cx, caller, SeatCommand::SetPolicy { request, event, level, policy, reason }));
+        self.check_policies_payable(terms.currency, std::slice::from_ref(&policy), &[price])?;
+        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetPolicy { request, event, level, policy, reason }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         if let SeatOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        let view = self.written_to(cx, event, &applied, |sale| Some(view(sale))).await?;
+        let view = self.read_after_write(cx, event, &applied, |sale| Some(view(sale))).await?;
         Ok(applied.written(view))
     }
 }
 
 impl Service {
     /// Reads an event's sale. Anyone may do this.
-    async fn of_prices<T>(
+    async fn read_prices<T>(
         &self,
         cx: Context,
         event: EventId,

@@ -11,7 +11,7 @@ use boxoffice_ledger::promos::PromoAction;
 use boxoffice_ledger::seats::{AllocationView, EventSale, Promo, SeatLedger, Tally};
 
 use super::events::bad_cursor;
-use super::{Applied, Service, asked, refused};
+use super::{Applied, Service, audited, refused};
 
 #[async_trait]
 impl Promotions for Service {
@@ -20,7 +20,7 @@ impl Promotions for Service {
         let (PromoAction::Create { code, .. } | PromoAction::Switch { code, .. }) = &action else { return Err(Failure::Unknown) };
         let code = code.clone();
         let applied = self.promo_write(write, event, action).await?;
-        let view = self.written_to(cx, event, &applied, |sale| sale.promo(&code).map(|found| view(sale, found))).await?;
+        let view = self.read_after_write(cx, event, &applied, |sale| sale.promo(&code).map(|found| view(sale, found))).await?;
         Ok(applied.written(view))
     }
 
@@ -33,7 +33,7 @@ impl Promotions for Service {
         cursor: Option<&str>,
     ) -> Answer<Read<Page<PromoView>>> {
         let from: usize = cursor.map_or(Ok(0), |text| text.parse().map_err(|_| bad_cursor()))?;
-        self.of_sale(cx, caller, event, "event", |sale| {
+        self.read_own_sale(cx, caller, event, "event", |sale| {
             let items: Vec<PromoView> = sale.promos().skip(from).take(limit).map(|found| view(sale, found)).collect();
             let next = from.saturating_add(limit);
             Some(Page { items, next: sale.promos().nth(next).map(|_| next.to_string()) })
@@ -42,7 +42,7 @@ impl Promotions for Service {
     }
 
     async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> Answer<Read<PromoView>> {
-        self.of_sale(cx, caller, event, "code", |sale| sale.promo(code).map(|found| view(sale, found))).await
+        self.read_own_sale(cx, caller, event, "code", |sale| sale.promo(code).map(|found| view(sale, found))).await
     }
 
     async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> Answer<Written<AllocationView>> {
@@ -51,12 +51,12 @@ impl Promotions for Service {
         let action = PromoAction::Allocate { name: name.clone(), put_back, seats, areas };
         let applied = self.promo_write(write, event, action).await?;
         let find = |sale: &EventSale| sale.allocations().into_iter().find(|known| *known.name == *name);
-        let found = self.written_to(cx, event, &applied, find).await?;
+        let found = self.read_after_write(cx, event, &applied, find).await?;
         Ok(applied.written(found))
     }
 
     async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<Vec<AllocationView>>> {
-        self.of_sale(cx, caller, event, "event", |sale| Some(sale.allocations())).await
+        self.read_own_sale(cx, caller, event, "event", |sale| Some(sale.allocations())).await
     }
 }
 
@@ -64,7 +64,7 @@ impl Service {
     async fn promo_write(&self, write: WriteContext, event: EventId, action: PromoAction) -> Answer<Applied<SeatOutcome>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
-        let command = SeatCommand::Audited(asked(cx, caller, SeatCommand::Promo { request, event, action }));
+        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Promo { request, event, action }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match applied.outcome {
             SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
@@ -73,7 +73,7 @@ impl Service {
     }
 
     /// A view of an event's sale after a write.
-    pub(super) async fn written_to<T>(
+    pub(super) async fn read_after_write<T>(
         &self,
         cx: Context,
         event: EventId,
@@ -88,7 +88,7 @@ impl Service {
     }
 
     /// Reads the sale of an event that the caller may manage.
-    async fn of_sale<T>(
+    async fn read_own_sale<T>(
         &self,
         cx: Context,
         caller: Caller,

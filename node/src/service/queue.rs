@@ -26,7 +26,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use bytes::Bytes;
 
 use super::events::{bad_cursor, invalid};
-use super::{Applied, LinkRequest, Service, asked, refused};
+use super::{Applied, LinkRequest, Service, audited, refused};
 use crate::blocking::blocking;
 use crate::join_list::{ID_BYTES, JoinLists, is_kept};
 use crate::mail::templates;
@@ -36,7 +36,7 @@ pub use joins::{Join, Joins};
 const BEACON_GRACE: Millis = Millis::from_secs(30);
 
 /// What a node can tell a person who wants to enter.
-enum Turn {
+enum EntryDecision {
     /// They have a session, and it does not change.
     Session(QueueSession),
     /// The ledger decides, given this number.
@@ -51,11 +51,11 @@ impl Queues for Service {
         if terms.closes_at >= self.sale_end(event) {
             return Err(invalid("/closes_at", "out_of_range", "must be before the end of the sale, or nobody could buy"));
         }
-        // A new node does not know the life of the cluster before it has data.
+        // A new node does not know the incarnation of the cluster before it has data.
         self.barrier(cx, self.event_group(event)).await?;
         let commitment = self.next_commitment(event)?;
         let applied = self.queue_write(cx, Some(caller), QueueCommand::Create { request, event, terms, commitment }).await?;
-        let view = self.written_to(cx, event, &applied, |sale| sale.queue().map(draw_view)).await?;
+        let view = self.read_after_write(cx, event, &applied, |sale| sale.queue().map(draw_view)).await?;
         Ok(applied.written(view))
     }
 
@@ -82,7 +82,7 @@ impl Queues for Service {
         self.own_event(cx, caller, event).await?;
         let status =
             |queue: &Queue, sale: &EventSale| QueueStatus { entered: queue.entered(), holding: sale.holders(), bypasses: queue.bypasses() };
-        self.of_queue(cx, event, status).await
+        self.read_queue(cx, event, status).await
     }
 
     async fn queue(&self, cx: Context, event: EventId) -> Answer<Read<QueueView>> {
@@ -110,15 +110,15 @@ impl Queues for Service {
                 as_of: now.clock,
             }
         };
-        self.of_queue(cx, event, view).await
+        self.read_queue(cx, event, view).await
     }
 
     async fn queue_draw(&self, cx: Context, event: EventId) -> Answer<Read<DrawView>> {
-        self.of_queue(cx, event, |queue, _| draw_view(queue)).await
+        self.read_queue(cx, event, |queue, _| draw_view(queue)).await
     }
 
     async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> Answer<(Bytes, bool)> {
-        let tree = self.of_queue(cx, event, |queue, _| queue.list().clone()).await?.value;
+        let tree = self.read_queue(cx, event, |queue, _| queue.list().clone()).await?.value;
         if tile >= tree.count().div_ceil(TILE) || !self.keeps_list(event) {
             return Err(Failure::NotFound("tile"));
         }
@@ -129,7 +129,7 @@ impl Queues for Service {
 
     async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> Answer<QueueProof> {
         let look = |queue: &Queue, _: &EventSale| (queue.list().clone(), queue.closing().map(|closing| closing.early));
-        let (tree, early) = self.of_queue(cx, event, look).await?.value;
+        let (tree, early) = self.read_queue(cx, event, look).await?.value;
         let count = early.filter(|early| number < *early).unwrap_or(tree.count());
         if number >= count || !self.keeps_list(event) {
             return Err(Failure::NotFound("number"));
@@ -146,7 +146,7 @@ impl Queues for Service {
             items.truncate(limit);
             Page { items, next }
         };
-        self.of_queue(cx, event, entries).await
+        self.read_queue(cx, event, entries).await
     }
 
     async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> Answer<String> {
@@ -185,7 +185,7 @@ impl Queues for Service {
             return self.add_to_batch(&cx, event, person);
         }
         Joining::Other(Box::pin(async move {
-            self.must_have_queue(&cx, event).await?;
+            self.check_has_queue(&cx, event).await?;
             if !self.lists().get(event).lacks(person) {
                 // This node may be behind: perhaps they have used up their place, and need a new one.
                 self.barrier(cx, self.event_group(event)).await?;
@@ -198,16 +198,19 @@ impl Queues for Service {
     }
 
     async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
-        self.must_have_queue(&cx, event).await?;
-        let mut turn = self.turn(event, person, user).await;
-        if matches!(turn, Ok(Turn::Session(_)) | Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::JoinAgain }, _))) {
+        self.check_has_queue(&cx, event).await?;
+        let mut turn = self.entry_decision(event, person, user).await;
+        if matches!(
+            turn,
+            Ok(EntryDecision::Session(_)) | Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::JoinAgain }, _))
+        ) {
             // This node may be behind: perhaps a purchase has ended the session, or another node has added them.
             self.barrier(cx, self.event_group(event)).await?;
-            turn = self.turn(event, person, user).await;
+            turn = self.entry_decision(event, person, user).await;
         }
         let number = match turn? {
-            Turn::Session(session) => return Ok(session),
-            Turn::Number(number) => number,
+            EntryDecision::Session(session) => return Ok(session),
+            EntryDecision::Number(number) => number,
         };
         let applied = self.queue_write(cx, None, QueueCommand::Enter { event, person, number, user }).await?;
         match applied.outcome {
@@ -236,7 +239,7 @@ impl Service {
     /// Whether the sale of an event is over.
     pub fn is_over(&self, event: EventId) -> bool {
         let (end, now) = (self.sale_end(event), self.clock());
-        self.seats(event).is_ok_and(|replica| replica.read().event(event).is_some_and(|sale| can_still_sell(sale, end, now).is_err()))
+        self.seats(event).is_ok_and(|replica| replica.read().event(event).is_some_and(|sale| check_sale_not_over(sale, end, now).is_err()))
     }
 
     /// Whether early joining ends or has ended within [`CLOSE_DELAY`], and the list is still open.
@@ -248,7 +251,7 @@ impl Service {
         })
     }
 
-    async fn must_have_queue(&self, cx: &Context, event: EventId) -> Answer<()> {
+    async fn check_has_queue(&self, cx: &Context, event: EventId) -> Answer<()> {
         let has_queue = |ledger: &SeatLedger| ledger.event(event)?.queue().is_some().then_some(());
         let replica = self.seats(event)?;
         // This node nearly always knows the queue. `find` would also determine how old its state is, which costs more than the look-up.
@@ -259,7 +262,7 @@ impl Service {
     }
 
     /// Reads a queue with its sale. If this node does not know it, a quorum confirms that it does not exist.
-    async fn of_queue<T>(&self, cx: Context, event: EventId, look: impl Fn(&Queue, &EventSale) -> T) -> Answer<Read<T>> {
+    async fn read_queue<T>(&self, cx: Context, event: EventId, look: impl Fn(&Queue, &EventSale) -> T) -> Answer<Read<T>> {
         let find = |ledger: &SeatLedger| ledger.event(event).and_then(|sale| Some(look(sale.queue()?, sale)));
         self.find(cx, self.seats(event)?, find).await?.ok_or(Failure::NotFound("queue"))
     }
@@ -280,7 +283,7 @@ impl Service {
     pub async fn queue_write(&self, cx: Context, caller: Option<Caller>, command: QueueCommand) -> Answer<Applied<SeatOutcome>> {
         let (group, command) = (self.event_group(command.event()), SeatCommand::Queue(command));
         let command = match caller {
-            Some(caller) => SeatCommand::Audited(asked(cx, caller, command)),
+            Some(caller) => SeatCommand::Audited(audited(cx, caller, command)),
             None => command,
         };
         let applied = self.write::<SeatLedger>(cx, group, &command).await?;
@@ -290,7 +293,7 @@ impl Service {
         }
     }
 
-    /// The promise for the draw in the present life of the cluster.
+    /// The promise for the draw in the present incarnation of the cluster.
     pub fn next_commitment(&self, event: EventId) -> Answer<Commitment> {
         let incarnation = self.group(self.event_group(event))?.incarnation();
         Ok(Commitment { incarnation, hash: commitment(&self.credentials.draw_secret(event, incarnation)) })
@@ -308,7 +311,7 @@ impl Service {
             return Err(Failure::Forbidden("the secret of the cluster is not the one with which the queue was created"));
         }
         let list = self.lists().get(event);
-        if early > 0 && !list.is_whole() {
+        if early > 0 && !list.is_verified() {
             return Err(Failure::Overloaded(1_000));
         }
         let distinct = read_list(move || list.distinct(early)).await?;
@@ -359,7 +362,7 @@ impl Service {
             return Ok(Some(place));
         }
         let revision = Revision { incarnation, group: group.0, index: replica.index() };
-        can_still_sell(sale, end, now).map_err(|rejection| Failure::Rejected(rejection, revision))?;
+        check_sale_not_over(sale, end, now).map_err(|rejection| Failure::Rejected(rejection, revision))?;
         // After a restore, the group must first know that numbers are given again.
         if numbers.is_none() || queue.incarnation().0 != incarnation {
             return Err(Failure::Overloaded(1_000));
@@ -372,7 +375,7 @@ impl Service {
     }
 
     /// Whether a person can enter. Needs no log entry for most of those who cannot, and for those who have entered.
-    async fn turn(&self, event: EventId, person: PersonId, user: UserId) -> Answer<Turn> {
+    async fn entry_decision(&self, event: EventId, person: PersonId, user: UserId) -> Answer<EntryDecision> {
         let (group, replica, numbers) = (self.event_group(event), self.seats(event)?, self.numbers_of(event, person).await?);
         let (incarnation, end, now) = (self.group(group)?.incarnation(), self.sale_end(event), self.times(group));
         let ledger = replica.read();
@@ -382,9 +385,9 @@ impl Service {
         if let Some(session) = queue.session(user, now).or_else(|| queue.session_of(person, now)) {
             // It moves to this account, unless the other one holds seats. If it ends first, this number does not let them in again.
             let moves = session.user != user && sale.user_count(session.user).held == 0;
-            return Ok(if moves { Turn::Number(u64::MAX) } else { Turn::Session(session) });
+            return Ok(if moves { EntryDecision::Number(u64::MAX) } else { EntryDecision::Session(session) });
         }
-        can_still_sell(sale, end, now.clock).map_err(refused)?;
+        check_sale_not_over(sale, end, now.clock).map_err(refused)?;
         let (state, opens_at) = (sale.state(), sale.terms().opens_at);
         if state != SaleState::OnSale || opens_at.is_some_and(|opens_at| opens_at > now.clock) {
             return Err(refused(Rejection::SaleNotOn { state, opens_at }));
@@ -393,7 +396,7 @@ impl Service {
         let reason = match numbers.find(|&number| !queue.is_used_up(person, number)) {
             None => QueueReason::JoinAgain,
             Some(_) if queue.state() == QueueState::Paused => QueueReason::Paused,
-            Some(number) if queue.is_turn(person, number) => return Ok(Turn::Number(number)),
+            Some(number) if queue.may_enter(person, number) => return Ok(EntryDecision::Number(number)),
             Some(_) => QueueReason::NotYourTurn,
         };
         Err(refused(Rejection::QueueRefused { reason }))
@@ -430,7 +433,7 @@ fn stage(sale: &EventSale, end: Timestamp, now: Timestamp) -> SaleStage {
 }
 
 /// Fails once the sale is over.
-fn can_still_sell(sale: &EventSale, end: Timestamp, now: Timestamp) -> Result<(), Rejection> {
+fn check_sale_not_over(sale: &EventSale, end: Timestamp, now: Timestamp) -> Result<(), Rejection> {
     let state = match stage(sale, end, now) {
         SaleStage::Closed => SaleState::Closed,
         SaleStage::Cancelled => SaleState::Cancelled,

@@ -29,7 +29,7 @@ impl Service {
         }
         status.settings.iter().try_for_each(of_setting)?;
         status.groups.iter().try_for_each(of_group)?;
-        self.search.misleads(self.applied_of_catalog()).map_or(Ok(()), Err)
+        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
     }
 }
 

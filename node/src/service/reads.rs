@@ -15,7 +15,7 @@ use super::Service;
 #[async_trait]
 impl Reads for Service {
     fn reach(&self, event: EventId) -> Reach {
-        let ((catalog, one), (sale, other)) = (self.shown(CATALOG), self.shown(self.event_group(event)));
+        let ((catalog, one), (sale, other)) = (self.applied_revision(CATALOG), self.applied_revision(self.event_group(event)));
         Reach { catalog, sale, age_ms: one.max(other) }
     }
 
@@ -61,7 +61,7 @@ impl Reads for Service {
 
 impl Service {
     /// The revision of a group that this node has applied, and how old it may be in milliseconds.
-    fn shown(&self, group: GroupId) -> (Revision, u64) {
+    fn applied_revision(&self, group: GroupId) -> (Revision, u64) {
         let Some(handle) = self.groups.get(&group) else {
             return (Revision { incarnation: 0, group: group.0, index: 0 }, u64::MAX);
         };

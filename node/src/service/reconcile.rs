@@ -1,5 +1,5 @@
-//! Steps for attempts and refunds that no request handles: ask the provider, and record the answer. They never guess: without an answer the
-//! state stays as it is. Any node may run a step at any time, even twice: the provider identifies each call by its idempotency key, the
+//! Steps for attempts and refunds that no request handles: ask the provider, and record the response. They never guess: without a response
+//! the state stays as it is. Any node may run a step at any time, even twice: the provider identifies each call by its idempotency key, the
 //! ledger each command by its attempt.
 //!
 //! An attempt is cancelled at the provider only after the ledger has decided to (`must_cancel`). From then on the ledger refuses to confirm
@@ -20,7 +20,7 @@ use boxoffice_ledger::states::AttemptState;
 use boxoffice_raft::crash_point;
 
 use super::Service;
-use crate::payment::{Charge, NoAnswer, RefundStanding, Standing};
+use crate::payment::{Charge, NoResponse, ProviderRefundStatus, ProviderStatus};
 
 /// Timeout for recording the result of a step.
 const WRITE_TIME: Duration = Duration::from_secs(5);
@@ -44,33 +44,33 @@ pub(super) enum Ended {
 
 /// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum StepOutcome {
     /// The ledger changed: read it again.
     Moved,
     /// The provider or the buyer needs more time.
     Waits,
-    NoAnswer,
+    NoResponse,
 }
 
 impl Service {
     /// Runs the next step of an open attempt.
-    pub async fn reconcile(&self, open: &OpenAttempt) -> Step {
+    pub async fn reconcile(&self, open: &OpenAttempt) -> StepOutcome {
         let charge = charge_of(open);
         let command = match (open.attempt.state, open.must_cancel) {
             (AttemptState::Authorized, false) => self.capture(open, &charge).await,
             (AttemptState::Authorized, true) => self.void(open, &charge).await,
             (_, true) => self.cancel(open, charge).await,
-            (_, false) => self.look(open, &charge).await,
+            (_, false) => self.poll_provider(open, &charge).await,
         };
         match command {
-            Ok(Some(command)) => self.tell(open.event, &command).await,
-            Ok(None) => Step::Waits,
-            Err(NoAnswer) => Step::NoAnswer,
+            Ok(Some(command)) => self.write_step(open.event, &command).await,
+            Ok(None) => StepOutcome::Waits,
+            Err(NoResponse) => StepOutcome::NoResponse,
         }
     }
 
     /// Runs the next step of an open refund.
-    pub async fn send_refund(&self, open: &OpenRefund) -> Step {
+    pub async fn send_refund(&self, open: &OpenRefund) -> StepOutcome {
         let charge = Charge {
             attempt: open.attempt,
             order: open.order,
@@ -83,25 +83,25 @@ impl Service {
         let sent = self.provider.refund(&charge, refund, open.amount).await;
         crash_point!("saga.after_refund_sent");
         let command = match sent {
-            Ok(RefundStanding::Done) => MoneyCommand::RefundDone { event, order, refund },
-            Ok(RefundStanding::Failed { code }) => {
+            Ok(ProviderRefundStatus::Done) => MoneyCommand::RefundDone { event, order, refund },
+            Ok(ProviderRefundStatus::Failed { code }) => {
                 tracing::error!(%event, %order, %refund, code, "the provider refused a refund permanently; refund by other means");
                 MoneyCommand::RefundFailed { event, order, refund, code: clip(&code, PAYMENT_CODE_BYTES_MAX) }
             }
-            Ok(RefundStanding::Pending) => return Step::Waits,
-            Err(NoAnswer) => return Step::NoAnswer,
+            Ok(ProviderRefundStatus::Pending) => return StepOutcome::Waits,
+            Err(NoResponse) => return StepOutcome::NoResponse,
         };
-        self.tell(event, &SeatCommand::Money(command)).await
+        self.write_step(event, &SeatCommand::Money(command)).await
     }
 
     /// Refunds the next orders of a cancelled event.
-    pub async fn refund_next(&self, event: EventId, limit: u32) -> Step {
-        let step = self.tell(event, &SeatCommand::Money(MoneyCommand::RefundNext { event, limit })).await;
+    pub async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
+        let step = self.write_step(event, &SeatCommand::Money(MoneyCommand::RefundNext { event, limit })).await;
         crash_point!("saga.after_refund_next");
         step
     }
 
-    async fn tell(&self, event: EventId, command: &SeatCommand) -> Step {
+    async fn write_step(&self, event: EventId, command: &SeatCommand) -> StepOutcome {
         let cx = Context {
             deadline: Instant::now() + WRITE_TIME,
             freshness: Freshness::Local,
@@ -113,47 +113,49 @@ impl Service {
         crash_point!("saga.after_tell");
         match written {
             // Another node was faster, or the sale was cancelled. The next step starts from the current state.
-            Ok(applied) if applied.replayed || matches!(applied.outcome, SeatOutcome::Rejected(_)) => Step::Waits,
-            Ok(_) => Step::Moved,
-            Err(_) => Step::NoAnswer,
+            Ok(applied) if applied.replayed || matches!(applied.outcome, SeatOutcome::Rejected(_)) => StepOutcome::Waits,
+            Ok(_) => StepOutcome::Moved,
+            Err(_) => StepOutcome::NoResponse,
         }
     }
 
     /// Captures the money of a confirmed order.
-    async fn capture(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoAnswer> {
+    async fn capture(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoResponse> {
         let (event, order, attempt) = (open.event, open.order, open.attempt.id);
-        let standing = self.provider.capture(charge).await?;
+        let status = self.provider.capture(charge).await?;
         crash_point!("saga.after_capture");
-        Ok(match standing {
-            Standing::Captured { amount, .. } => {
+        Ok(match status {
+            ProviderStatus::Captured { amount, .. } => {
                 if amount != open.total {
                     tracing::error!(%event, %order, %attempt, amount, total = open.total, "the provider captured another amount");
                 }
                 Some(SeatCommand::Captured { event, order, attempt })
             }
-            Standing::Declined { .. } | Standing::Cancelled => {
-                let code = decline_of(&standing);
+            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
+                let code = decline_of(&status);
                 tracing::warn!(%event, %order, %attempt, code, "capture failed, the order is cancelled");
                 Some(SeatCommand::Money(MoneyCommand::CaptureFailed { event, order, attempt, code }))
             }
-            Standing::Authorized { .. } | Standing::Processing | Standing::RequiresAction { .. } => None,
+            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
         })
     }
 
     /// Voids the authorization of a cancelled order. If a capture was faster, it is recorded, and then refunded.
-    async fn void(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoAnswer> {
+    async fn void(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoResponse> {
         let (event, order, attempt) = (open.event, open.order, open.attempt.id);
-        let standing = self.provider.cancel(charge).await?;
+        let status = self.provider.cancel(charge).await?;
         crash_point!("saga.after_void");
-        Ok(match standing {
-            Standing::Cancelled | Standing::Declined { .. } => Some(SeatCommand::Money(MoneyCommand::Voided { event, order, attempt })),
-            Standing::Captured { .. } => Some(SeatCommand::Captured { event, order, attempt }),
-            Standing::Authorized { .. } | Standing::Processing | Standing::RequiresAction { .. } => None,
+        Ok(match status {
+            ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => {
+                Some(SeatCommand::Money(MoneyCommand::Voided { event, order, attempt }))
+            }
+            ProviderStatus::Captured { .. } => Some(SeatCommand::Captured { event, order, attempt }),
+            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
         })
     }
 
     /// Cancels an attempt that can never be confirmed.
-    async fn cancel(&self, open: &OpenAttempt, charge: Charge) -> Result<Option<SeatCommand>, NoAnswer> {
+    async fn cancel(&self, open: &OpenAttempt, charge: Charge) -> Result<Option<SeatCommand>, NoResponse> {
         let ended = self.end_at_provider(charge).await?;
         crash_point!("saga.after_cancel");
         let Some(code) = ended else { return Ok(None) };
@@ -168,34 +170,34 @@ impl Service {
 
     /// Ensures that the provider neither reserves nor keeps money of an attempt for which nothing is sold. Money that was captured is
     /// refunded. `None` = not complete yet.
-    pub(super) async fn end_at_provider(&self, mut charge: Charge) -> Result<Option<Ended>, NoAnswer> {
+    pub(super) async fn end_at_provider(&self, mut charge: Charge) -> Result<Option<Ended>, NoResponse> {
         let mut over = None;
         if charge.reference.is_none() {
-            let (standing, reference) = self.provider.look(&charge).await?;
+            let (status, reference) = self.provider.fetch_state(&charge).await?;
             charge.reference = Some(reference).filter(|reference| !reference.is_empty());
-            over = Some(standing).filter(|standing| matches!(standing, Standing::Declined { .. } | Standing::Cancelled));
+            over = Some(status).filter(|status| matches!(status, ProviderStatus::Declined { .. } | ProviderStatus::Cancelled));
         }
-        let standing = match over {
+        let status = match over {
             Some(over) => over,
             None => self.provider.cancel(&charge).await?,
         };
-        Ok(match standing {
-            Standing::Declined { .. } => Some(Ended::Declined(decline_of(&standing))),
-            Standing::Cancelled => Some(Ended::Cancelled),
-            Standing::Captured { amount, refunded } => {
-                let is_back = refunded >= amount || self.hand_back(&charge, amount - refunded).await?;
+        Ok(match status {
+            ProviderStatus::Declined { .. } => Some(Ended::Declined(decline_of(&status))),
+            ProviderStatus::Cancelled => Some(Ended::Cancelled),
+            ProviderStatus::Captured { amount, refunded } => {
+                let is_back = refunded >= amount || self.refund_unsold(&charge, amount - refunded).await?;
                 is_back.then_some(Ended::Refunded)
             }
-            Standing::Authorized { .. } | Standing::Processing | Standing::RequiresAction { .. } => None,
+            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
         })
     }
 
     /// Refunds money for which nothing was sold. Returns whether the refund is complete.
-    async fn hand_back(&self, charge: &Charge, amount: u64) -> Result<bool, NoAnswer> {
+    async fn refund_unsold(&self, charge: &Charge, amount: u64) -> Result<bool, NoResponse> {
         match self.provider.refund(charge, RefundId(charge.attempt.0), amount).await? {
-            RefundStanding::Done => Ok(true),
-            RefundStanding::Pending => Ok(false),
-            RefundStanding::Failed { code } => {
+            ProviderRefundStatus::Done => Ok(true),
+            ProviderRefundStatus::Pending => Ok(false),
+            ProviderRefundStatus::Failed { code } => {
                 tracing::error!(attempt = %charge.attempt, code, "the provider refused to refund a charge without tickets");
                 Ok(false)
             }
@@ -203,32 +205,38 @@ impl Service {
     }
 
     /// Asks the provider for the state of a live attempt.
-    async fn look(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoAnswer> {
+    async fn poll_provider(&self, open: &OpenAttempt, charge: &Charge) -> Result<Option<SeatCommand>, NoResponse> {
         let (event, order, attempt) = (open.event, open.order, open.attempt.id);
-        let (standing, reference) = self.provider.look(charge).await?;
+        let (status, reference) = self.provider.fetch_state(charge).await?;
         crash_point!("saga.after_look");
         let named = open.attempt.reference.is_empty() && !reference.is_empty();
-        Ok(Some(match standing {
-            Standing::Authorized { amount } | Standing::Captured { amount, .. } if confirms(&standing, open.total) => {
+        Ok(Some(match status {
+            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, .. } if confirms(&status, open.total) => {
                 SeatCommand::Confirm { event, order, attempt, authorized: amount, reference }
             }
-            Standing::Authorized { amount } | Standing::Captured { amount, .. } => {
+            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, .. } => {
                 tracing::error!(%event, %order, %attempt, amount, total = open.total, "provider reports another amount, cancelling");
                 SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt })
             }
-            Standing::Declined { .. } | Standing::Cancelled => SeatCommand::PayFail { event, order, attempt, code: decline_of(&standing) },
-            Standing::RequiresAction { .. } if self.steady(self.event_group(event)).since(open.attempt.begun).0 >= self.bank_time_ms => {
+            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
+                SeatCommand::PayFail { event, order, attempt, code: decline_of(&status) }
+            }
+            ProviderStatus::RequiresAction { .. }
+                if self.steady(self.event_group(event)).since(open.attempt.begun).0 >= self.bank_time_ms =>
+            {
                 SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt })
             }
-            Standing::RequiresAction { url } => {
+            ProviderStatus::RequiresAction { url } => {
                 let action = Some(clip(&url, 2048));
                 if !named && open.attempt.action.as_deref() == action.as_deref() {
                     return Ok(None);
                 }
                 SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference, action })
             }
-            Standing::Processing if named => SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference, action: None }),
-            Standing::Processing => return Ok(None),
+            ProviderStatus::Processing if named => {
+                SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference, action: None })
+            }
+            ProviderStatus::Processing => return Ok(None),
         }))
     }
 }
@@ -245,18 +253,18 @@ fn charge_of(open: &OpenAttempt) -> Charge {
 }
 
 /// Whether exactly this amount is reserved or captured, and none of it refunded.
-pub(super) fn confirms(standing: &Standing, total: u64) -> bool {
-    match standing {
-        Standing::Authorized { amount } => *amount == total,
-        Standing::Captured { amount, refunded } => *amount == total && *refunded == 0,
+pub(super) fn confirms(status: &ProviderStatus, total: u64) -> bool {
+    match status {
+        ProviderStatus::Authorized { amount } => *amount == total,
+        ProviderStatus::Captured { amount, refunded } => *amount == total && *refunded == 0,
         _ => false,
     }
 }
 
 /// The provider's code for a declined or cancelled payment.
-pub(super) fn decline_of(standing: &Standing) -> String {
-    match standing {
-        Standing::Declined { code } => clip(code, PAYMENT_CODE_BYTES_MAX),
+pub(super) fn decline_of(status: &ProviderStatus) -> String {
+    match status {
+        ProviderStatus::Declined { code } => clip(code, PAYMENT_CODE_BYTES_MAX),
         _ => "canceled".into(),
     }
 }

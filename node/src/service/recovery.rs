@@ -8,9 +8,9 @@ use boxoffice_ledger::backups::Recovery;
 use boxoffice_ledger::orders::OpenAttempt;
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::reconcile::{Ended, Step};
+use super::reconcile::{Ended, StepOutcome};
 use super::{Service, context_of_system};
-use crate::payment::{Charge, Listed, NoAnswer, Origin, Standing};
+use crate::payment::{Charge, Listed, NoResponse, Origin, ProviderStatus};
 
 /// Concurrent calls to the provider.
 const AT_ONCE: usize = 32;
@@ -34,7 +34,7 @@ pub struct Settled {
 
 impl Service {
     /// Fails while payments are being settled after a restore.
-    pub(super) fn must_be_open(&self) -> Answer<()> {
+    pub(super) fn check_open(&self) -> Answer<()> {
         if self.backups.selling.0.load(Ordering::Relaxed) {
             return Ok(());
         }
@@ -53,7 +53,7 @@ impl Service {
     /// Settles all payments that the restore left open. It can be repeated after a failure without doing anything twice.
     ///
     /// # Errors
-    /// What did not answer, as text.
+    /// What did not respond, as text.
     pub async fn settle_after_restore(&self, recovery: &Recovery) -> Result<Settled, &'static str> {
         for group in self.groups.keys() {
             self.barrier(context_of_system(), *group).await.map_err(|_| "a group has no quorum")?;
@@ -66,15 +66,15 @@ impl Service {
             return Ok(Settled::default());
         }
         let asked = attempts.len() as u64;
-        self.ask_about(attempts).await.map_err(|NoAnswer| "the payment provider does not respond to queries about open payments")?;
-        let later = self.payments_after(recovery).await.map_err(|NoAnswer| "the payment provider does not list its payments")?;
+        self.reconcile_open(attempts).await.map_err(|NoResponse| "the payment provider does not respond to queries about open payments")?;
+        let later = self.payments_after(recovery).await.map_err(|NoResponse| "the payment provider does not list its payments")?;
         let mut settled = Settled { asked: asked + later.len() as u64, returned: 0 };
-        let unknown = later.into_iter().filter(|payment| !self.knows(&payment.origin));
+        let unknown = later.into_iter().filter(|payment| !self.has_payment(&payment.origin));
         let ended: Vec<bool> = stream::iter(unknown.map(|payment| self.return_money(payment)))
             .buffer_unordered(AT_ONCE)
             .try_collect()
             .await
-            .map_err(|NoAnswer| "the payment provider does not respond to queries about payments after the restored time")?;
+            .map_err(|NoResponse| "the payment provider does not respond to queries about payments after the restored time")?;
         settled.returned = ended.into_iter().filter(|returned| *returned).count() as u64;
         Ok(settled)
     }
@@ -83,14 +83,14 @@ impl Service {
         self.events.values().flat_map(|replica| replica.read().open_attempts(OPEN_MAX, OPEN_MAX)).collect()
     }
 
-    async fn ask_about(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoAnswer> {
-        let answered = |step: Step| if step == Step::NoAnswer { Err(NoAnswer) } else { Ok(()) };
-        let attempts = stream::iter(attempts.into_iter().map(|open| async move { answered(self.reconcile(&open).await) }));
+    async fn reconcile_open(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoResponse> {
+        let responded = |step: StepOutcome| if step == StepOutcome::NoResponse { Err(NoResponse) } else { Ok(()) };
+        let attempts = stream::iter(attempts.into_iter().map(|open| async move { responded(self.reconcile(&open).await) }));
         attempts.buffer_unordered(AT_ONCE).try_collect().await
     }
 
     /// This cluster's payments that the provider created after the cut, or shortly before.
-    async fn payments_after(&self, recovery: &Recovery) -> Result<Vec<Listed>, NoAnswer> {
+    async fn payments_after(&self, recovery: &Recovery) -> Result<Vec<Listed>, NoResponse> {
         let since_s = (recovery.cut_at.0 / 1_000_000).saturating_sub(CLOCKS_S);
         let (mut found, mut after) = (Vec::new(), None);
         loop {
@@ -104,18 +104,18 @@ impl Service {
     }
 
     /// Whether the restored state has this payment. If so, the payment worker handles it.
-    fn knows(&self, origin: &Origin) -> bool {
+    fn has_payment(&self, origin: &Origin) -> bool {
         let view = self.seats(origin.event).ok().and_then(|seats| seats.read().order(origin.event, origin.order));
         view.is_some_and(|view| view.order.attempts.iter().any(|attempt| attempt.id == origin.attempt))
     }
 
     /// Voids or refunds a payment that the restored state does not have. Returns whether there was any money to return.
-    async fn return_money(&self, payment: Listed) -> Result<bool, NoAnswer> {
+    async fn return_money(&self, payment: Listed) -> Result<bool, NoResponse> {
         let (attempt, order, amount) = (payment.origin.attempt, payment.origin.order, payment.total.amount);
-        let had_money = match payment.standing {
-            Standing::Cancelled | Standing::Declined { .. } => return Ok(false),
-            Standing::Captured { amount, refunded } => refunded < amount,
-            Standing::Authorized { .. } | Standing::Processing | Standing::RequiresAction { .. } => true,
+        let had_money = match payment.status {
+            ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => return Ok(false),
+            ProviderStatus::Captured { amount, refunded } => refunded < amount,
+            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => true,
         };
         let charge = Charge {
             attempt,
@@ -125,7 +125,7 @@ impl Service {
             method: String::new(),
             reference: Some(payment.reference.clone()),
         };
-        let Some(ended) = self.end_at_provider(charge).await? else { return Err(NoAnswer) };
+        let Some(ended) = self.end_at_provider(charge).await? else { return Err(NoResponse) };
         let how = match ended {
             Ended::Refunded => "refunded",
             Ended::Cancelled | Ended::Declined(_) => "voided",

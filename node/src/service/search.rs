@@ -75,7 +75,7 @@ impl Service {
             }
         }
         let lag = self.search.lag(revision.index);
-        let index = self.search.reflects().unwrap_or(0).min(revision.index);
+        let index = self.search.indexed_upto().unwrap_or(0).min(revision.index);
         Ok((Revision { index, ..revision }, age_ms.saturating_add(u64::try_from(lag.as_millis()).unwrap_or(u64::MAX))))
     }
 
@@ -146,8 +146,8 @@ fn index_query(query: &SearchQuery, now: Timestamp) -> search::Query {
 
 /// Queries the index on a blocking thread.
 async fn blocking<T: Send + 'static>(ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static) -> Answer<T> {
-    let answer = tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(AGAIN_MS))?;
-    answer.map_err(|error| {
+    let reply = tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(AGAIN_MS))?;
+    reply.map_err(|error| {
         tracing::error!(%error, "search failed");
         Failure::Overloaded(AGAIN_MS)
     })

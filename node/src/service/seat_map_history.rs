@@ -28,7 +28,7 @@ const LOOK_AGAIN: Duration = Duration::from_millis(1);
 
 /// The previous states in the first changes after an index.
 #[derive(Debug, Default, PartialEq, Eq)]
-struct Before {
+struct PreviousStates {
     seats: BTreeMap<SeatIndex, u8>,
     areas: BTreeMap<AreaIndex, [u32; 3]>,
     sale: Option<SaleState>,
@@ -47,7 +47,7 @@ impl Service {
         let Read { value: mut map, revision: now, age_ms } = self.seat_map(cx, id).await?;
         let replica = self.seats(id)?;
         let last = replica.index();
-        while !replica.has_told(last) {
+        while !replica.has_published(last) {
             if Instant::now() > cx.deadline {
                 return Err(Failure::Overloaded(1_000));
             }
@@ -56,17 +56,17 @@ impl Service {
         let (feed, applied) = (self.feed.clone(), now.index);
         let read = move || before(feed.journal(), id, group, revision.index, applied);
         let before = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?;
-        take_back(&mut map, &before.ok_or_else(|| self.changes_gone(std::iter::once(group)))?);
+        undo_changes(&mut map, &before.ok_or_else(|| self.changes_gone(std::iter::once(group)))?);
         Ok(Read { value: map, revision: Revision { index: revision.index, ..now }, age_ms })
     }
 }
 
 /// Reads the journal from an index to its end; `None` when the journal does not go back that far.
-fn before(journal: &Journal, event: EventId, group: GroupId, index: u64, applied: u64) -> Option<Before> {
+fn before(journal: &Journal, event: EventId, group: GroupId, index: u64, applied: u64) -> Option<PreviousStates> {
     if !journal.flush(group) {
         return None;
     }
-    let mut found = Before::default();
+    let mut found = PreviousStates::default();
     let mut after = ChangeId { group: group.0, index, number: WHOLE };
     for _ in 0..READS_MAX {
         let batch = journal.read(after, applied, READ_BYTES).ok()?;
@@ -81,7 +81,7 @@ fn before(journal: &Journal, event: EventId, group: GroupId, index: u64, applied
     None
 }
 
-impl Before {
+impl PreviousStates {
     fn note(&mut self, event: EventId, change: &Change) {
         match change {
             Change::Seats { event: of, seats, from, .. } if *of == event => {
@@ -99,7 +99,7 @@ impl Before {
     }
 }
 
-fn take_back(map: &mut SeatMap, before: &Before) {
+fn undo_changes(map: &mut SeatMap, before: &PreviousStates) {
     if let Some(state) = before.sale {
         (map.state, map.stage) = (state, (state.into(), None));
     }

@@ -37,7 +37,7 @@ impl Diagnostics for Service {
             log_bytes: status.log.frame_bytes,
             cpu_us: used.cpu_us,
             memory_bytes: used.resident_bytes,
-            search_index: self.search.reflects(),
+            search_index: self.search.indexed_upto(),
             live_sockets: 0,
             version: env!("CARGO_PKG_VERSION").into(),
             feature_level: self.level(CATALOG).0,

@@ -37,7 +37,7 @@ impl Transfers for Service {
         let applied = self.ticket_write(cx, event, request, action).await?;
         match applied.outcome {
             TicketOutcome::Moved { until: Some(until), .. } => {
-                if let Err(failure) = self.must_still_have_access(cx).await {
+                if let Err(failure) = self.check_access_remains(cx).await {
                     let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
                     self.withdraw_offer(WriteContext { cx, caller, request }, ticket).await?;
                     return Err(failure);
@@ -62,7 +62,7 @@ impl Transfers for Service {
         let found = self.read(Context { freshness: Freshness::Linearizable, ..cx }, seats, |ledger| ledger.ticket(event, ticket)).await?;
         let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
         let own = found.value.filter(|record| record.user == caller.user);
-        if let Some(detail) = own.and_then(|record| self.reissue_fault(&record, version)) {
+        if let Some(detail) = own.and_then(|record| self.reissue_error(&record, version)) {
             let refusal = Failure::Rejected(Rejection::WrongState { detail: detail.into() }, found.revision);
             self.refuse_if_new(cx, seats, SeatLedger::requests, request, refusal).await?;
         }
@@ -93,7 +93,7 @@ impl Transfers for Service {
             Err(Failure::NotFound(_)) => return Err(Failure::NotFound("offer")),
             other => other?,
         };
-        self.must_stand(cx, event, ticket).await?;
+        self.check_offer_valid(cx, event, ticket).await?;
         let action = TicketAction::Claim { ticket, user: caller.user, email };
         let applied = self.ticket_write(cx, event, request, action).await?;
         self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, self.event_group(event)).await?;
@@ -125,7 +125,7 @@ impl Service {
     }
 
     /// Why a ticket cannot get a new code, for an account with this version; `None` if it can.
-    fn reissue_fault(&self, ticket: &TicketRecord, version: u32) -> Option<&'static str> {
+    fn reissue_error(&self, ticket: &TicketRecord, version: u32) -> Option<&'static str> {
         let (entry, starts_at) = self.catalog.read().event(ticket.event).map(|event| (event.terms.entry, event.starts_at))?;
         let now = self.clock();
         // An offline gate may have admitted the old code. Organisers avoid that risk by ending transfers.
@@ -137,7 +137,7 @@ impl Service {
     }
 
     /// Refuses an offer from before its owner ended all access to their account, because an attacker may have made it.
-    async fn must_stand(&self, cx: Context, event: EventId, ticket: TicketId) -> Answer<()> {
+    async fn check_offer_valid(&self, cx: Context, event: EventId, ticket: TicketId) -> Answer<()> {
         let now = Context { freshness: Freshness::Linearizable, ..cx };
         let found = self.find(now, self.seats(event)?, |ledger| ledger.ticket(event, ticket)).await?;
         let TicketRecord { user: giver, offer, .. } = found.ok_or(Failure::NotFound("offer"))?.value;

@@ -12,9 +12,9 @@ use super::Service;
 impl Waitlists for Service {
     async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> Answer<Written<WaitlistView>> {
         let WriteContext { cx, caller, request } = write;
-        self.must_be_open()?;
+        self.check_open()?;
         let WaitlistInput { quantity, max_price, person } = input;
-        let _permit = self.permit_to_hold(event)?;
+        let _permit = self.acquire_sold_out_permit(event)?;
         let position = match person {
             Some(person) => self.waitlist_position(cx, event, person).await?,
             None => None,
@@ -25,7 +25,7 @@ impl Waitlists for Service {
         // When a retry arrives, the buyer may have left the list.
         let gone = WaitlistView { quantity, max_price, position: None, offer: None };
         let view =
-            self.written_to(cx, event, &applied, |sale| Some(sale.waitlist_entry(user, now).unwrap_or_else(|| gone.clone()))).await?;
+            self.read_after_write(cx, event, &applied, |sale| Some(sale.waitlist_entry(user, now).unwrap_or_else(|| gone.clone()))).await?;
         Ok(applied.written(view))
     }
 

@@ -19,7 +19,7 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_ledger::webhooks::{Webhook, WebhookCommand};
 
 use super::changes::Scope;
-use super::events::{invalid, need};
+use super::events::{check_role, invalid};
 use super::{Applied, Service, refused};
 use crate::journal::WHOLE;
 use crate::new_id;
@@ -29,7 +29,7 @@ use crate::webhooks::{Sent, check_url, sign};
 impl WebhookAdmin for Service {
     async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> Answer<Written<WebhookView>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         self.check_url(&new.url)?;
         if let Some(event) = new.event {
             self.own_event(cx, caller, event).await?;
@@ -50,28 +50,28 @@ impl WebhookAdmin for Service {
             set_at: Timestamp(0),
             untold: None,
         };
-        let after = self.followed().map(|group| self.newest_change(group)).collect();
+        let after = self.followable_groups().map(|group| self.newest_change(group)).collect();
         let applied = self.put_webhook(cx, request, webhook, after).await?;
         self.written_webhook(cx, &applied, true).await
     }
 
     async fn webhooks(&self, cx: Context, caller: Caller) -> Answer<Read<Vec<WebhookView>>> {
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let look = |catalog: &CatalogLedger| {
             catalog.webhooks().all().filter(|hook| may_use(hook, caller)).map(|hook| view(catalog, hook)).collect()
         };
         let hooks: Read<Vec<WebhookView>> = self.read(cx, &self.catalog, look).await?;
-        Ok(hooks.map(|hooks| hooks.into_iter().map(|hook| self.as_it_stands(hook)).collect()))
+        Ok(hooks.map(|hooks| hooks.into_iter().map(|hook| self.effective_webhook(hook)).collect()))
     }
 
     async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<WebhookView>> {
-        need(caller, Role::Coordinator)?;
+        check_role(caller, Role::Coordinator)?;
         let look = |catalog: &CatalogLedger| {
             let hook = catalog.webhooks().get(id).filter(|hook| may_use(hook, caller))?;
             Some(view(catalog, hook))
         };
         let hook = self.find(cx, &self.catalog, look).await?.ok_or(Failure::NotFound("webhook"))?;
-        Ok(hook.map(|hook| self.as_it_stands(hook)))
+        Ok(hook.map(|hook| self.effective_webhook(hook)))
     }
 
     async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> Answer<Written<WebhookView>> {
@@ -105,7 +105,7 @@ impl WebhookAdmin for Service {
         let webhook = self.own_webhook(cx, caller, id).await?;
         let name = format!("msg_{:032x}", new_id::entropy());
         let body = test_message(&name, self.clock());
-        let sent = self.call_by(cx, &webhook, &name, body).await;
+        let sent = self.call_webhook_until(cx, &webhook, &name, body).await;
         Ok(Replayed::sent(name, sent.status, sent.error))
     }
 
@@ -155,7 +155,7 @@ impl Service {
     }
 
     /// Shows a webhook that may not be called as disabled. Its owner can enable it again.
-    fn as_it_stands(&self, view: WebhookView) -> WebhookView {
+    fn effective_webhook(&self, view: WebhookView) -> WebhookView {
         if !view.webhook.active || self.may_call(&view.webhook) {
             return view;
         }
@@ -163,7 +163,7 @@ impl Service {
     }
 
     /// Like [`Service::call_webhook`], within the deadline of a caller who waits for the result.
-    async fn call_by(&self, cx: Context, webhook: &Webhook, id: &str, body: Vec<u8>) -> Sent {
+    async fn call_webhook_until(&self, cx: Context, webhook: &Webhook, id: &str, body: Vec<u8>) -> Sent {
         let sent = tokio::time::timeout_at(cx.deadline.into(), self.call_webhook(webhook, id, body)).await;
         sent.unwrap_or_else(|_| Sent { status: 0, error: "no response in time".into() })
     }
@@ -182,7 +182,7 @@ impl Service {
     /// active.
     async fn put_webhook(&self, cx: Context, request: Request, webhook: Webhook, after: Vec<ChangeId>) -> Answer<Applied<CatalogOutcome>> {
         let applied = self.webhook_write(cx, WebhookCommand::Put { request, webhook, after }).await?;
-        if let (Err(failure), CatalogOutcome::Stored { id, .. }) = (self.must_still_have_access(cx).await, &applied.outcome) {
+        if let (Err(failure), CatalogOutcome::Stored { id, .. }) = (self.check_access_remains(cx).await, &applied.outcome) {
             let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
             self.webhook_write(cx, WebhookCommand::Delete { request, webhook: WebhookId(*id) }).await?;
             return Err(failure);
@@ -212,10 +212,10 @@ impl Service {
     /// The first change after a position that a webhook gets.
     async fn first_after(&self, cx: Context, webhook: &Webhook, after: ChangeId) -> Answer<Option<boxoffice_api::backend::ChangeView>> {
         let group = GroupId(after.group);
-        if !self.followed().any(|known| known == group) {
+        if !self.followable_groups().any(|known| known == group) {
             return Err(Failure::NotFound("change"));
         }
-        let stretch = self.stretch(cx, after, &scope_of(webhook), 1).await?;
+        let stretch = self.read_batch(cx, after, &scope_of(webhook), 1).await?;
         let stretch = stretch.map_err(|_| self.changes_gone(std::iter::once(group)))?;
         Ok(stretch.items.into_iter().next())
     }
@@ -227,7 +227,7 @@ impl Service {
         };
         let found = self.first_after(cx, webhook, before).await?.filter(|view| view.id == change).ok_or(Failure::NotFound("change"))?;
         let (name, body) = (change.to_string(), message(&found));
-        let sent = self.call_by(cx, webhook, &name, body).await;
+        let sent = self.call_webhook_until(cx, webhook, &name, body).await;
         Ok(Replayed::sent(name, sent.status, sent.error))
     }
 }

@@ -81,7 +81,7 @@ impl Keyring {
 
 /// Extracts the code from a scanner's keyboard input. The input may end with a new line or a tab, and is in lower case while caps lock is
 /// on. All codes have the same length and none ends with a space, so leading spaces of the code can be told from additional ones.
-pub fn typed(text: &str) -> String {
+pub fn from_keyboard_input(text: &str) -> String {
     let text = text.trim_start_matches(|one: char| one.is_control() || one == '\u{FEFF}');
     // Some scanners send the type of the symbol first, such as `]Q3`.
     let text = text.strip_prefix(']').and_then(|rest| rest.get(2..)).unwrap_or(text);

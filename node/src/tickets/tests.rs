@@ -10,7 +10,7 @@ use boxoffice_ledger::plan::{Area, AreaIndex, Level, LevelIndex, Plan, Point, Ro
 use boxoffice_ledger::tickets::{EntryTerms, TicketRecord};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
-use super::keys::{Keyring, typed};
+use super::keys::{Keyring, from_keyboard_input};
 use super::pass::Pass;
 use super::qr::Symbol;
 use super::{Printed, base45, pdf, svg};
@@ -229,9 +229,9 @@ fn a_code_is_read_as_scanners_type_it() {
     let keys = keyring(1, 1);
     let code = keys.sign(&pass());
     for text in [format!("{code}\r\n"), format!("{code}\t"), format!("  {code} \n"), code.to_lowercase(), format!("\u{2}{code}\u{3}")] {
-        assert_eq!(keys.verify(&typed(&text)), Some(pass()), "{text:?}");
+        assert_eq!(keys.verify(&from_keyboard_input(&text)), Some(pass()), "{text:?}");
     }
     for bad in [format!("0{code}"), format!("{code}0"), code[1..].to_owned(), format!("{code}{code}")] {
-        assert_eq!(keys.verify(&typed(&bad)), None, "{bad:?}");
+        assert_eq!(keys.verify(&from_keyboard_input(&bad)), None, "{bad:?}");
     }
 }

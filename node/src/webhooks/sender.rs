@@ -16,7 +16,7 @@ const CALL_MAX: Duration = Duration::from_secs(5);
 /// Concurrent requests of this node.
 const AT_ONCE: usize = 32;
 /// How much of a response is read so that its connection can be reused. After a longer response the connection is closed.
-const ANSWER_BYTES_MAX: usize = 4096;
+const RESPONSE_BYTES_MAX: usize = 4096;
 
 /// The result of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub struct Sent {
 
 impl Sent {
     /// Whether the delivery succeeded.
-    pub fn is_taken(&self) -> bool {
+    pub fn is_delivered(&self) -> bool {
         self.error.is_empty()
     }
 }
@@ -73,12 +73,12 @@ impl WebhookSender {
         let request = self.http.post(url).header("content-type", "application/json").header("webhook-id", id);
         let request = request.header("webhook-timestamp", at_s).header("webhook-signature", signature).body(body);
         match request.send().await {
-            Ok(mut answer) => {
-                let status = answer.status();
+            Ok(mut response) => {
+                let status = response.status();
                 let mut read = 0;
-                while let Ok(Some(piece)) = answer.chunk().await {
+                while let Ok(Some(piece)) = response.chunk().await {
                     read += piece.len();
-                    if read > ANSWER_BYTES_MAX {
+                    if read > RESPONSE_BYTES_MAX {
                         break;
                     }
                 }

@@ -24,7 +24,7 @@ use super::{leads_catalog, write};
 use crate::backup::chain::{Chain, Cut, Reading};
 use crate::backup::format::name;
 use crate::backup::reading;
-use crate::backup::restore::moment;
+use crate::backup::restore::format_time;
 use crate::backup::target::Target;
 use crate::backup::{self, chain, lists, media};
 use crate::service::{Service, clip};
@@ -62,7 +62,7 @@ pub async fn run(service: Arc<Service>) {
         keep_log(&service);
         if !leads_catalog(&service) {
             if duty.next.is_some() {
-                stand_down(&service);
+                reset_status(&service);
                 duty = LeaderState::default();
             }
             continue;
@@ -81,13 +81,13 @@ pub async fn run(service: Arc<Service>) {
         duty.next = Some(match &done {
             Ok(()) => begun + ship_after,
             Err(error) => {
-                duty.failed(&service, asked, error).await;
+                duty.record_failure(&service, asked, error).await;
                 Instant::now() + RETRY.min(ship_after)
             }
         });
         if !service.backups.config.enabled {
             // This backup was requested. With backups disabled it is not extended.
-            stand_down(&service);
+            reset_status(&service);
             duty.chain = None;
         }
     }
@@ -119,7 +119,7 @@ fn keep_log(service: &Service) {
 }
 
 /// Resets the status when this node stops making backups.
-fn stand_down(service: &Service) {
+fn reset_status(service: &Service) {
     service.backups.standing.change(|now| (now.since_us, now.chain, now.running) = (None, None, None));
 }
 
@@ -129,7 +129,7 @@ impl LeaderState {
             self.target = Some(Target::of_config(&service.backups.config, &service.backups.data_dir)?);
         }
         if self.chain.is_none() && !self.has_looked {
-            self.look(service).await?;
+            self.find_resumable(service).await?;
         }
         let every_ms = u64::from(service.backups.config.every_hours) * 3_600_000;
         let now = service.clock();
@@ -143,7 +143,7 @@ impl LeaderState {
     }
 
     /// Looks for an existing backup that this node can extend.
-    async fn look(&mut self, service: &Service) -> anyhow::Result<()> {
+    async fn find_resumable(&mut self, service: &Service) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
         if let Some(newest) = reading::list(target).await?.pop() {
             match newest.stored {
@@ -154,13 +154,13 @@ impl LeaderState {
             }
         }
         self.has_looked = true;
-        show(service, self.chain.as_ref());
+        publish_progress(service, self.chain.as_ref());
         Ok(())
     }
 
     /// Records in the catalog how far the backup is.
     async fn publish(&self, service: &Service) {
-        show(service, self.chain.as_ref());
+        publish_progress(service, self.chain.as_ref());
         let Some(chain) = self.chain.as_ref().filter(|_| service.backups.config.enabled) else { return };
         let ends = chain.ends();
         let news = |known: &BackupStatus| ends.iter().map(|&(group, end)| end.saturating_sub(known.shipped(group))).sum::<u64>();
@@ -185,9 +185,9 @@ impl LeaderState {
             now.took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
         });
         let (bytes, until) = self.chain.as_ref().map_or((0, 0), |chain| (chain.bytes(), chain.until_us()));
-        tracing::info!(%backup, bytes, until = moment(until), ?took, "full backup completed");
+        tracing::info!(%backup, bytes, until = format_time(until), ?took, "full backup completed");
         let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(until));
-        tell(service, BackupNote { backup, began_at, ended_at, node, bytes, until, failure: String::new() }).await;
+        record_result(service, BackupNote { backup, began_at, ended_at, node, bytes, until, failure: String::new() }).await;
         Ok(())
     }
 
@@ -228,7 +228,7 @@ impl LeaderState {
     }
 
     /// Records a failure, and decides how the next round continues.
-    async fn failed(&mut self, service: &Service, asked: Option<BackupId>, error: &anyhow::Error) {
+    async fn record_failure(&mut self, service: &Service, asked: Option<BackupId>, error: &anyhow::Error) {
         let is_gone =
             error.chain().filter_map(|cause| cause.downcast_ref::<std::io::Error>()).any(|cause| cause.kind() == ErrorKind::NotFound);
         if is_gone && self.chain.is_some() {
@@ -246,7 +246,7 @@ impl LeaderState {
         if let Some(backup) = self.making.take().or(asked) {
             let (began_at, failure) = (Timestamp(backup.made_at_ms() * 1000), clip(&format!("{error:#}"), FAILURE_BYTES_MAX));
             let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(0));
-            tell(service, BackupNote { backup, began_at, ended_at, node, bytes: 0, until, failure }).await;
+            record_result(service, BackupNote { backup, began_at, ended_at, node, bytes: 0, until, failure }).await;
         }
     }
 }
@@ -265,14 +265,14 @@ async fn extend(service: &Service, target: &Target, previous: Option<Chain>) -> 
                 tracing::warn!(backup = %chain.backup, "failed to extend the previous backup until the next one is complete: {error:#}");
                 break;
             }
-            show(service, Some(&chain));
+            publish_progress(service, Some(&chain));
         }
     }
     std::future::pending().await
 }
 
 /// Shows how far the backup is on this node.
-fn show(service: &Service, chain: Option<&Chain>) {
+fn publish_progress(service: &Service, chain: Option<&Chain>) {
     service.backups.standing.change(|now| {
         now.chain = chain.map(|chain| chain.backup);
         (now.until_us, now.bytes) = chain.map_or((0, 0), |chain| (chain.until_us(), chain.bytes()));
@@ -280,7 +280,7 @@ fn show(service: &Service, chain: Option<&Chain>) {
 }
 
 /// Records the result of a full backup in the catalog.
-async fn tell(service: &Service, note: BackupNote) {
+async fn record_result(service: &Service, note: BackupNote) {
     let backup = note.backup;
     let told = CatalogCommand::BackupStatus(BackupCommand::Note(note));
     if write::<CatalogLedger>(service, CATALOG, &told).await.is_err() {
@@ -319,7 +319,7 @@ async fn add_list(service: &Service, target: &Target, backup: BackupId, group: G
 
 async fn add_images(service: &Service, target: &Target, known: &mut HashSet<MediaHash>) -> anyhow::Result<()> {
     let images = service.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
-    let get = |image| async move { service.media.kept(image).await.ok().flatten() }.boxed();
+    let get = |image| async move { service.media.stored_file(image).await.ok().flatten() }.boxed();
     let missing = media::add(target, images, known, &get).await?;
     if missing > 0 {
         tracing::warn!(missing, "images of events missing on this node and in the backup");

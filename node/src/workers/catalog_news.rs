@@ -16,7 +16,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_ledger::webhooks::{Webhook, WebhookCommand};
 
-use super::{PAUSE, context, leads_catalog, wake, write};
+use super::{PAUSE, context, leads_catalog, wait_for_work, write};
 use crate::new_id::request;
 use crate::service::Service;
 
@@ -29,8 +29,9 @@ pub async fn run(service: Arc<Service>) {
     let mut told = BTreeMap::<EventId, (Instant, Duration)>::new();
     loop {
         tokio::time::sleep(PAUSE).await;
-        wake(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
-        let changed: Vec<Event> = if leads_catalog(&service) { service.catalog.read().untold().cloned().collect() } else { Vec::new() };
+        wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
+        let changed: Vec<Event> =
+            if leads_catalog(&service) { service.catalog.read().unannounced_events().cloned().collect() } else { Vec::new() };
         told.retain(|_, (at, _)| at.elapsed() < QUIET);
         for event in changed {
             let Some(known_start) = event.known_start else { continue };
@@ -45,9 +46,9 @@ pub async fn run(service: Arc<Service>) {
             }
         }
         let disabled: Vec<Arc<Webhook>> =
-            if leads_catalog(&service) { service.catalog.read().webhooks().untold().cloned().collect() } else { Vec::new() };
+            if leads_catalog(&service) { service.catalog.read().webhooks().unannounced().cloned().collect() } else { Vec::new() };
         for webhook in disabled {
-            if tell_owner(&service, &webhook).await.is_none() {
+            if notify_owner(&service, &webhook).await.is_none() {
                 tracing::warn!(webhook = %webhook.id, "the owner of a disabled webhook cannot be notified yet, retrying");
             }
         }
@@ -55,7 +56,7 @@ pub async fn run(service: Arc<Service>) {
 }
 
 /// Queues an e-mail to the owner of a webhook that was disabled.
-async fn tell_owner(service: &Service, webhook: &Webhook) -> Option<()> {
+async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
     let given_up_at = webhook.untold?;
     let request = request(b"boxoffice 2026 webhook disabled", webhook.id.0, &given_up_at.0.to_le_bytes());
     let command = AccountCommand::WebhookDisabled { request, user: webhook.owner, webhook: webhook.id };

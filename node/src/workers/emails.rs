@@ -16,13 +16,13 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut seen: BTreeMap<UserId, Instant> = BTreeMap::new();
     loop {
         tokio::time::sleep(PAUSE).await;
-        let moving: Vec<UserId> = if leads(&service, group) { replica.read().moving().collect() } else { Vec::new() };
+        let moving: Vec<UserId> = if leads(&service, group) { replica.read().pending_email_changes().collect() } else { Vec::new() };
         seen.retain(|user, _| moving.contains(user));
         for user in moving {
             let since = *seen.entry(user).or_insert_with(Instant::now);
             if since.elapsed() >= PAUSE {
                 // An error such as a taken address completes the change, too: it is abandoned.
-                let _ = service.carry_on_email(context(), user).await;
+                let _ = service.resume_email_change(context(), user).await;
             }
         }
     }

@@ -18,7 +18,7 @@ use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_search::{Availability, EventDoc, Fingerprints, LocalDay, SearchError};
 
-use super::{PAUSE, wake};
+use super::{PAUSE, wait_for_work};
 use crate::event_lists::local_time;
 use crate::feed::Unindexed;
 use crate::service::Service;
@@ -54,7 +54,7 @@ struct Indexer {
 
 pub async fn run(service: Arc<Service>) {
     let Some(group) = service.groups.get(&CATALOG).cloned() else { return };
-    let waker = || wake(service.feed.wakers(CATALOG).map(|wakers| &wakers.indexer));
+    let waker = || wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.indexer));
     let started = Instant::now();
     while group.applied() == 0 || (service.search.index.position() > Some(group.applied()) && started.elapsed() < CATCH_UP) {
         waker().await;
@@ -71,7 +71,7 @@ pub async fn run(service: Arc<Service>) {
         match done {
             Ok(wrote) => {
                 (everything, indexer.failures) = (false, 0);
-                service.search.caught_up(position, looked);
+                service.search.mark_caught_up(position, looked);
                 if wrote {
                     let took = looked.elapsed();
                     tokio::time::sleep((2 * took).clamp(COMMITS_APART, COMMITS_APART_MAX)).await;

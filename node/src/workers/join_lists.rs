@@ -63,7 +63,7 @@ async fn complete_all(service: &Service) {
             } else if settled.contains(&(event, is_kept)) {
                 continue;
             }
-            match care_for(service, group, event, is_over, is_kept, misses.entry(event).or_default()).await {
+            match complete_list(service, group, event, is_over, is_kept, misses.entry(event).or_default()).await {
                 Ok(true) => drop(settled.insert((event, is_kept))),
                 Ok(false) => {}
                 Err(error) => {
@@ -92,14 +92,21 @@ pub async fn tree_of(service: &Service, group: GroupId, event: EventId) -> Optio
         let ledger = replica.read();
         (ledger.event(event)?.queue()?.list().clone(), replica.index())
     };
-    while !replica.has_told(index) {
+    while !replica.has_published(index) {
         tokio::time::sleep(MOMENT).await;
     }
     Some(tree)
 }
 
 /// Completes a list. Once the sale is over, its memory is freed, and later the file is deleted. Returns whether nothing is left to do.
-async fn care_for(service: &Service, group: GroupId, event: EventId, is_over: bool, is_kept: bool, misses: &mut u32) -> io::Result<bool> {
+async fn complete_list(
+    service: &Service,
+    group: GroupId,
+    event: EventId,
+    is_over: bool,
+    is_kept: bool,
+    misses: &mut u32,
+) -> io::Result<bool> {
     let lists = Arc::clone(service.lists());
     if !is_kept {
         blocking(move || lists.remove(event)).await?;
@@ -107,10 +114,10 @@ async fn care_for(service: &Service, group: GroupId, event: EventId, is_over: bo
     }
     let Some(tree) = tree_of(service, group, event).await else { return Ok(false) };
     let list = lists.open(group, event, tree.count());
-    if !list.is_whole() {
+    if !list.is_verified() {
         complete(service, event, &list, tree, misses).await?;
     }
-    let is_settled = is_over && list.is_whole();
+    let is_settled = is_over && list.is_verified();
     if is_settled {
         blocking(move || lists.close(event)).await?;
     }
@@ -125,8 +132,8 @@ async fn complete(service: &Service, event: EventId, list: &Arc<JoinList>, tree:
     if !wrong.is_empty() {
         tracing::info!(%event, tiles = wrong.len(), "fetching parts of a join list from other nodes");
     }
-    let have_answered = fetch(service, event, list, &tree, &mut wrong).await?;
-    *misses = if have_answered && !wrong.is_empty() { misses.saturating_add(1) } else { 0 };
+    let have_responded = fetch(service, event, list, &tree, &mut wrong).await?;
+    *misses = if have_responded && !wrong.is_empty() { misses.saturating_add(1) } else { 0 };
     if !wrong.is_empty() {
         if *misses < MISSES_MAX {
             return Err(io::Error::new(io::ErrorKind::NotFound, format!("no other node has sent {} missing tiles", wrong.len())));
@@ -137,14 +144,14 @@ async fn complete(service: &Service, event: EventId, list: &Arc<JoinList>, tree:
     blocking(move || list.complete(tree.count(), wrong)).await
 }
 
-/// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that were asked have answered.
+/// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that were asked have responded.
 async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &Arc<Tree>, wrong: &mut BTreeSet<u64>) -> io::Result<bool> {
-    let (peers, mut have_answered) = (service.raft.blob_peers(), true);
+    let (peers, mut have_responded) = (service.raft.blob_peers(), true);
     for peer in peers.others() {
         for tile in wrong.clone() {
             let Ok(found) = peers.read(peer, tile_name(event, tile), 0, TIMEOUT).await else {
-                // It would not answer for the other tiles either, and each takes as long.
-                have_answered = false;
+                // It would not respond for the other tiles either, and each takes as long.
+                have_responded = false;
                 break;
             };
             let Some(piece) = found else { continue };
@@ -154,5 +161,5 @@ async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &A
             }
         }
     }
-    Ok(have_answered)
+    Ok(have_responded)
 }

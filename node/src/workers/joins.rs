@@ -17,8 +17,8 @@ use crate::service::{Join, Service};
 
 /// The pause before a failed entry is proposed again.
 const RETRY: Duration = Duration::from_millis(100);
-/// After this many answers, other requests get a turn. Otherwise they would wait for thousands of answers to be sent.
-const ANSWERS_PER_TURN: usize = 32;
+/// After this many replies, other requests get a turn. Otherwise they would wait for thousands of replies to be sent.
+const REPLIES_PER_TURN: usize = 32;
 
 /// Sends each batch when it is due, even if earlier ones are still in flight.
 pub async fn run(service: Arc<Service>, group: GroupId) {
@@ -44,13 +44,13 @@ fn by_event(batch: Vec<Join>) -> BTreeMap<EventId, Vec<Join>> {
 /// Adds people to the join list and tells them their places. Returns their number.
 async fn complete(service: &Service, event: EventId, joins: Vec<Join>) -> usize {
     let people: Vec<PersonId> = joins.iter().map(|join| join.person).collect();
-    answer_in_time(joins, add_all(service, event, &people)).await;
+    respond_in_time(joins, add_all(service, event, &people)).await;
     people.len()
 }
 
-/// Answers joins with the results of `adding`, in the same order. One timer serves them all: at the last deadline, their outcome is
+/// Replies to joins with the results of `adding`, in the same order. One timer serves them all: at the last deadline, their outcome is
 /// unknown, but `adding` continues. The first deadline would let one slow client fail the others.
-async fn answer_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answer<QueuePlace>>>) {
+async fn respond_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answer<QueuePlace>>>) {
     let Some(deadline) = joins.iter().map(|join| join.deadline).max() else { return };
     let mut adding = pin!(adding);
     let in_time = tokio::time::timeout_at(deadline, &mut adding).await;
@@ -58,8 +58,8 @@ async fn answer_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answe
     let mut places = in_time.unwrap_or_default().into_iter();
     for (count, join) in (1_usize..).zip(joins) {
         // The client may have disconnected.
-        let _ = join.answer.send(places.next().unwrap_or(Err(Failure::Unknown)));
-        if count.is_multiple_of(ANSWERS_PER_TURN) {
+        let _ = join.reply.send(places.next().unwrap_or(Err(Failure::Unknown)));
+        if count.is_multiple_of(REPLIES_PER_TURN) {
             tokio::task::yield_now().await;
         }
     }
@@ -122,16 +122,16 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_slow_batch_is_answered_at_its_last_deadline_and_still_completes() {
-        let (since, is_added, (answer, answered)) = (Instant::now(), Cell::new(false), oneshot::channel());
-        let join = Join { event: EventId(1), person: PersonId(1), deadline: since + RETRY, answer };
-        let expired = Join { event: EventId(1), person: PersonId(2), deadline: since, answer: oneshot::channel().0 };
+    async fn a_slow_batch_gets_its_response_at_its_last_deadline_and_still_completes() {
+        let (since, is_added, (reply, receiver)) = (Instant::now(), Cell::new(false), oneshot::channel());
+        let join = Join { event: EventId(1), person: PersonId(1), deadline: since + RETRY, reply };
+        let expired = Join { event: EventId(1), person: PersonId(2), deadline: since, reply: oneshot::channel().0 };
         let adding = async {
             sleep(RETRY * 9).await;
             is_added.set(true);
             Vec::new()
         };
-        let ((), outcome) = tokio::join!(answer_in_time(vec![expired, join], adding), async { (answered.await, since.elapsed()) });
+        let ((), outcome) = tokio::join!(respond_in_time(vec![expired, join], adding), async { (receiver.await, since.elapsed()) });
         assert_eq!((outcome, is_added.get()), ((Ok(Err(Failure::Unknown)), RETRY), true));
     }
 

@@ -7,7 +7,7 @@ use futures::future::join_all;
 use tokio::sync::mpsc::Receiver;
 
 use super::{PAUSE, context};
-use crate::mail::{Retries, Unsent};
+use crate::mail::{Retries, SendError};
 use crate::service::{LinkRequest, Service};
 
 /// Maximum number of requests in the queue, and of those that were taken from it and are not done.
@@ -17,13 +17,13 @@ pub const WAITING_MAX: usize = 1024;
 const AT_ONCE: usize = 10;
 
 /// Requests that were taken from the queue and are not done, by their number.
-struct Waiting<T> {
+struct PendingLinks<T> {
     links: BTreeMap<u64, T>,
     tries: Retries<u64>,
     last: u64,
 }
 
-impl<T: Clone> Waiting<T> {
+impl<T: Clone> PendingLinks<T> {
     fn new() -> Self {
         Self { links: BTreeMap::new(), tries: Retries::default(), last: 0 }
     }
@@ -49,8 +49,8 @@ impl<T: Clone> Waiting<T> {
     }
 
     /// Records the result of a request. Returns whether it is done or given up.
-    fn note(&mut self, number: u64, sent: &Result<bool, Unsent>) -> bool {
-        let is_over = self.tries.note(number, sent);
+    fn record_result(&mut self, number: u64, sent: &Result<bool, SendError>) -> bool {
+        let is_over = self.tries.record_try(number, sent);
         if is_over {
             self.links.remove(&number);
         }
@@ -59,7 +59,7 @@ impl<T: Clone> Waiting<T> {
 }
 
 pub async fn run(service: Arc<Service>, mut asked: Receiver<LinkRequest>) {
-    let mut waiting = Waiting::new();
+    let mut waiting = PendingLinks::new();
     loop {
         let mut new = Vec::new();
         if tokio::time::timeout(PAUSE, asked.recv_many(&mut new, AT_ONCE)).await.is_ok_and(|count| count == 0) {
@@ -69,7 +69,7 @@ pub async fn run(service: Arc<Service>, mut asked: Receiver<LinkRequest>) {
         let due = waiting.due();
         let sent = join_all(due.iter().map(|(_, link)| service.mail_link(context(), link))).await;
         for ((number, _), sent) in due.iter().zip(&sent) {
-            let is_over = waiting.note(*number, sent);
+            let is_over = waiting.record_result(*number, sent);
             if let Err(error) = sent {
                 // Log neither the address nor the link.
                 tracing::warn!(%error, given_up = is_over, "failed to mail a link");
@@ -86,10 +86,10 @@ mod tests {
 
     #[test]
     fn refused_addresses_do_not_keep_out_others() {
-        let mut waiting = Waiting::new();
+        let mut waiting = PendingLinks::new();
         waiting.add(vec!["refused"; WAITING_MAX]);
         for number in 1..=WAITING_MAX as u64 {
-            assert!(!waiting.note(number, &Err(Error::from(ErrorKind::TimedOut).into())));
+            assert!(!waiting.record_result(number, &Err(Error::from(ErrorKind::TimedOut).into())));
         }
         waiting.add(vec!["new"]);
         assert_eq!((waiting.links.len(), waiting.due()), (WAITING_MAX, vec![(WAITING_MAX as u64 + 1, "new")]));

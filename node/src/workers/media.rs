@@ -20,7 +20,7 @@ pub async fn run(service: Arc<Service>) {
         let mut last = Some(EventId(0));
         while let Some(after) = last {
             let images: Vec<MediaHash>;
-            (images, last) = named_after(&service, after);
+            (images, last) = next_images(&service, after);
             for image in images {
                 if !here.contains(&image) && service.media.ensure(image).await.is_ok_and(|here| here) {
                     here.insert(image);
@@ -33,7 +33,7 @@ pub async fn run(service: Arc<Service>) {
 }
 
 /// The images of the next events. Also returns the last of these events, if there may be more.
-fn named_after(service: &Service, after: EventId) -> (Vec<MediaHash>, Option<EventId>) {
+fn next_images(service: &Service, after: EventId) -> (Vec<MediaHash>, Option<EventId>) {
     let catalog = service.catalog.read();
     let (mut images, mut last, mut seen) = (Vec::new(), None, 0);
     for event in catalog.events_after(after).take(EVENTS_AT_ONCE) {

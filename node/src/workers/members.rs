@@ -13,7 +13,7 @@ use boxoffice_raft::group::Group;
 use boxoffice_raft::membership::{MembershipStep, TargetMembers};
 
 use super::{PAUSE, leads_catalog, write};
-use crate::members::wanted;
+use crate::members::target_members;
 use crate::service::Service;
 
 /// Steps in one group before the next group has its turn.
@@ -26,9 +26,9 @@ pub async fn run(service: Arc<Service>) {
             *service.settling.lock() = None;
             continue;
         }
-        found(&service).await;
+        register_founders(&service).await;
         let members = service.catalog.read().members().clone();
-        let (arrived, note) = settle_all(&service, &members).await;
+        let (arrived, note) = converge_all(&service, &members).await;
         *service.settling.lock() = note;
         for node in arrived {
             let command = CatalogCommand::Member(MemberCommand::Activate { node: node.0 });
@@ -41,7 +41,7 @@ pub async fn run(service: Arc<Service>) {
 }
 
 /// Registers the founders, once.
-async fn found(service: &Service) {
+async fn register_founders(service: &Service) {
     if !service.catalog.read().members().is_empty() || service.founders.is_empty() {
         return;
     }
@@ -51,12 +51,12 @@ async fn found(service: &Service) {
 }
 
 /// One round over all groups. Returns the joining nodes that have replicas of all groups, and what the round waits for.
-async fn settle_all(service: &Service, members: &Members) -> (BTreeSet<NodeId>, Option<String>) {
+async fn converge_all(service: &Service, members: &Members) -> (BTreeSet<NodeId>, Option<String>) {
     let joining = members.all().filter(|member| member.state == MemberState::Joining);
     let joining: BTreeSet<NodeId> = joining.map(|member| NodeId(member.node)).collect();
     let (mut arrived, mut note) = (joining.clone(), None);
     for (id, group) in &service.groups {
-        let Some(mut shape) = wanted(members, *id) else { return (BTreeSet::new(), None) };
+        let Some(mut shape) = target_members(members, *id) else { return (BTreeSet::new(), None) };
         let status = group.status();
         let there: BTreeSet<NodeId> = status.voters.iter().chain(&status.learners).copied().collect();
         // A joining node gets one group after the other, so that it does not use the whole network at once.
@@ -66,7 +66,7 @@ async fn settle_all(service: &Service, members: &Members) -> (BTreeSet<NodeId>, 
         if joining.is_empty() && !status.is_joint && voters == shape.voters && there == shape.members {
             continue;
         }
-        match settle(*id, group, &shape).await {
+        match converge(*id, group, &shape).await {
             Ok(behind) => {
                 if let Some(node) = behind.intersection(&arrived).next() {
                     note = note.or(Some(format!("{node} is receiving {id}")));
@@ -83,7 +83,7 @@ async fn settle_all(service: &Service, members: &Members) -> (BTreeSet<NodeId>, 
 }
 
 /// Changes the members of a group until they are as wanted. Returns the members whose replica is still behind.
-async fn settle(id: GroupId, group: &Group, shape: &TargetMembers) -> Result<BTreeSet<NodeId>, String> {
+async fn converge(id: GroupId, group: &Group, shape: &TargetMembers) -> Result<BTreeSet<NodeId>, String> {
     for _ in 0..STEPS_MAX {
         match group.change_members(shape).await {
             Ok(MembershipStep::Done { behind }) => return Ok(behind),

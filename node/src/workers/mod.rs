@@ -54,7 +54,7 @@ pub fn start(service: &Arc<Service>, links: tokio::sync::mpsc::Receiver<LinkRequ
     tokio::spawn(first_admin::run(Arc::clone(service)));
     tokio::spawn(certificates::watch(Arc::clone(&service.certificates)));
     tokio::spawn(links::run(Arc::clone(service), links));
-    for group in service.followed() {
+    for group in service.followable_groups() {
         tokio::spawn(webhooks::run(Arc::clone(service), group));
     }
     for group in service.counts.user_groups() {
@@ -67,7 +67,7 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     let mut workers = JoinSet::new();
     workers.spawn(members::run(Arc::clone(service)));
     workers.spawn(levels::run(Arc::clone(service)));
-    workers.spawn(crate::members::follow(Arc::clone(service)));
+    workers.spawn(crate::members::track_registry(Arc::clone(service)));
     workers.spawn(provisioning::run(Arc::clone(service)));
     workers.spawn(recovery::run(Arc::clone(service)));
     workers.spawn(catalog_news::run(Arc::clone(service)));
@@ -116,7 +116,7 @@ fn leads_catalog(service: &Service) -> bool {
 }
 
 /// Waits for a notification, but not longer than [`PAUSE`].
-async fn wake(waker: Option<&tokio::sync::Notify>) {
+async fn wait_for_work(waker: Option<&tokio::sync::Notify>) {
     match waker {
         Some(waker) => {
             let _ = tokio::time::timeout(PAUSE, waker.notified()).await;

@@ -53,7 +53,7 @@ impl Round {
         let due: Vec<_> = waiting.iter().filter(|(number, _)| is_due(number)).take(AT_ONCE).collect();
         let sent = join_all(due.iter().map(|(_, notice)| service.mail_notice(self.group, notice))).await;
         for ((number, notice), sent) in due.iter().zip(&sent) {
-            let is_over = self.tries.note(*number, sent);
+            let is_over = self.tries.record_try(*number, sent);
             if let Err(error) = sent {
                 tracing::warn!(%error, user = %notice.user, given_up = is_over, "failed to send an e-mail");
             }

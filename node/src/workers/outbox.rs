@@ -13,7 +13,7 @@ use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 use tokio::time::Instant;
 
-use super::{PAUSE, leads, wake, write};
+use super::{PAUSE, leads, wait_for_work, write};
 use crate::service::Service;
 
 /// A command takes no more records from this size on, so that two commands fit into one entry. A ticket has about 150 bytes.
@@ -32,14 +32,14 @@ const BUSY_SLOTS: usize = 100;
 
 /// Where the next round continues.
 #[derive(Default)]
-struct Turn {
+struct Cursor {
     /// The first slot for which the last round had no room, or else 0.
     slot: u32,
     /// The last user group that was served, and when.
     last: Option<(GroupId, Instant)>,
 }
 
-impl Turn {
+impl Cursor {
     /// The user groups that a round serves. `waiting` has the group of each slot with records.
     fn receivers(&mut self, waiting: &[GroupId], now: Instant) -> Vec<GroupId> {
         let mut receivers: Vec<GroupId> = waiting.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
@@ -61,10 +61,10 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             wakers.note_outbox(waits);
         }
     };
-    let mut turn = Turn::default();
+    let mut turn = Cursor::default();
     loop {
         note(false);
-        wake(service.feed.wakers(group).map(|wakers| &wakers.outbox)).await;
+        wait_for_work(service.feed.wakers(group).map(|wakers| &wakers.outbox)).await;
         while leads(&service, group) {
             let begun = Instant::now();
             let round = round(&service, group, &mut turn).await;
@@ -80,7 +80,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 
 /// One pass over the outbox. The user groups whose turn it is get their commands, then one entry acknowledges what arrived. Returns the
 /// number of slots that received records, or `None` when nothing arrived although records are waiting.
-async fn round(service: &Service, group: GroupId, turn: &mut Turn) -> Option<usize> {
+async fn round(service: &Service, group: GroupId, turn: &mut Cursor) -> Option<usize> {
     let loads = take(service, group, turn);
     if loads.is_empty() {
         return Some(0);
@@ -102,7 +102,7 @@ async fn round(service: &Service, group: GroupId, turn: &mut Turn) -> Option<usi
 }
 
 /// The waiting records of the user groups whose turn it is.
-fn take(service: &Service, group: GroupId, turn: &mut Turn) -> Vec<Load> {
+fn take(service: &Service, group: GroupId, turn: &mut Cursor) -> Vec<Payload> {
     let Some(replica) = service.events.get(&group) else { return Vec::new() };
     let ledger = replica.read();
     let outbox = ledger.outbox();
@@ -116,7 +116,7 @@ fn take(service: &Service, group: GroupId, turn: &mut Turn) -> Vec<Load> {
 }
 
 /// The content of a command to a user group.
-struct Load {
+struct Payload {
     receiver: GroupId,
     records: Vec<Delivery>,
     bytes: usize,
@@ -124,7 +124,7 @@ struct Load {
     cursors: Vec<(u32, u64)>,
 }
 
-impl Load {
+impl Payload {
     fn is_full(&self) -> bool {
         self.bytes >= FULL_BYTES
     }
@@ -151,18 +151,18 @@ impl Load {
 fn pack<'a, R: Iterator<Item = (u64, &'a Delivery)>>(
     waiting: impl Iterator<Item = (u32, R)>,
     receiver: impl Fn(u32) -> GroupId,
-) -> (Vec<Load>, u32) {
-    let mut loads: BTreeMap<GroupId, Vec<Load>> = BTreeMap::new();
+) -> (Vec<Payload>, u32) {
+    let mut loads: BTreeMap<GroupId, Vec<Payload>> = BTreeMap::new();
     let mut left_out = None;
     for (target, records) in waiting {
         let receiver = receiver(target);
         let of_group = loads.entry(receiver).or_default();
-        if of_group.last().is_none_or(Load::is_full) {
+        if of_group.last().is_none_or(Payload::is_full) {
             if of_group.len() == COMMANDS_MAX {
                 left_out = left_out.or(Some(target));
                 continue;
             }
-            of_group.push(Load { receiver, records: Vec::new(), bytes: 0, cursors: Vec::new() });
+            of_group.push(Payload { receiver, records: Vec::new(), bytes: 0, cursors: Vec::new() });
         }
         if let Some(load) = of_group.last_mut() {
             load.add(target, records);
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn user_groups_take_turns_only_while_many_slots_wait_and_rounds_keep_up() {
-        let (mut turn, mut now) = (Turn::default(), Instant::now());
+        let (mut turn, mut now) = (Cursor::default(), Instant::now());
         let busy: Vec<GroupId> = (0..BUSY_SLOTS as u32).map(|slot| GroupId(slot % 4)).collect();
         let mut after = |intervals: u32, waiting: &[GroupId], left_out: u32| {
             (now, turn.slot) = (now + ROUNDS_APART * intervals, left_out);

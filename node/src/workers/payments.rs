@@ -1,6 +1,6 @@
-//! Completes the payments and refunds of an event group, on its leader. It captures authorized payments, resolves attempts whose response was lost
-//! or whose node crashed, cancels abandoned ones, sends refunds, and refunds the orders of cancelled events. It never guesses: while the
-//! provider does not answer, seats stay pinned and refunds stay open.
+//! Completes the payments and refunds of an event group, on its leader. It captures authorized payments, resolves attempts whose response
+//! was lost or whose node crashed, cancels abandoned ones, sends refunds, and refunds the orders of cancelled events. It never guesses:
+//! while the provider does not respond, seats stay pinned and refunds stay open.
 //!
 //! The open work is read from the ledger, so a new leader continues where the previous one stopped. This node only remembers when to retry
 //! each job.
@@ -20,7 +20,7 @@ use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 
 use super::{PAUSE, leads};
-use crate::service::{EDGE_OWNS_MS, Service, Step};
+use crate::service::{EDGE_OWNS_MS, Service, StepOutcome};
 
 /// Maximum number of concurrent steps per group for jobs that keep seats pinned. For the others, such as captures and refunds, the pacer of
 /// the payment provider sets the number.
@@ -46,13 +46,13 @@ const RETRY: Duration = Duration::from_millis(250);
 /// The longest wait while the provider or the buyer needs more time.
 const WAIT_MAX: Duration = Duration::from_secs(20);
 
-/// The longest waits while the provider does not answer and seats stay pinned. The first one is short, because usually only single
+/// The longest waits while the provider does not respond and seats stay pinned. The first one is short, because usually only single
 /// responses are lost. After `LOST_TRIES` attempts (half a minute) the provider is down, and the second one limits the load from all open
 /// jobs.
-const NO_ANSWER_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(5));
+const NO_RESPONSE_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(5));
 const LOST_TRIES: u32 = 16;
 
-/// Number of steps in a row without an answer after which an error is logged for the operators, once.
+/// Number of steps in a row without a response after which an error is logged for the operators, once.
 const PAGE_AFTER: u32 = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -109,7 +109,7 @@ impl Job {
         Some(Instant::now() + Duration::from_millis(left))
     }
 
-    async fn step(self, service: &Service) -> Step {
+    async fn step(self, service: &Service) -> StepOutcome {
         match self {
             Self::Attempt(open) => service.reconcile(&open).await,
             Self::Refund(open) => service.send_refund(&open).await,
@@ -142,7 +142,7 @@ struct Entry {
     stage: Stage,
     next: Instant,
     /// The result of the last steps, and how many in a row had it.
-    last: Step,
+    last: StepOutcome,
     tries: u32,
     is_running: bool,
     is_urgent: bool,
@@ -154,7 +154,7 @@ impl Schedule {
         let mut due = Vec::new();
         for job in jobs {
             let (stage, free_at, is_urgent) = (job.stage(), job.free_at(steady), job.is_urgent());
-            let fresh = || Entry { stage, next: free_at.unwrap_or(now), last: Step::Moved, tries: 0, is_running: false, is_urgent };
+            let fresh = || Entry { stage, next: free_at.unwrap_or(now), last: StepOutcome::Moved, tries: 0, is_running: false, is_urgent };
             let entry = self.entries.entry(job.key()).or_insert_with(fresh);
             if entry.stage != stage && !entry.is_running {
                 *entry = fresh();
@@ -176,24 +176,24 @@ impl Schedule {
     }
 
     /// Records the result of a step. A job that moved is complete, or has another stage in the next pass.
-    fn done(&mut self, key: Key, step: Step, now: Instant) {
+    fn record_result(&mut self, key: Key, step: StepOutcome, now: Instant) {
         let Some(entry) = self.entries.get_mut(&key) else { return };
         entry.is_running = false;
         *self.running.of(entry.is_urgent) -= 1;
-        if step == Step::Moved {
+        if step == StepOutcome::Moved {
             self.entries.remove(&key);
             return;
         }
         // Waiting for a buyer must not continue with the long pauses of a provider that was down before.
         entry.tries = if step == entry.last { entry.tries.saturating_add(1) } else { 1 };
         entry.last = step;
-        if step == Step::NoAnswer && entry.tries == PAGE_AFTER {
+        if step == StepOutcome::NoResponse && entry.tries == PAGE_AFTER {
             tracing::error!(?key, "the payment provider is unreachable: payments and refunds wait until it responds");
         }
         let most = match step {
-            Step::NoAnswer if entry.tries <= LOST_TRIES => NO_ANSWER_MAX.0,
-            Step::NoAnswer => NO_ANSWER_MAX.1,
-            Step::Moved | Step::Waits => WAIT_MAX,
+            StepOutcome::NoResponse if entry.tries <= LOST_TRIES => NO_RESPONSE_MAX.0,
+            StepOutcome::NoResponse => NO_RESPONSE_MAX.1,
+            StepOutcome::Moved | StepOutcome::Waits => WAIT_MAX,
         };
         let wait = (RETRY * 2_u32.pow(entry.tries.min(8) - 1)).min(most);
         entry.next = now + wait;
@@ -209,7 +209,7 @@ impl Schedule {
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut schedule = Schedule::default();
-    let mut running: FuturesUnordered<BoxFuture<'static, (Key, Step)>> = FuturesUnordered::new();
+    let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> = FuturesUnordered::new();
     let (mut looked_at, mut looks, mut has_moved) = (Instant::now(), 0_u64, false);
     loop {
         let (is_full, now) = (schedule.running.urgent >= URGENT_MAX, Instant::now());
@@ -230,8 +230,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             biased;
             () = rung => {}
             Some((key, step)) = running.next(), if !running.is_empty() => {
-                schedule.done(key, step, Instant::now());
-                has_moved |= step == Step::Moved;
+                schedule.record_result(key, step, Instant::now());
+                has_moved |= step == StepOutcome::Moved;
                 continue;
             }
         }
@@ -293,14 +293,14 @@ mod tests {
 
     #[test]
     fn jobs_without_progress_are_retried_less_and_less_often() {
-        for (step, most) in [(Step::Waits, WAIT_MAX), (Step::NoAnswer, NO_ANSWER_MAX.1)] {
+        for (step, most) in [(StepOutcome::Waits, WAIT_MAX), (StepOutcome::NoResponse, NO_RESPONSE_MAX.1)] {
             let (mut schedule, mut now) = (Schedule::default(), Instant::now());
             let job = || Job::Backlog(EventId(1));
             let mut waits = Vec::new();
             for _ in 0..=LOST_TRIES {
                 assert_eq!(count(&mut schedule, job(), now), 1);
                 assert_eq!(count(&mut schedule, job(), now), 0, "it runs already");
-                schedule.done(job().key(), step, now);
+                schedule.record_result(job().key(), step, now);
                 let next = schedule.next(BACKGROUND_MAX).unwrap();
                 waits.push(next - now);
                 assert_eq!(count(&mut schedule, job(), now), 0, "it waits");
@@ -308,25 +308,25 @@ mod tests {
             }
             let last = *waits.last().unwrap();
             assert!(waits.is_sorted() && waits[0] == RETRY && last == most, "{waits:?}");
-            if step == Step::NoAnswer {
+            if step == StepOutcome::NoResponse {
                 assert!(waits[..LOST_TRIES as usize].iter().sum::<Duration>() < Duration::from_secs(35), "{waits:?}");
             }
             assert_eq!(count(&mut schedule, job(), now), 1);
-            schedule.done(job().key(), Step::Moved, now);
+            schedule.record_result(job().key(), StepOutcome::Moved, now);
             assert_eq!(count(&mut schedule, job(), now), 1, "what comes after it is due at once");
         }
     }
 
     #[test]
-    fn a_provider_that_answers_again_is_asked_soon() {
+    fn a_provider_that_responds_again_is_asked_soon() {
         let (mut schedule, now) = (Schedule::default(), Instant::now());
         let job = || Job::Backlog(EventId(1));
         for _ in 0..20 {
             schedule.due(vec![job()], BACKGROUND_MAX, now + Duration::from_secs(3600), AT);
-            schedule.done(job().key(), Step::NoAnswer, now);
+            schedule.record_result(job().key(), StepOutcome::NoResponse, now);
         }
         assert_eq!(count(&mut schedule, job(), now + Duration::from_secs(3600)), 1);
-        schedule.done(job().key(), Step::Waits, now);
+        schedule.record_result(job().key(), StepOutcome::Waits, now);
         assert_eq!(schedule.next(BACKGROUND_MAX), Some(now + RETRY));
     }
 
@@ -334,7 +334,7 @@ mod tests {
     fn a_job_at_a_new_stage_is_due_at_once() {
         let (mut schedule, now) = (Schedule::default(), Instant::now());
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 1);
-        schedule.done(Key::Attempt(AttemptId(1)), Step::Waits, now);
+        schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now);
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 0);
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Authorized, 0), now), 1);
     }
@@ -360,7 +360,7 @@ mod tests {
         assert_eq!(second.len(), URGENT_MAX);
         assert!(second.iter().all(Job::is_urgent));
         assert_eq!(schedule.next(BACKGROUND_MAX), None, "all others wait for these, not for time");
-        schedule.done(first[0].key(), Step::Moved, now);
+        schedule.record_result(first[0].key(), StepOutcome::Moved, now);
         assert_eq!(schedule.next(BACKGROUND_MAX), Some(now));
         assert_eq!(schedule.due(captures().collect(), BACKGROUND_MAX, now, AT).len(), 1);
         assert_eq!(schedule.due(captures().collect(), 2 * BACKGROUND_MAX, now, AT).len(), BACKGROUND_MAX, "the provider is quick");
@@ -372,9 +372,9 @@ mod tests {
         let jobs = |range: std::ops::Range<u128>| range.map(|number| attempt(number, AttemptState::Unknown, 0)).collect::<Vec<_>>();
         let all = URGENT_MAX as u128 + 5;
         assert_eq!(schedule.due(jobs(0..all), BACKGROUND_MAX, now, AT).len(), URGENT_MAX);
-        (0..5).for_each(|number| schedule.done(Key::Attempt(AttemptId(number)), Step::Moved, now));
+        (0..5).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Moved, now));
         assert_eq!(schedule.due(jobs(5..all), BACKGROUND_MAX, now, AT).len(), 5);
-        (5..all).for_each(|number| schedule.done(Key::Attempt(AttemptId(number)), Step::Waits, now));
+        (5..all).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Waits, now));
         schedule.forget_others(&jobs(8..9));
         assert_eq!(schedule.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);
         schedule.forget_others(&[]);

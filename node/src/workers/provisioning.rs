@@ -12,7 +12,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
 use futures::{StreamExt, stream};
 
-use super::{PAUSE, context, leads_catalog, wake, write};
+use super::{PAUSE, context, leads_catalog, wait_for_work, write};
 use crate::service::{Service, is_imported};
 
 /// Events that are set up concurrently.
@@ -22,7 +22,7 @@ const ROUND: usize = 1_024;
 
 pub async fn run(service: Arc<Service>) {
     loop {
-        wake(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
+        wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
         // An event that cannot be set up must not block others, so each pass goes through all of them.
         let mut last = None;
         while leads_catalog(&service) {

@@ -41,7 +41,7 @@ const PAUSE_MS_MAX: u64 = 3_600_000;
 type SkipRanges = Arc<Mutex<BTreeMap<WebhookId, (ChangeId, ChangeId)>>>;
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let mut news = service.feed.journal().news();
+    let mut news = service.feed.journal().subscribe();
     let mut pumps: BTreeMap<WebhookId, JoinHandle<()>> = BTreeMap::new();
     let ahead = SkipRanges::default();
     loop {
@@ -100,7 +100,7 @@ struct SendResult {
 
 impl Dispatcher {
     async fn run(self, start: ChangeId) {
-        let stretch = self.service.stretch(context(), start, &scope_of(&self.webhook), DELIVERIES_MAX).await;
+        let stretch = self.service.read_batch(context(), start, &scope_of(&self.webhook), DELIVERIES_MAX).await;
         match stretch {
             Ok(Ok(stretch)) if stretch.items.is_empty() => {
                 if stretch.next.index.saturating_sub(self.cursor.after.index) >= AHEAD_MAX {
@@ -110,17 +110,17 @@ impl Dispatcher {
                 }
             }
             Ok(Ok(stretch)) => {
-                let told = self.tell(&stretch.items).await;
-                self.settle(&stretch.items, told, stretch.next).await;
+                let told = self.deliver(&stretch.items).await;
+                self.advance_cursor(&stretch.items, told, stretch.next).await;
             }
-            Ok(Err(gone)) => self.tell_gap(gone).await,
+            Ok(Err(gone)) => self.deliver_gap(gone).await,
             // The catalog could not confirm who owns an event.
             Err(_) => tokio::time::sleep(PAUSE).await,
         }
     }
 
     /// Sends each event's changes in order, and several events concurrently. After a failure no further changes of that event are sent.
-    async fn tell(&self, items: &[ChangeView]) -> Vec<SendResult> {
+    async fn deliver(&self, items: &[ChangeView]) -> Vec<SendResult> {
         let mut by_event: BTreeMap<_, Vec<&ChangeView>> = BTreeMap::new();
         for item in items {
             by_event.entry(event_of(&item.change)).or_default().push(item);
@@ -130,7 +130,7 @@ impl Dispatcher {
             for item in items {
                 let name = item.id.to_string();
                 let sent = self.service.call_webhook(&self.webhook, &name, message(item)).await;
-                let taken = sent.is_taken();
+                let taken = sent.is_delivered();
                 told.push(SendResult { id: item.id, delivery: self.delivery(name, kind(&item.change).unwrap_or_default(), sent) });
                 if !taken {
                     break;
@@ -144,7 +144,7 @@ impl Dispatcher {
     }
 
     /// Moves the cursor up to the first change that did not arrive.
-    async fn settle(&self, items: &[ChangeView], told: Vec<SendResult>, next: ChangeId) {
+    async fn advance_cursor(&self, items: &[ChangeView], told: Vec<SendResult>, next: ChangeId) {
         let arrived = |id: ChangeId| told.iter().any(|one| one.id == id && one.delivery.error.is_empty());
         let missing = items.iter().position(|item| !arrived(item.id));
         let to = match missing {
@@ -153,18 +153,19 @@ impl Dispatcher {
             Some(place) => items[place - 1].id,
         };
         let failures = if to == self.cursor.after { self.cursor.failures } else { 0 };
-        let next_try = missing.map(|_| later(self.service.clock(), failures));
+        let next_try = missing.map(|_| retry_at(self.service.clock(), failures));
         self.report(to, told.into_iter().map(|one| one.delivery).collect(), next_try).await;
     }
 
     /// Tells the webhook that some changes are lost, and continues with the oldest one that is available.
-    async fn tell_gap(&self, gone: Gone) {
+    async fn deliver_gap(&self, gone: Gone) {
         let after = self.cursor.after;
         let next = gone.oldest.unwrap_or_else(|| self.service.newest_change(GroupId(after.group)));
         let name = format!("gap_{}_{}_{}", after.group, after.index, after.number);
         let body = gap_message(&name, after, next, self.service.clock());
         let sent = self.service.call_webhook(&self.webhook, &name, body).await;
-        let (to, next_try) = if sent.is_taken() { (next, None) } else { (after, Some(later(self.service.clock(), self.cursor.failures))) };
+        let (to, next_try) =
+            if sent.is_delivered() { (next, None) } else { (after, Some(retry_at(self.service.clock(), self.cursor.failures))) };
         self.report(to, vec![self.delivery(name, GAP_KIND, sent)], next_try).await;
     }
 
@@ -190,7 +191,7 @@ impl Dispatcher {
 
 /// When to retry, after `failures` failures before this one. The pause doubles with each; a random part of up to half of it spreads the
 /// retries.
-fn later(now: Timestamp, failures: u32) -> Timestamp {
+fn retry_at(now: Timestamp, failures: u32) -> Timestamp {
     let whole = PAUSE_MS.saturating_mul(1 << failures.min(16)).min(PAUSE_MS_MAX);
     let part = u64::try_from(new_id::entropy() % u128::from(whole / 2 + 1)).unwrap_or(0);
     Timestamp(now.0 + (whole / 2 + part) * 1000)
@@ -210,9 +211,9 @@ mod tests {
     fn pauses_double_up_to_an_hour() {
         for (failures, most_ms) in [(0, 1_000), (1, 2_000), (5, 32_000), (12, 3_600_000), (u32::MAX, 3_600_000)] {
             let now = Timestamp(1_790_000_000_000_000);
-            let pause_ms = (later(now, failures).0 - now.0) / 1000;
+            let pause_ms = (retry_at(now, failures).0 - now.0) / 1000;
             assert!(pause_ms >= most_ms / 2 && pause_ms <= most_ms, "{failures}: {pause_ms}");
-            assert!(!is_due(later(now, failures), now), "{failures}");
+            assert!(!is_due(retry_at(now, failures), now), "{failures}");
         }
     }
 }

@@ -11,7 +11,7 @@ use super::snapshot::{json, same, table};
 use crate::shared::cluster;
 
 fn caller(cluster: &Cluster, role: Role) -> Caller {
-    Caller { endpoint: cluster.url(1), token: cluster.someone(role).token, ..Caller::default() }
+    Caller { endpoint: cluster.url(1), token: cluster.new_token(role).token, ..Caller::default() }
 }
 
 /// Creates an account and logs in, both with the command line.

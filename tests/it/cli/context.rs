@@ -12,7 +12,7 @@ fn a_command_connects_to_the_selected_context() {
     let place = |name: &str| scratch.path().join(name).display().to_string();
     let caller = Caller { contexts: place("contexts.toml"), ..Caller::default() };
     assert_eq!(caller.json(&["context", "list"])["data"], json!([]));
-    std::fs::write(place("token"), cluster().someone(Role::Operator).token).expect("written");
+    std::fs::write(place("token"), cluster().new_token(Role::Operator).token).expect("written");
 
     // The first context becomes the current one. Nothing listens at its address.
     caller.ok(&["context", "set", "gone", "--endpoint", "http://127.0.0.1:1"]);
@@ -29,7 +29,7 @@ fn a_command_connects_to_the_selected_context() {
     assert!(!caller.ok(&[&looked[..], &["--context", "arena"]].concat()).is_empty());
     caller.ok(&["context", "use", "arena"]);
     assert!(!caller.ok(&looked).is_empty());
-    let other = Caller { token: cluster().someone(Role::Customer).token, ..caller.clone() };
+    let other = Caller { token: cluster().new_token(Role::Customer).token, ..caller.clone() };
     other.refused(5, &looked);
     // An explicit endpoint overrides the current context, and does not get its token.
     let direct = Caller { endpoint: cluster().url(3), ..caller.clone() };

@@ -22,7 +22,7 @@ async fn the_files_of_a_stopped_node_match_the_cluster() {
         let place = ["--data-dir", &data, "--config", &config].map(str::to_owned);
         more.iter().map(|word| (*word).to_owned()).chain(place).collect()
     };
-    let operator = Caller { token: cluster.someone(Role::Operator).token, ..Caller::default() };
+    let operator = Caller { token: cluster.new_token(Role::Operator).token, ..Caller::default() };
     let run = |words: Vec<String>| operator.run(&words.iter().map(String::as_str).collect::<Vec<_>>());
     let busy = run(words(&["check", "ledger"]));
     assert!(busy.code == 1 && busy.err.contains("is in use"), "{}", busy.err);

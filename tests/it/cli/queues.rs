@@ -13,9 +13,9 @@ use crate::shared::cluster;
 #[tokio::test]
 async fn staff_run_a_queue_from_the_command_line() {
     let cluster = cluster();
-    let staff = Caller { endpoint: cluster.url(1), token: cluster.someone(Role::Coordinator).token, ..Caller::default() };
+    let staff = Caller { endpoint: cluster.url(1), token: cluster.new_token(Role::Coordinator).token, ..Caller::default() };
     let stranger = Caller { endpoint: cluster.url(2), ..Caller::default() };
-    let client = cluster.anyone(1).with_token(&staff.token);
+    let client = cluster.anonymous_client(1).with_token(&staff.token);
     let event = shop::put_on_sale(&client, &Terms::free(4)).await;
     let end = at_second(3600);
     let create = ["queue", "create", &event, "--closes-at", &end, "--active-max", "50", "--rate-max", "50"];

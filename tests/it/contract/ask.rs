@@ -8,7 +8,7 @@ use boxoffice_tests::http::{Client, new_key};
 use reqwest::header::{HeaderName, HeaderValue};
 use serde_json::Value;
 
-use super::rules::{Answer, Operation, Rules};
+use super::rules::{ActualResponse, Operation, Rules};
 
 /// The number of attempts when the response has one of these codes, and the pause between them.
 const TRIES: usize = 5;
@@ -131,39 +131,39 @@ impl<'a> Talk<'a> {
     }
 
     /// Sends a request and checks the response. `None` when the request is not valid HTTP.
-    pub async fn tell(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<Answer> {
-        let answer = self.send(who, operation, ask).await?;
-        for complaint in self.rules.judge(operation, &answer, ask.waits()) {
-            self.complain(operation, ask, &answer, &complaint);
+    pub async fn tell(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
+        let response = self.send(who, operation, ask).await?;
+        for complaint in self.rules.judge(operation, &response, ask.waits()) {
+            self.complain(operation, ask, &response, &complaint);
         }
-        if answer.is_success() {
+        if response.is_success() {
             self.done.insert(operation.id.clone());
         }
-        Some(answer)
+        Some(response)
     }
 
     /// Sends a request. Its response must have this status and code.
     pub async fn expect(&mut self, who: &Client, operation: &Operation, ask: &Ask, status: u16, code: &str) {
-        let Some(answer) = self.tell(who, operation, ask).await else { return };
-        if answer.status != status || answer.code() != code {
-            self.complain(operation, ask, &answer, &format!("this should be {status} {code}"));
+        let Some(response) = self.tell(who, operation, ask).await else { return };
+        if response.status != status || response.code() != code {
+            self.complain(operation, ask, &response, &format!("this should be {status} {code}"));
         }
     }
 
     /// Sends a request without checking the response. Repeats it a few times while the response says that the node is busy.
-    pub async fn send(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<Answer> {
+    pub async fn send(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
         let mut tries = 0;
         loop {
-            let answer = self.send_once(who, operation, ask).await?;
+            let response = self.send_once(who, operation, ask).await?;
             tries += 1;
-            if ask.waits() || tries == TRIES || !BUSY.contains(&answer.code().as_str()) {
-                return Some(answer);
+            if ask.waits() || tries == TRIES || !BUSY.contains(&response.code().as_str()) {
+                return Some(response);
             }
             tokio::time::sleep(PAUSE).await;
         }
     }
 
-    async fn send_once(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<Answer> {
+    async fn send_once(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
         let mut request = who.request(&ask.method, &ask.target());
         for (name, value) in &ask.headers {
             request = request.header(HeaderName::from_bytes(name.as_bytes()).ok()?, HeaderValue::from_bytes(value.as_bytes()).ok()?);
@@ -175,7 +175,7 @@ impl<'a> Talk<'a> {
             request = request.body(body.clone());
         }
         self.sent += 1;
-        let response = request.send().await.unwrap_or_else(|error| panic!("{}: no answer to {ask:?}: {error:?}", operation.id));
+        let response = request.send().await.unwrap_or_else(|error| panic!("{}: no response to {ask:?}: {error:?}", operation.id));
         let status = response.status().as_u16();
         let text = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).into_owned();
         let headers: BTreeMap<String, String> =
@@ -184,13 +184,13 @@ impl<'a> Talk<'a> {
         let endless = ["text/event-stream", "application/x-ndjson"];
         let is_stream = status == 101 || headers.get("content-type").is_some_and(|kind| endless.contains(&kind.as_str()));
         let body = if is_stream { None } else { response.bytes().await.ok().map(|bytes| bytes.to_vec()) };
-        Some(Answer { status, headers, body })
+        Some(ActualResponse { status, headers, body })
     }
 
     /// Records an error.
-    pub fn complain(&mut self, operation: &Operation, ask: &Ask, answer: &Answer, complaint: &str) {
+    pub fn complain(&mut self, operation: &Operation, ask: &Ask, response: &ActualResponse, complaint: &str) {
         let body = String::from_utf8_lossy(ask.body.as_deref().unwrap_or_default()).into_owned();
-        let told = String::from_utf8_lossy(answer.body.as_deref().unwrap_or_default()).into_owned();
+        let told = String::from_utf8_lossy(response.body.as_deref().unwrap_or_default()).into_owned();
         let short = |text: &str| text.chars().take(300).collect::<String>();
         let example = format!(
             "{} {} {:?} {}\n        -> {} {}",
@@ -198,7 +198,7 @@ impl<'a> Talk<'a> {
             short(&ask.target()),
             ask.headers,
             short(&body),
-            answer.status,
+            response.status,
             short(&told)
         );
         let known = self.wrong.entry((operation.id.clone(), complaint.to_owned())).or_insert((example, 0));

@@ -1,4 +1,4 @@
-//! The scripted calls of an event's life: venue, event, sale, seats, holds, orders, tickets, gates.
+//! The scripted calls of an event's lifecycle: venue, event, sale, seats, holds, orders, tickets, gates.
 
 use boxoffice_bench::seating_plan;
 use boxoffice_tests::http::{Client, TIMEOUT};

@@ -32,9 +32,9 @@ impl Script<'_, '_> {
         let mut ask = Ask::new(operation);
         ask.headers.push(("Content-Type".into(), "image/png".into()));
         ask.body = Some(bytes.into_inner());
-        let answer = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");
-        assert!(answer.is_success(), "{} {}", answer.status, answer.json());
-        let image = id(&answer.json());
+        let response = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");
+        assert!(response.is_success(), "{} {}", response.status, response.json());
+        let image = id(&response.json());
         self.pool.entry("img_".into()).or_default().push(image.clone());
         image
     }

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::ask::{Ask, Talk};
 use super::generate::{Maker, spoilt};
-use super::rules::{Answer, Operation};
+use super::rules::{ActualResponse, Operation};
 
 /// Texts for parameters. Most are invalid for most parameters.
 const TEXTS: [&str; 14] = [
@@ -122,10 +122,10 @@ impl<'r> Probes<'_, 'r> {
         plain.body = None;
         for method in ["GET", "POST", "PATCH", "DELETE", "PUT"].into_iter().filter(|method| !known.contains(method)) {
             let ask = plain.with_method(method);
-            let Some(answer) = self.talk.send(&self.visitor, operation, &ask).await else { continue };
-            let told: BTreeSet<&str> = answer.headers.get("allow").into_iter().flat_map(|list| list.split(", ")).collect();
-            if answer.status != 405 || answer.code() != "method_not_allowed" || told != allowed {
-                self.talk.complain(operation, &ask, &answer, &format!("this should be 405 with Allow {allowed:?}, not {told:?}"));
+            let Some(response) = self.talk.send(&self.visitor, operation, &ask).await else { continue };
+            let told: BTreeSet<&str> = response.headers.get("allow").into_iter().flat_map(|list| list.split(", ")).collect();
+            if response.status != 405 || response.code() != "method_not_allowed" || told != allowed {
+                self.talk.complain(operation, &ask, &response, &format!("this should be 405 with Allow {allowed:?}, not {told:?}"));
             }
         }
     }
@@ -201,10 +201,10 @@ impl<'r> Probes<'_, 'r> {
                 let text = if parameter["in"] == "header" { text.trim() } else { &text };
                 let mut ask = self.plain(operation);
                 ask.put(parameter, text);
-                let Some(answer) = self.talk.tell(&who, operation, &ask).await else { continue };
-                if answer.is_success() && !self.talk.rules.allows_text(parameter, text) {
+                let Some(response) = self.talk.tell(&who, operation, &ask).await else { continue };
+                if response.is_success() && !self.talk.rules.allows_text(parameter, text) {
                     let complaint = format!("accepted, though {} may not be like this", parameter["name"]);
-                    self.talk.complain(operation, &ask, &answer, &complaint);
+                    self.talk.complain(operation, &ask, &response, &complaint);
                 }
             }
         }
@@ -241,9 +241,9 @@ impl<'r> Probes<'_, 'r> {
                 continue;
             }
             let ask = plain.with_body(body.to_string());
-            let Some(answer) = self.talk.tell(&who, operation, &ask).await else { continue };
-            if answer.is_success() && !is_allowed {
-                self.talk.complain(operation, &ask, &answer, "accepted, though the schema does not allow this body");
+            let Some(response) = self.talk.tell(&who, operation, &ask).await else { continue };
+            if response.is_success() && !is_allowed {
+                self.talk.complain(operation, &ask, &response, "accepted, though the schema does not allow this body");
             }
         }
     }
@@ -256,8 +256,8 @@ impl<'r> Probes<'_, 'r> {
             for round in 0..ROUNDS {
                 let ask = if round == 0 { Some(self.plain(operation)) } else { self.drawn(operation) };
                 let Some(ask) = ask else { continue };
-                let Some(answer) = self.talk.tell(&caller, operation, &ask).await else { continue };
-                self.is_fair(operation, role, &ask, &answer);
+                let Some(response) = self.talk.tell(&caller, operation, &ask).await else { continue };
+                self.check_fair(operation, role, &ask, &response);
                 if operation.header("Idempotency-Key").is_some() {
                     self.talk.tell(&caller, operation, &ask).await;
                 }
@@ -266,17 +266,17 @@ impl<'r> Probes<'_, 'r> {
     }
 
     /// Checks that a sufficient role is not refused, and that a valid structure is not reported as an error.
-    fn is_fair(&mut self, operation: &Operation, role: Option<Role>, ask: &Ask, answer: &Answer) {
+    fn check_fair(&mut self, operation: &Operation, role: Option<Role>, ask: &Ask, response: &ActualResponse) {
         // Coordinators must not change the venues and performers of others, which a random id may name.
-        let belongs_to_others = answer.json()["detail"].as_str().is_some_and(|detail| detail.contains("belongs to another organiser"));
-        let is_refused = matches!(answer.code().as_str(), "unauthenticated" | "forbidden") && !belongs_to_others;
+        let belongs_to_others = response.json()["detail"].as_str().is_some_and(|detail| detail.contains("belongs to another organiser"));
+        let is_refused = matches!(response.code().as_str(), "unauthenticated" | "forbidden") && !belongs_to_others;
         if is_refused && operation.role.is_some_and(|least| role >= Some(least)) {
-            self.talk.complain(operation, ask, answer, "turned away, though the role suffices");
+            self.talk.complain(operation, ask, response, "turned away, though the role suffices");
         }
-        let errors = answer.json();
+        let errors = response.json();
         let codes = errors["errors"].as_array().into_iter().flatten().map(|error| &error["code"]);
         if codes.filter_map(Value::as_str).any(|code| SHAPES.contains(&code)) {
-            self.talk.complain(operation, ask, answer, "called misshapen, though the document allows it");
+            self.talk.complain(operation, ask, response, "called misshapen, though the document allows it");
         }
     }
 }

@@ -46,7 +46,7 @@ struct Response {
 }
 
 /// A response.
-pub struct Answer {
+pub struct ActualResponse {
     pub status: u16,
     /// Headers with lower-case names.
     pub headers: BTreeMap<String, String>,
@@ -54,7 +54,7 @@ pub struct Answer {
     pub body: Option<Vec<u8>>,
 }
 
-impl Answer {
+impl ActualResponse {
     /// The body as JSON, or null.
     pub fn json(&self) -> Value {
         self.body.as_deref().and_then(|body| serde_json::from_slice(body).ok()).unwrap_or_default()
@@ -117,17 +117,17 @@ impl Rules {
 
     /// All differences between a response and the document. Server errors count even if they are documented, except 503 and 504 for a
     /// request that waits for a later revision (`waits`).
-    pub fn judge(&self, operation: &Operation, answer: &Answer, waits: bool) -> Vec<String> {
+    pub fn judge(&self, operation: &Operation, actual: &ActualResponse, waits: bool) -> Vec<String> {
         let mut wrong = Vec::new();
-        if answer.status >= 500 && !(waits && matches!(answer.status, 503 | 504)) {
+        if actual.status >= 500 && !(waits && matches!(actual.status, 503 | 504)) {
             wrong.push("a server's error".to_owned());
         }
-        let Some(response) = operation.responses.get(&answer.status) else {
+        let Some(response) = operation.responses.get(&actual.status) else {
             wrong.push("this status is not documented".to_owned());
             return wrong;
         };
         for (name, header) in &response.headers {
-            match answer.headers.get(&name.to_lowercase()) {
+            match actual.headers.get(&name.to_lowercase()) {
                 None if header["required"] == true => wrong.push(format!("the header {name} is missing")),
                 Some(value) if header["schema"]["type"] == "integer" && value.parse::<u64>().is_err() => {
                     wrong.push(format!("the header {name} is no number: {value}"));
@@ -135,23 +135,23 @@ impl Rules {
                 _ => {}
             }
         }
-        self.judge_body(response, answer, &mut wrong);
+        self.judge_body(response, actual, &mut wrong);
         wrong
     }
 
-    fn judge_body(&self, response: &Response, answer: &Answer, wrong: &mut Vec<String>) {
-        let Some(body) = &answer.body else { return };
+    fn judge_body(&self, response: &Response, actual: &ActualResponse, wrong: &mut Vec<String>) {
+        let Some(body) = &actual.body else { return };
         if response.content.is_empty() {
             if !body.is_empty() {
                 wrong.push("a body where none is documented".to_owned());
             }
             return;
         }
-        let Some(schema) = response.content.get(answer.kind()) else {
-            wrong.push(format!("the media type {:?} is not documented", answer.kind()));
+        let Some(schema) = response.content.get(actual.kind()) else {
+            wrong.push(format!("the media type {:?} is not documented", actual.kind()));
             return;
         };
-        if !answer.kind().ends_with("json") {
+        if !actual.kind().ends_with("json") {
             return;
         }
         match serde_json::from_slice(body) {
@@ -238,10 +238,10 @@ fn close(schema: &mut Value) {
 mod tests {
     use super::*;
 
-    fn answer(status: u16, headers: &[(&str, &str)], body: &Value) -> Answer {
+    fn response(status: u16, headers: &[(&str, &str)], body: &Value) -> ActualResponse {
         let always = [("x-request-id", "r"), ("boxoffice-revision", "1:1"), ("content-type", "application/json")];
         let headers = always.iter().chain(headers).map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        Answer { status, headers, body: Some(body.to_string().into_bytes()) }
+        ActualResponse { status, headers, body: Some(body.to_string().into_bytes()) }
     }
 
     /// Proves that the checks work: a correct response passes, and every kind of error is found.
@@ -251,20 +251,20 @@ mod tests {
         let key = rules.operation("rotateSigningKey");
         let right = json!({"object": "signing_key", "epoch": 3});
         let none: [&str; 0] = [];
-        assert_eq!(rules.judge(key, &answer(200, &[], &right), false), none);
-        let wrong = |answer: Answer, word: &str| {
-            let found = rules.judge(key, &answer, false).join("; ");
+        assert_eq!(rules.judge(key, &response(200, &[], &right), false), none);
+        let wrong = |response: ActualResponse, word: &str| {
+            let found = rules.judge(key, &response, false).join("; ");
             assert!(found.contains(word), "{word:?} is not in {found:?}");
         };
-        wrong(answer(200, &[], &json!({"object": "signing_key"})), "epoch");
-        wrong(answer(200, &[], &json!({"object": "signing_key", "epoch": "3"})), "epoch");
-        wrong(answer(200, &[], &json!({"object": "key", "epoch": 3})), "signing_key");
-        wrong(answer(200, &[], &json!({"object": "signing_key", "epoch": 3, "secret": "s"})), "secret");
-        wrong(answer(201, &[], &right), "status");
-        wrong(answer(418, &[], &right), "status");
-        wrong(answer(200, &[("content-type", "text/html")], &right), "media type");
-        wrong(Answer { body: Some(b"{".to_vec()), ..answer(200, &[], &right) }, "not JSON");
-        let mut bare = answer(200, &[], &right);
+        wrong(response(200, &[], &json!({"object": "signing_key"})), "epoch");
+        wrong(response(200, &[], &json!({"object": "signing_key", "epoch": "3"})), "epoch");
+        wrong(response(200, &[], &json!({"object": "key", "epoch": 3})), "signing_key");
+        wrong(response(200, &[], &json!({"object": "signing_key", "epoch": 3, "secret": "s"})), "secret");
+        wrong(response(201, &[], &right), "status");
+        wrong(response(418, &[], &right), "status");
+        wrong(response(200, &[("content-type", "text/html")], &right), "media type");
+        wrong(ActualResponse { body: Some(b"{".to_vec()), ..response(200, &[], &right) }, "not JSON");
+        let mut bare = response(200, &[], &right);
         bare.headers.remove("boxoffice-revision");
         wrong(bare, "Boxoffice-Revision is missing");
         let problem = |code: &str, status: u16| {
@@ -273,15 +273,15 @@ mod tests {
                 "type": format!("/problem/{code}"), "title": "Not allowed for your role", "status": status, "detail": "d",
                 "instance": "/", "code": code, "request_id": "r", "retryable": false,
             });
-            answer(status, &[("content-type", text), ("www-authenticate", "Bearer")], &body)
+            response(status, &[("content-type", text), ("www-authenticate", "Bearer")], &body)
         };
         assert_eq!(rules.judge(key, &problem("forbidden", 403), false), none);
         wrong(problem("seat_unavailable", 403), "not valid");
         wrong(problem("internal", 500), "server's error");
         wrong(problem("overloaded", 503), "server's error");
         let release = rules.operation("releaseHold");
-        assert_eq!(rules.judge(release, &Answer { body: Some(Vec::new()), ..answer(204, &[], &right) }, false), none);
-        assert!(!rules.judge(release, &answer(204, &[], &right), false).is_empty(), "a body after 204");
+        assert_eq!(rules.judge(release, &ActualResponse { body: Some(Vec::new()), ..response(204, &[], &right) }, false), none);
+        assert!(!rules.judge(release, &response(204, &[], &right), false).is_empty(), "a body after 204");
     }
 
     #[test]

@@ -76,7 +76,7 @@ async fn a_node_responds_as_documented() {
     let missing = |operation: &&Operation| !talk.done.contains(&operation.id);
     let never: Vec<&str> = rules.operations.iter().filter(missing).map(|operation| operation.id.as_str()).collect();
     let unexpected: Vec<&&str> = never.iter().filter(|id| NEVER_DONE.iter().all(|(known, _)| known != *id)).collect();
-    assert!(unexpected.is_empty(), "operations that never answered that all is well: {unexpected:?}");
+    assert!(unexpected.is_empty(), "operations that never responded that all is well: {unexpected:?}");
     assert!(never.contains(&"receivePaymentEvent"), "who can sign?");
     assert!(talk.sent > REQUESTS_MIN, "{} requests only", talk.sent);
 }

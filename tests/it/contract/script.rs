@@ -65,11 +65,11 @@ impl<'t, 'r> Script<'t, 'r> {
             ];
             ask.headers.extend(handshake.map(|(name, value)| (name.to_owned(), value.to_owned())));
         }
-        let answer = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");
-        let json = answer.json();
-        assert!(answer.is_success(), "{id}: {} {json}", answer.status);
+        let response = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");
+        let json = response.json();
+        assert!(response.is_success(), "{id}: {} {json}", response.status);
         self.keep(&json);
-        self.tag = answer.headers.get("etag").cloned().unwrap_or_default();
+        self.tag = response.headers.get("etag").cloned().unwrap_or_default();
         if let Some(parameter) = operation.header("If-None-Match") {
             ask.put(parameter, &self.tag);
             let again = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");

@@ -15,7 +15,7 @@ async fn a_purchase_survives(point: &str, method: &str) {
     let _ = shop.try_pay(&hold, method, &key).await;
     shop.recover(point).await;
     // The buyer repeats the payment with the same key, and polls until the seat is sold.
-    let again = shop.try_pay(&hold, method, &key).await.expect("an answer");
+    let again = shop.try_pay(&hold, method, &key).await.expect("a response");
     assert!(matches!(again.status, 200 | 202), "{}", again.text);
     let hold = shop.see_hold("the sale", &hold, |hold| hold["state"] == "converted").await;
     let order = hold["order"].as_str().expect("an order").to_owned();
@@ -57,7 +57,7 @@ async fn after_the_capture_is_written_down() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
-async fn after_a_lost_answer_is_written_down() {
+async fn after_a_lost_response_is_written_down() {
     a_purchase_survives("saga.after_unknown", "pm_test_lost_answer").await;
 }
 
@@ -193,7 +193,7 @@ async fn after_orders_of_a_cancelled_event_are_refunded() {
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_sale_is_cancelled() {
     let shop = Shop::open().await;
-    let visitor = shop.cluster.anyone(1);
+    let visitor = shop.cluster.anonymous_client(1);
     let ada = people::register(&visitor, "ada").await;
     let buyer = people::as_person(&visitor, &people::log_in(&visitor, &ada.email, people::PASSWORD).await.expect(201));
     shop::buy(&buyer, &shop.event, 0).await;

@@ -81,7 +81,7 @@ impl Cluster {
         Command::new(binary::boxoffice())
             .args(words)
             .env("BOXOFFICE_ENDPOINT", running.join(","))
-            .env("BOXOFFICE_TOKEN", self.someone(Role::Admin).token)
+            .env("BOXOFFICE_TOKEN", self.new_token(Role::Admin).token)
             .output()
             .expect("the command runs")
     }

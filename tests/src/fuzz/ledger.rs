@@ -1,4 +1,4 @@
-//! Commands, answers, snapshots, journal rows and seating plans, as in logs, messages between nodes, and backups.
+//! Commands, replies, snapshots, journal rows and seating plans, as in logs, messages between nodes, and backups.
 
 use std::sync::OnceLock;
 
@@ -23,18 +23,18 @@ fn command<M: Machine>(bytes: &[u8], lived: &M) -> bool {
     assert_eq!(M::encode_command(&again), written);
     for (mut machine, at) in [(M::default(), Timestamp(1)), (lived.clone(), Timestamp(LATE_US))] {
         let mut changes = Vec::new();
-        let answer = M::encode_answer(&machine.apply(at, &command, &mut changes));
-        M::decode_answer(&answer).expect("an answer can be read");
+        let reply = M::encode_reply(&machine.apply(at, &command, &mut changes));
+        M::decode_reply(&reply).expect("a reply can be read");
         machine.check_invariants().expect("no command breaks an invariant");
     }
     true
 }
 
-fn answer<M: Machine>(bytes: &[u8]) -> bool {
-    let Ok(answer) = M::decode_answer(bytes) else { return false };
-    let written = M::encode_answer(&answer);
-    let again = M::decode_answer(&written).expect("what is written can be read");
-    assert_eq!(M::encode_answer(&again), written);
+fn reply<M: Machine>(bytes: &[u8]) -> bool {
+    let Ok(reply) = M::decode_reply(bytes) else { return false };
+    let written = M::encode_reply(&reply);
+    let again = M::decode_reply(&written).expect("what is written can be read");
+    assert_eq!(M::encode_reply(&again), written);
     true
 }
 
@@ -84,19 +84,19 @@ pub fn account_command(bytes: &[u8]) -> bool {
     command(bytes, LIVED.get_or_init(|| machine(seed).expect(OUTDATED)))
 }
 
-/// An answer of the catalog group.
-pub fn catalog_answer(bytes: &[u8]) -> bool {
-    answer::<CatalogLedger>(bytes)
+/// A reply of the catalog group.
+pub fn catalog_reply(bytes: &[u8]) -> bool {
+    reply::<CatalogLedger>(bytes)
 }
 
-/// An answer of an event group.
-pub fn seat_answer(bytes: &[u8]) -> bool {
-    answer::<SeatLedger>(bytes)
+/// A reply of an event group.
+pub fn seat_reply(bytes: &[u8]) -> bool {
+    reply::<SeatLedger>(bytes)
 }
 
-/// An answer of a user group.
-pub fn account_answer(bytes: &[u8]) -> bool {
-    answer::<AccountLedger>(bytes)
+/// A reply of a user group.
+pub fn account_reply(bytes: &[u8]) -> bool {
+    reply::<AccountLedger>(bytes)
 }
 
 /// The frames of a catalog's snapshot.

@@ -150,7 +150,7 @@ impl Client {
 
     async fn write(&mut self, op: Op) {
         let intent = Intent { user: self.caller.user, request: fresh_request(&self.rng), op, invoked_us: self.world.trace.now_us() };
-        self.history.asked(&intent);
+        self.history.record_invoked(&intent);
         if matches!(intent.op, Op::Hold(..)) {
             self.copy(&intent);
         }
@@ -172,7 +172,7 @@ impl Client {
         self.world.trace.note(&[11, node, read.revision.index]);
         if read.revision.index < known {
             let detail = format!("node {node} shows {}, although entry {known} was acknowledged before", read.revision);
-            self.world.trace.wrong("stale_read", detail);
+            self.world.trace.violation("stale_read", detail);
         }
         self.history.read(event, &read.value.states, asked_us);
         self.rounds.extend(read.value.round.map(|round| (event, round)));
@@ -186,7 +186,7 @@ impl Client {
         intent.request.fingerprint += u64::from(is_other);
         let Some(node) = self.rng.pick(&self.world.up()) else { return };
         let second = attempt(&self.world, &self.rng, &intent, node).await;
-        let wrong = |what: String| self.world.trace.wrong("key_two_outcomes", format!("{intent:?} got {first:?}, then {what}"));
+        let wrong = |what: String| self.world.trace.violation("key_two_outcomes", format!("{intent:?} got {first:?}, then {what}"));
         match second {
             Some(Ok((done, _))) if is_other || !agrees(&first, &done) => wrong(format!("{done:?}")),
             Some(Err(failure)) if !is_other && matches!(failure.clone().first(), Failure::Rejected(..)) => wrong(format!("{failure:?}")),
@@ -208,9 +208,9 @@ fn agrees(first: &Done, second: &Done) -> bool {
 /// Sends a request once. `None` when there is no response.
 async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option<Answer<(Done, Revision)>> {
     let (cx, intent) = (context(rng, Freshness::Local), intent.clone());
-    let answer = world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await;
+    let response = world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await;
     // The response may be lost.
-    answer.filter(|_| !rng.per_mille(20))
+    response.filter(|_| !rng.per_mille(20))
 }
 
 async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Answer<(Done, Revision)> {
@@ -240,14 +240,14 @@ async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Answer<(
 pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent, tries: u32) -> Option<Done> {
     let mut is_unknown = false;
     for _ in 0..tries {
-        let answer = match rng.pick(&world.up()) {
+        let response = match rng.pick(&world.up()) {
             Some(node) => attempt(world, rng, intent, node).await,
             None => Some(Err(Failure::NoQuorum(0))),
         };
-        match answer {
+        match response {
             Some(Ok((done, revision))) => {
                 world.trace.note(&[7, revision.index]);
-                history.answered(intent, &done, revision.group, revision.index);
+                history.record_acknowledged(intent, &done, revision.group, revision.index);
                 return Some(done);
             }
             None | Some(Err(Failure::Unknown)) => is_unknown = true,
@@ -255,9 +255,11 @@ pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent
                 let first = failure.first();
                 match first {
                     Failure::Rejected(Rejection::RequestReused, _) => {
-                        world.trace.wrong("key_two_outcomes", format!("{intent:?} was refused as a different request with the same key"));
+                        world
+                            .trace
+                            .violation("key_two_outcomes", format!("{intent:?} was refused as a different request with the same key"));
                     }
-                    Failure::Rejected(..) => history.refused(intent),
+                    Failure::Rejected(..) => history.record_refused(intent),
                     _ => {}
                 }
                 let is_final =

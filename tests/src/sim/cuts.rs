@@ -19,7 +19,7 @@ const MOMENTS_MAX: usize = 8;
 /// Stops a node, and replays its log up to several times around deliveries. The log reaches back only to the last snapshots.
 ///
 /// Does nothing when all clocks were corrected: until each node has followed, which takes seconds, groups disagree about the time.
-pub fn judge(world: &World, node: u64) {
+pub fn check(world: &World, node: u64) {
     if world.options.all_ahead_h != 0 {
         return;
     }
@@ -28,7 +28,7 @@ pub fn judge(world: &World, node: u64) {
     let opened = DataDir::open_on(Arc::new(world.disks[&node].clone()), Path::new(DATA_DIR));
     let found = opened.map_err(anyhow::Error::from).and_then(|dir| look(world, &dir));
     if let Err(error) = found {
-        world.trace.wrong("files_unreadable", format!("node {node}: {error:#}"));
+        world.trace.violation("files_unreadable", format!("node {node}: {error:#}"));
     }
 }
 
@@ -42,7 +42,7 @@ fn look(world: &World, dir: &DataDir) -> anyhow::Result<()> {
         };
         for group in check::all(&machines, counts, dir.node().0, Cut::Whole) {
             for broken in group.findings.iter().filter(|finding| finding.violated > 0) {
-                world.trace.wrong("effect_without_cause", format!("at {at_us}, group {}: {:?}", group.group, broken.violations));
+                world.trace.violation("effect_without_cause", format!("at {at_us}, group {}: {:?}", group.group, broken.violations));
             }
         }
     }

@@ -30,12 +30,12 @@ enum Loss {
 impl Nemesis {
     /// Loses the data of a node. There are no other faults meanwhile, so that enough nodes know what it acknowledged.
     pub(super) async fn lose_data(&mut self) {
-        self.calm().await;
+        self.end_current_faults().await;
         let others_of = |node: u64| (1..=self.world.options.nodes).filter(move |other| *other != node).collect::<Vec<_>>();
         let Some(node) = self.rng.pick(&self.world.up()) else { return };
         let (mut away, loss) = (others_of(node), self.rng.pick(&[Loss::Disk, Loss::OldCopy, Loss::RolledBack]).unwrap_or(Loss::Disk));
         let knowing = away.split_off(away.len() / 2);
-        self.world.trace.say(|| format!("{loss:?} of node {node}; nodes down: {away:?}, nodes that know its data: {knowing:?}"));
+        self.world.trace.log(|| format!("{loss:?} of node {node}; nodes down: {away:?}, nodes that know its data: {knowing:?}"));
         let old = self.copy(node, loss).await;
         let before = self.world.durable(node);
         self.wait(3000).await;
@@ -84,14 +84,14 @@ impl Nemesis {
     async fn acknowledge_more(&mut self, node: u64, before: &[Durable]) -> bool {
         let until = Instant::now() + WRITTEN_MAX;
         while self.world.durable(node) == before && Instant::now() < until {
-            self.pass(Instant::now() + Duration::from_millis(100)).await;
+            self.wait_until(Instant::now() + Duration::from_millis(100)).await;
         }
         self.world.durable(node) != before
     }
 
     async fn wait(&mut self, most_ms: u64) {
         let for_ms = self.rng.range(most_ms / 2, most_ms);
-        self.pass(Instant::now() + Duration::from_millis(for_ms)).await;
+        self.wait_until(Instant::now() + Duration::from_millis(for_ms)).await;
     }
 
     /// Kills nodes. They stay down until `restart`.
@@ -106,18 +106,18 @@ impl Nemesis {
         for node in nodes {
             self.world.disks[node].restart();
             if let Err(error) = self.world.start(*node).await {
-                self.world.trace.wrong("refused_to_start", format!("node {node}: {error:#}"));
+                self.world.trace.violation("refused_to_start", format!("node {node}: {error:#}"));
             }
         }
     }
 
     async fn expect_refusal(&mut self, node: u64) {
         let until = Instant::now() + REFUSED_MAX;
-        while self.world.look(node, |live| live.raft().status().expelled.is_some()) != Some(true) {
+        while self.world.inspect(node, |live| live.raft().status().expelled.is_some()) != Some(true) {
             if Instant::now() > until {
-                return self.world.trace.wrong("lost_data_accepted", format!("node {node} lost data and still takes part"));
+                return self.world.trace.violation("lost_data_accepted", format!("node {node} lost data and still takes part"));
             }
-            self.pass(Instant::now() + Duration::from_millis(20)).await;
+            self.wait_until(Instant::now() + Duration::from_millis(20)).await;
         }
     }
 }

@@ -55,7 +55,7 @@ pub struct Held {
     /// When it was first requested, in microseconds since the start.
     pub invoked_us: u64,
     /// When it was acknowledged.
-    pub answered_us: u64,
+    pub acknowledged_us: u64,
     /// When its release was first requested, if it was.
     pub release_us: Option<u64>,
     /// Whether its release was acknowledged.
@@ -70,8 +70,8 @@ impl Held {
     /// Whether the seats were certainly held during the whole period.
     fn surely_held(&self, from_us: u64, to_us: u64) -> bool {
         let untouched = |asked: Option<u64>| asked.is_none_or(|asked| asked > to_us);
-        let lives = to_us < self.invoked_us + TTL_SURE_US;
-        self.answered_us < from_us && lives && untouched(self.release_us) && untouched(self.pay_us)
+        let is_live = to_us < self.invoked_us + TTL_SURE_US;
+        self.acknowledged_us < from_us && is_live && untouched(self.release_us) && untouched(self.pay_us)
     }
 
     /// Whether the seats were certainly sold before `from_us`.
@@ -123,7 +123,7 @@ impl History {
     }
 
     /// Records that a write is about to be requested.
-    pub fn asked(&self, intent: &Intent) {
+    pub fn record_invoked(&self, intent: &Intent) {
         let now = self.trace.now_us();
         let mut inner = self.inner.lock();
         match &intent.op {
@@ -144,7 +144,7 @@ impl History {
     }
 
     /// Records that a copy of a request was refused. No copy may succeed, neither before nor later.
-    pub fn refused(&self, intent: &Intent) {
+    pub fn record_refused(&self, intent: &Intent) {
         if matches!(intent.op, Op::Hold(..)) {
             self.compare(&mut self.inner.lock(), intent, false);
         }
@@ -152,12 +152,12 @@ impl History {
 
     fn compare(&self, inner: &mut Inner, intent: &Intent, has_succeeded: bool) {
         if *inner.copies.entry(intent.request.id).or_insert(has_succeeded) != has_succeeded {
-            self.trace.wrong("refused_hold_succeeded", format!("a copy was refused, and another one succeeded: {intent:?}"));
+            self.trace.violation("refused_hold_succeeded", format!("a copy was refused, and another one succeeded: {intent:?}"));
         }
     }
 
     /// Records an acknowledged write with the index of its entry.
-    pub fn answered(&self, intent: &Intent, done: &Done, group: u32, index: u64) {
+    pub fn record_acknowledged(&self, intent: &Intent, done: &Done, group: u32, index: u64) {
         let now = self.trace.now_us();
         let mut inner = self.inner.lock();
         inner.count += 1;
@@ -167,19 +167,19 @@ impl History {
             (Op::Hold(event, seats, _), Done::Hold(info)) => {
                 self.compare(&mut inner, intent, true);
                 if info.seats != *seats || info.user != intent.user {
-                    self.trace.wrong("wrong_answer", format!("asked for {seats:?}, got {info:?}"));
+                    self.trace.violation("wrong_answer", format!("asked for {seats:?}, got {info:?}"));
                 }
                 let held = Held {
                     info: info.clone(),
                     event: *event,
                     invoked_us: intent.invoked_us,
-                    answered_us: now,
+                    acknowledged_us: now,
                     release_us: None,
                     is_released: false,
                     pay_us: None,
                     bought: None,
                 };
-                self.exclusive(&inner, &held);
+                self.check_exclusive(&inner, &held);
                 inner.holds.entry(info.hold).or_insert(held);
             }
             (Op::Release(_, hold), Done::Hold(_)) => drop(inner.holds.get_mut(hold).map(|held| held.is_released = true)),
@@ -193,16 +193,16 @@ impl History {
     }
 
     /// Checks that the seats of a new hold were not held or sold.
-    fn exclusive(&self, inner: &Inner, new: &Held) {
+    fn check_exclusive(&self, inner: &Inner, new: &Held) {
         for old in inner.holds.values().filter(|old| old.event == new.event && old.info.hold != new.info.hold) {
             let Some(seat) = old.info.seats.iter().find(|seat| new.info.seats.contains(seat)) else { continue };
             if old.surely_bought(new.invoked_us) {
-                self.trace.wrong("double_sale", format!("seat {} was sold to {:?}, then held by {:?}", seat.0, old.info, new.info));
-            } else if old.surely_held(new.invoked_us, new.answered_us) {
+                self.trace.violation("double_sale", format!("seat {} was sold to {:?}, then held by {:?}", seat.0, old.info, new.info));
+            } else if old.surely_held(new.invoked_us, new.acknowledged_us) {
                 let detail = format!("seat {} was held by {:?}, then by {:?}", seat.0, old.info, new.info);
                 // The old hold expired too early, or the ledger lost it.
                 let name = if new.info.expires_at.0 >= old.info.expires_at.0 + TTL_US { "early_expiry" } else { "double_hold" };
-                self.trace.wrong(name, detail);
+                self.trace.violation(name, detail);
             }
         }
     }
@@ -222,7 +222,7 @@ impl History {
             };
             if let Some(seat) = held.info.seats.iter().find(|seat| state(**seat) < least) {
                 let detail = format!("seat {} is {} in a linearizable map, after {held:?}", seat.0, state(*seat));
-                self.trace.wrong("stale_read", detail);
+                self.trace.violation("stale_read", detail);
             }
         }
     }

@@ -56,7 +56,7 @@ pub struct Nemesis {
     pub(super) down: BTreeMap<u64, Instant>,
     /// When the links and disks are repaired.
     mended_at: Option<Instant>,
-    /// Nodes whose log failed, with their life.
+    /// Nodes whose log failed, with their boot.
     failed: UnboundedReceiver<(u64, u64)>,
     /// The node on which a bit was flipped.
     flipped: Option<u64>,
@@ -94,7 +94,7 @@ impl Nemesis {
     }
 
     /// Injects faults until this time.
-    pub async fn rage(&mut self, until: Instant) {
+    pub async fn inject_faults(&mut self, until: Instant) {
         if self.world.options.clocks {
             for (node, clock) in &self.world.clocks {
                 clock.set(self.ahead(*node), self.rng.range(0, 2000) as i64 - 1000);
@@ -106,12 +106,12 @@ impl Nemesis {
                 self.correct_clocks();
             }
             let fault_at = Instant::now() + Duration::from_millis(self.rng.range(1, self.world.options.fault_ms * 2));
-            self.pass(fault_at.min(until)).await;
+            self.wait_until(fault_at.min(until)).await;
             if self.world.options.data_loss && self.refused.is_empty() && self.rng.per_mille(250) {
                 self.count += 1;
                 self.lose_data().await;
             } else {
-                self.strike().await;
+                self.inject().await;
             }
         }
     }
@@ -121,19 +121,19 @@ impl Nemesis {
         if std::mem::take(&mut self.all_wrong) {
             self.count += 1;
             self.world.clocks.values().for_each(|clock| clock.correct());
-            self.world.trace.say(|| "all clocks are corrected".to_owned());
+            self.world.trace.log(|| "all clocks are corrected".to_owned());
         }
     }
 
     /// Waits until this time. Meanwhile, restarts nodes and repairs links and disks when they are due.
-    pub(super) async fn pass(&mut self, until: Instant) {
+    pub(super) async fn wait_until(&mut self, until: Instant) {
         loop {
             let due = self.down.values().copied().chain(self.mended_at).min().map_or(until, |due| due.min(until));
-            if let Ok(Some((node, life))) = timeout_at(due, self.failed.recv()).await {
-                self.process_ends(node, life);
+            if let Ok(Some((node, boot))) = timeout_at(due, self.failed.recv()).await {
+                self.end_process(node, boot);
                 continue;
             }
-            self.mend().await;
+            self.repair().await;
             if Instant::now() >= until {
                 return;
             }
@@ -141,8 +141,8 @@ impl Nemesis {
     }
 
     /// Ends the process of a node whose log failed, as in production. If its disk has lost power, the whole machine is down.
-    fn process_ends(&mut self, node: u64, life: u64) {
-        if self.world.is_in_life(node, life) {
+    fn end_process(&mut self, node: u64, boot: u64) {
+        if self.world.is_in_boot(node, boot) {
             let how = if self.world.disks[&node].is_down() { Crash::Power(self.rng.next()) } else { Crash::Kill };
             self.bring_down(node, how);
         }
@@ -156,9 +156,9 @@ impl Nemesis {
     }
 
     /// Undoes the faults that are over: repairs links and disks, and restarts nodes.
-    async fn mend(&mut self) {
+    async fn repair(&mut self) {
         let now = Instant::now();
-        self.bury();
+        self.stop_powerless_nodes();
         if self.mended_at.is_some_and(|at| at <= now) {
             self.mended_at = None;
             self.world.net.heal(false);
@@ -166,7 +166,7 @@ impl Nemesis {
                 disk.set_capacity(None);
                 disk.fail_writes(false);
             }
-            self.world.trace.say(|| "links and disks are healthy".to_owned());
+            self.world.trace.log(|| "links and disks are healthy".to_owned());
         }
         let due: Vec<u64> = self.down.iter().filter(|(_, at)| **at <= now).map(|(node, _)| *node).collect();
         for node in due {
@@ -176,7 +176,7 @@ impl Nemesis {
     }
 
     /// Stops nodes whose disk lost power during a write, even if they have not noticed.
-    fn bury(&mut self) {
+    fn stop_powerless_nodes(&mut self) {
         for node in self.world.up() {
             if self.world.disks[&node].is_down() {
                 self.bring_down(node, Crash::Power(self.rng.next()));
@@ -199,16 +199,16 @@ impl Nemesis {
                 continue;
             }
             if self.flipped == Some(node) {
-                self.world.trace.say(|| format!("node {node} refuses to start on damaged files, as expected: {error:#}"));
+                self.world.trace.log(|| format!("node {node} refuses to start on damaged files, as expected: {error:#}"));
                 self.refused.push(node);
             } else {
-                self.world.trace.wrong("refused_to_start", format!("node {node}: {error:#}"));
+                self.world.trace.violation("refused_to_start", format!("node {node}: {error:#}"));
             }
             return;
         }
     }
 
-    async fn strike(&mut self) {
+    async fn inject(&mut self) {
         let faults: Vec<Fault> =
             NETWORK.iter().chain(self.world.options.disks.then_some(&DISKS[..]).into_iter().flatten()).copied().collect();
         let Some(fault) = (match self.world.options.clocks && self.rng.per_mille(100) {
@@ -220,7 +220,7 @@ impl Nemesis {
         let up = self.world.up();
         let Some(node) = self.rng.pick(&up) else { return };
         self.count += 1;
-        self.world.trace.say(|| format!("{fault:?}, node {node}"));
+        self.world.trace.log(|| format!("{fault:?}, node {node}"));
         match fault {
             Fault::Kill => self.bring_down(node, Crash::Kill),
             Fault::Power => self.bring_down(node, Crash::Power(self.rng.next())),
@@ -268,13 +268,13 @@ impl Nemesis {
     fn leader(&self) -> Option<u64> {
         let group = self.rng.pick(&self.world.groups().collect::<Vec<_>>())?;
         let leads =
-            |node: &u64| self.world.look(*node, |live| live.raft().group(group).is_some_and(|group| group.is_leader())) == Some(true);
+            |node: &u64| self.world.inspect(*node, |live| live.raft().group(group).is_some_and(|group| group.is_leader())) == Some(true);
         self.world.up().into_iter().find(leads)
     }
 
     async fn hand_over(&self, to: u64) {
         let Some(from) = self.leader() else { return };
-        let led = self.world.look(from, |live| live.raft().groups().into_iter().find(|group| group.is_leader())).flatten();
+        let led = self.world.inspect(from, |live| live.raft().groups().into_iter().find(|group| group.is_leader())).flatten();
         if let Some(group) = led {
             tokio::spawn(async move { group.transfer_leader(NodeId(to)).await });
         }
@@ -302,7 +302,7 @@ impl Nemesis {
             let offset = self.rng.below(used / 2);
             if used > 4096 && disk.flip(path, offset, 1 << self.rng.below(8)) {
                 self.flipped = Some(node);
-                self.world.trace.say(|| format!("bit flipped at byte {offset} of {used} in {} of node {node}", path.display()));
+                self.world.trace.log(|| format!("bit flipped at byte {offset} of {used} in {} of node {node}", path.display()));
             }
         }
         disk.kill();
@@ -311,18 +311,18 @@ impl Nemesis {
     /// Ends all faults permanently. Returns the nodes that stay down.
     pub async fn end(&mut self) -> Vec<u64> {
         self.is_over = true;
-        self.calm().await;
+        self.end_current_faults().await;
         self.world.net.heal(true);
         self.world.provider.heal();
         self.refused.clone()
     }
 
     /// Ends all current faults.
-    pub(super) async fn calm(&mut self) {
+    pub(super) async fn end_current_faults(&mut self) {
         self.correct_clocks();
         self.mended_at = Some(Instant::now());
         loop {
-            self.bury();
+            self.stop_powerless_nodes();
             for node in self.world.up() {
                 // Cancels faults that are scheduled for later writes.
                 self.world.disks[&node].restart();
@@ -333,14 +333,14 @@ impl Nemesis {
             for node in self.down.clone().into_keys() {
                 self.down.insert(node, Instant::now());
             }
-            self.mend().await;
+            self.repair().await;
         }
     }
 
     /// Restarts nodes that fail because of earlier faults. Never returns.
-    pub async fn tend(&mut self) {
+    pub async fn restart_failed_nodes(&mut self) {
         loop {
-            self.pass(Instant::now() + Duration::from_secs(1)).await;
+            self.wait_until(Instant::now() + Duration::from_secs(1)).await;
             sleep_until(Instant::now()).await;
         }
     }

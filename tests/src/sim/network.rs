@@ -23,10 +23,10 @@ struct Inner {
 }
 
 struct State {
-    /// The running nodes, with their life.
+    /// The running nodes, with their boot.
     nodes: BTreeMap<u64, (u64, Arc<dyn PeerService>)>,
-    /// The current life of each node, running or not.
-    lives: BTreeMap<u64, u64>,
+    /// The current boot of each node, running or not.
+    boots: BTreeMap<u64, u64>,
     /// Blocked directions: from, to.
     cut: BTreeSet<(u64, u64)>,
     loss: u64,
@@ -37,28 +37,28 @@ struct State {
 impl Net {
     /// A network without partitions.
     pub fn new(rng: Rng, trace: Trace, loss: u64, repeat: u64, delay_us: (u64, u64)) -> Self {
-        let (nodes, lives, cut) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
-        let state = Mutex::new(State { nodes, lives, cut, loss, repeat, delay_us });
+        let (nodes, boots, cut) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
+        let state = Mutex::new(State { nodes, boots, cut, loss, repeat, delay_us });
         Self(Arc::new(Inner { rng, trace, state }))
     }
 
-    /// Starts the next life of a node. Messages to and from its earlier lives are dropped.
-    pub fn begin_life(&self, node: u64) -> u64 {
+    /// Starts the next boot of a node. Messages to and from its earlier boots are dropped.
+    pub fn begin_boot(&self, node: u64) -> u64 {
         let mut state = self.0.state.lock();
         state.nodes.remove(&node);
-        let life = state.lives.entry(node).or_default();
-        *life += 1;
-        *life
+        let boot = state.boots.entry(node).or_default();
+        *boot += 1;
+        *boot
     }
 
-    /// The connection of a node to the network, in this life.
-    pub fn port(&self, node: u64, life: u64) -> Arc<dyn Peers> {
-        Arc::new(Port { net: self.clone(), node, life })
+    /// The connection of a node to the network, in this boot.
+    pub fn port(&self, node: u64, boot: u64) -> Arc<dyn Peers> {
+        Arc::new(Port { net: self.clone(), node, boot })
     }
 
     /// Makes a node reachable.
-    pub fn plug(&self, node: u64, life: u64, service: Arc<dyn PeerService>) {
-        self.0.state.lock().nodes.insert(node, (life, service));
+    pub fn register(&self, node: u64, boot: u64, service: Arc<dyn PeerService>) {
+        self.0.state.lock().nodes.insert(node, (boot, service));
     }
 
     /// Blocks messages in one direction.
@@ -75,8 +75,8 @@ impl Net {
         }
     }
 
-    fn lives(&self, node: u64, life: u64) -> bool {
-        self.0.state.lock().lives.get(&node) == Some(&life)
+    fn is_current(&self, node: u64, boot: u64) -> bool {
+        self.0.state.lock().boots.get(&node) == Some(&boot)
     }
 
     /// Whether a message in this direction is lost.
@@ -99,7 +99,7 @@ impl Net {
 struct Port {
     net: Net,
     node: u64,
-    life: u64,
+    boot: u64,
 }
 
 /// The result of a lost message for the sender: mostly no response at all, until the sender's own timeout.
@@ -115,25 +115,25 @@ impl Peers for Port {
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
         let (net, rng) = (&self.net, &self.net.0.rng);
         let (from, to) = (request.from().0, request.to().0);
-        if !net.lives(self.node, self.life) {
+        if !net.is_current(self.node, self.boot) {
             std::future::pending::<()>().await;
         }
         net.travel().await;
         let service = net.0.state.lock().nodes.get(&to).cloned();
-        let Some((life, service)) = service.filter(|_| !net.loses(from, to)) else { return lost(rng, false).await };
+        let Some((boot, service)) = service.filter(|_| !net.loses(from, to)) else { return lost(rng, false).await };
         net.0.trace.note(&[from, to, u64::from(request.group().0), lane as u64]);
         if rng.per_mille(net.0.state.lock().repeat) {
             let (service, request) = (Arc::clone(&service), request.clone());
             tokio::spawn(async move { service.handle(request).await });
         }
         // The receiver continues even if the caller has given up.
-        let answering = tokio::spawn(async move { service.handle(request).await });
-        let Ok(reply) = answering.await else { return lost(rng, true).await };
-        if !net.lives(to, life) || net.loses(to, from) {
+        let call = tokio::spawn(async move { service.handle(request).await });
+        let Ok(reply) = call.await else { return lost(rng, true).await };
+        if !net.is_current(to, boot) || net.loses(to, from) {
             return lost(rng, true).await;
         }
         net.travel().await;
-        if !net.lives(self.node, self.life) {
+        if !net.is_current(self.node, self.boot) {
             std::future::pending::<()>().await;
         }
         net.0.trace.note(&[to, from, 99]);

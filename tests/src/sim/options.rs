@@ -53,7 +53,7 @@ pub struct Options {
     /// The heartbeat interval, and the shortest and the longest election timeout, in milliseconds.
     pub timers: (u64, u64, u64),
     /// Calls of the payment provider without a response, per thousand. They may have been executed.
-    pub unanswered: u64,
+    pub no_response: u64,
     /// Declined payments per thousand.
     pub declined: u64,
     /// Whether one more event has a queue.
@@ -95,7 +95,7 @@ impl Options {
             keep_entries: of(&[5, 30, 200]),
             segment_bytes: of(&[64 << 10, 256 << 10]),
             timers: rng.pick(&[(100, 400, 800), (150, 600, 1200), (300, 1000, 2000)]).unwrap_or((150, 600, 1200)),
-            unanswered: of(&[0, 50, 200]),
+            no_response: of(&[0, 50, 200]),
             declined: of(&[0, 100]),
             queue: false,
             data_loss: false,

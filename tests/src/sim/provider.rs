@@ -7,7 +7,9 @@ use std::time::Duration;
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{AttemptId, RefundId};
 use boxoffice_node::payment::webhook::{Received, Refused};
-use boxoffice_node::payment::{Charge, NoAnswer, Origin, PaymentProvider, Payments, RefundStanding, Seen, Standing};
+use boxoffice_node::payment::{
+    Charge, NoResponse, Origin, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus,
+};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
@@ -38,50 +40,50 @@ impl Payment {
         self.refunds.values().sum()
     }
 
-    fn standing(&self) -> Standing {
+    fn status(&self) -> ProviderStatus {
         match self.state {
-            State::Authorized => Standing::Authorized { amount: self.charge.total.amount },
-            State::Captured => Standing::Captured { amount: self.charge.total.amount, refunded: self.refunded() },
-            State::Declined => Standing::Declined { code: "card_declined".to_owned() },
-            State::Cancelled => Standing::Cancelled,
+            State::Authorized => ProviderStatus::Authorized { amount: self.charge.total.amount },
+            State::Captured => ProviderStatus::Captured { amount: self.charge.total.amount, refunded: self.refunded() },
+            State::Declined => ProviderStatus::Declined { code: "card_declined".to_owned() },
+            State::Cancelled => ProviderStatus::Cancelled,
         }
     }
 }
 
 pub struct Provider {
     rng: Rng,
-    unanswered: Mutex<u64>,
+    no_response: Mutex<u64>,
     declined: u64,
     books: Mutex<BTreeMap<AttemptId, Payment>>,
 }
 
 impl Provider {
     /// A provider with these rates per thousand: calls without a response, and declined payments.
-    pub fn new(rng: Rng, unanswered: u64, declined: u64) -> Self {
-        Self { rng, unanswered: Mutex::new(unanswered), declined, books: Mutex::default() }
+    pub fn new(rng: Rng, no_response: u64, declined: u64) -> Self {
+        Self { rng, no_response: Mutex::new(no_response), declined, books: Mutex::default() }
     }
 
     /// From now on, every call gets a response.
     pub fn heal(&self) {
-        *self.unanswered.lock() = 0;
+        *self.no_response.lock() = 0;
     }
 
     pub fn books(&self) -> Vec<Payment> {
         self.books.lock().values().cloned().collect()
     }
 
-    async fn way(&self) -> Result<(), NoAnswer> {
+    async fn way(&self) -> Result<(), NoResponse> {
         sleep(Duration::from_millis(self.rng.range(1, 40))).await;
-        let unanswered = *self.unanswered.lock();
-        if !self.rng.per_mille(unanswered) {
+        let no_response = *self.no_response.lock();
+        if !self.rng.per_mille(no_response) {
             return Ok(());
         }
         // Some delays are longer than the caller's timeout.
         sleep(Duration::from_secs(self.rng.below(8))).await;
-        Err(NoAnswer)
+        Err(NoResponse)
     }
 
-    async fn change<T>(&self, charge: &Charge, change: impl FnOnce(&mut Payment) -> T) -> Result<T, NoAnswer> {
+    async fn change<T>(&self, charge: &Charge, change: impl FnOnce(&mut Payment) -> T) -> Result<T, NoResponse> {
         self.way().await?;
         let is_declined = self.rng.per_mille(self.declined);
         let done = {
@@ -100,48 +102,48 @@ impl Provider {
 
 #[async_trait]
 impl PaymentProvider for Provider {
-    async fn authorize(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
+    async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         let reference = format!("pay-{}", charge.attempt);
-        self.change(charge, |payment| (payment.standing(), reference)).await
+        self.change(charge, |payment| (payment.status(), reference)).await
     }
 
-    async fn look(&self, charge: &Charge) -> Result<Seen, NoAnswer> {
+    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         self.authorize(charge).await
     }
 
-    async fn cancel(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
+    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
         let cancel = |payment: &mut Payment| {
             if payment.state == State::Authorized {
                 payment.state = State::Cancelled;
             }
-            payment.standing()
+            payment.status()
         };
         self.change(charge, cancel).await
     }
 
-    async fn capture(&self, charge: &Charge) -> Result<Standing, NoAnswer> {
+    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
         let capture = |payment: &mut Payment| {
             if payment.state == State::Authorized {
                 payment.state = State::Captured;
             }
-            payment.standing()
+            payment.status()
         };
         self.change(charge, capture).await
     }
 
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<RefundStanding, NoAnswer> {
+    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
         let give = |payment: &mut Payment| {
             payment.refunds.entry(refund).or_insert(amount);
-            RefundStanding::Done
+            ProviderRefundStatus::Done
         };
         self.change(charge, give).await
     }
 
-    async fn origin(&self, _reference: &str) -> Result<Option<Origin>, NoAnswer> {
+    async fn origin(&self, _reference: &str) -> Result<Option<Origin>, NoResponse> {
         Ok(None)
     }
 
-    async fn list(&self, _since_s: u64, _after: Option<&str>) -> Result<Payments, NoAnswer> {
+    async fn list(&self, _since_s: u64, _after: Option<&str>) -> Result<Payments, NoResponse> {
         Ok(Payments::default())
     }
 

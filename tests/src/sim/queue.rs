@@ -90,9 +90,9 @@ impl Queue {
     async fn join(&self, world: &World, rng: &Rng, person: PersonId) {
         let Some(node) = rng.pick(&world.up()) else { return };
         let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
-        let answer = world.ask(node, |backend| async move { backend.join_queue(cx, event, person).await }).await;
+        let response = world.ask(node, |backend| async move { backend.join_queue(cx, event, person).await }).await;
         // The response may be lost.
-        let place = answer.filter(|_| !rng.per_mille(20)).and_then(Result::ok);
+        let place = response.filter(|_| !rng.per_mille(20)).and_then(Result::ok);
         world.trace.note(&[12, node, place.map_or(u64::MAX, |place| place.number)]);
         let place = place.map(|place| QueuePlace { number: place.number, is_early: place.early, position: place.position });
         let mut seen = self.seen.lock();
@@ -104,14 +104,14 @@ impl Queue {
     async fn enter(&self, world: &World, rng: &Rng, person: PersonId, user: UserId) -> Option<Answer<()>> {
         let node = rng.pick(&world.up())?;
         let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
-        let answer = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person).await }).await;
-        let answer = answer.filter(|_| !rng.per_mille(20));
-        let is_in = matches!(&answer, Some(Ok(session)) if session.user == user);
+        let response = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person).await }).await;
+        let response = response.filter(|_| !rng.per_mille(20));
+        let is_in = matches!(&response, Some(Ok(session)) if session.user == user);
         world.trace.note(&[13, node, u64::from(is_in)]);
         let mut seen = self.seen.lock();
         let op = seen.enters.len() as u64;
         seen.enters.push(Enter { person: person.0, from, is_in, op });
-        answer.map(|answer| answer.map(drop).map_err(Failure::first))
+        response.map(|response| response.map(drop).map_err(Failure::first))
     }
 
     async fn look(&self, world: &World, rng: &Rng) {
@@ -124,7 +124,7 @@ impl Queue {
     }
 
     /// Waits until the queue is open, lets people come back and enter, and compares what everyone saw with the public record.
-    pub async fn judge(&self, world: &World) {
+    pub async fn check(&self, world: &World) {
         let rng = Rng::new(world.options.seed, "end of the queue");
         let until = Instant::now() + TIMEOUT;
         while Instant::now() < until && !self.is_open(world, &rng).await {
@@ -142,12 +142,12 @@ impl Queue {
             sleep(PAUSE).await;
         }
         let Some(record) = self.record(world, &rng).await else {
-            return world.trace.wrong("stuck", "a node does not have the join list, although there are no faults".to_owned());
+            return world.trace.violation("stuck", "a node does not have the join list, although there are no faults".to_owned());
         };
         let seen = QueueObservations { record, ..self.seen.lock().clone() };
         for (name, detail, _) in seen.violations() {
             if name != "queue_did_not_open" || self.should_be_closed(world, &rng).await {
-                world.trace.wrong(name, detail);
+                world.trace.violation(name, detail);
             }
         }
     }
@@ -155,12 +155,12 @@ impl Queue {
     /// Whether early joining has ended by the cluster's time. With a node missing and a wrong clock, that can be an hour behind.
     async fn should_be_closed(&self, world: &World, rng: &Rng) -> bool {
         let (node, event) = (world.up().first().copied().unwrap_or(1), self.event);
-        let draw = insist(world, node, |backend| {
+        let draw = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue_draw(cx, event).await }
         });
         let closes_at = draw.await.map(|draw| draw.value.terms.closes_at.plus(CLOSE_DELAY));
-        let queue = insist(world, node, |backend| {
+        let queue = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue(cx, event).await }
         });
@@ -169,7 +169,7 @@ impl Queue {
 
     async fn is_open(&self, world: &World, rng: &Rng) -> bool {
         let (node, event) = (world.up().first().copied().unwrap_or(1), self.event);
-        let queue = insist(world, node, |backend| {
+        let queue = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue(cx, event).await }
         });
@@ -181,24 +181,24 @@ impl Queue {
         let (event, cx) = (self.event, || context(rng, Freshness::Linearizable));
         let (mut lists, mut record) = (Vec::new(), Record::default());
         for node in world.up() {
-            let entries = insist(world, node, |backend| {
+            let entries = retry(world, node, |backend| {
                 let cx = cx();
                 async move { backend.queue_entries(cx, event, ENTRIES_MAX, None).await }
             });
             let entries = entries.await?.value.items;
-            let draw = insist(world, node, |backend| {
+            let draw = retry(world, node, |backend| {
                 let cx = cx();
                 async move { backend.queue_draw(cx, event).await }
             });
             let draw = draw.await?.value;
-            let queue = insist(world, node, |backend| {
+            let queue = retry(world, node, |backend| {
                 let cx = cx();
                 async move { backend.queue(cx, event).await }
             });
             let queue = queue.await?.value;
             let mut people = Vec::new();
             for tile in 0..queue.count.div_ceil(TILE) {
-                let ids = insist(world, node, |backend| {
+                let ids = retry(world, node, |backend| {
                     let cx = cx();
                     async move { backend.queue_tile(cx, event, tile).await }
                 });
@@ -228,7 +228,7 @@ impl Queue {
 }
 
 /// Repeats a call to a node until it succeeds. `None` = it does not in time.
-async fn insist<T, F>(world: &World, node: u64, call: impl Fn(Arc<dyn Backend>) -> F) -> Option<T>
+async fn retry<T, F>(world: &World, node: u64, call: impl Fn(Arc<dyn Backend>) -> F) -> Option<T>
 where
     T: Send + 'static,
     F: Future<Output = Answer<T>> + Send + 'static,

@@ -44,7 +44,7 @@ pub struct Outcome {
 /// When the cluster cannot be created.
 pub async fn run(options: Options, idle: Arc<Idle>, dir: &Path) -> anyhow::Result<Outcome> {
     let trace = Trace::new(options.verbose);
-    trace.say(|| format!("{options:?}"));
+    trace.log(|| format!("{options:?}"));
     let (failed, failures) = unbounded_channel();
     let world = Arc::new(World::new(options, trace.clone(), idle, dir, failed)?);
     let history = Arc::new(History::new(trace.clone()));
@@ -73,7 +73,7 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         (events, if world.options.queue { Queue::open(world).await.map(Arc::new) } else { None })
     };
     let Ok((mut events, queue)) = tokio::time::timeout(Duration::from_secs(120), setting).await else {
-        return world.trace.wrong("stuck", "no event is on sale".to_owned());
+        return world.trace.violation("stuck", "no event is on sale".to_owned());
     };
     events.extend(queue.iter().map(|queue| queue.event));
     let (mut clients, stop) = (JoinSet::new(), Arc::new(AtomicBool::new(false)));
@@ -81,22 +81,22 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         let client = Client::new(Arc::clone(world), Arc::clone(history), events.clone(), queue.clone(), number, Arc::clone(&stop));
         clients.spawn(client.run());
     }
-    nemesis.rage(Instant::now() + Duration::from_secs(world.options.secs)).await;
+    nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
     if world.trace.is_broken() {
         return;
     }
-    world.trace.say(|| "no more faults".to_owned());
+    world.trace.log(|| "no more faults".to_owned());
     let away = nemesis.end().await;
     let ending = async {
         // Clients continue for a while without faults.
         sleep(Duration::from_secs(6)).await;
         stop.store(true, Ordering::Relaxed);
         while clients.join_next().await.is_some() {}
-        verdict::judge(world, history, &events, queue.as_deref(), &away).await;
+        verdict::check(world, history, &events, queue.as_deref(), &away).await;
     };
     tokio::select! {
         biased;
         () = ending => {}
-        () = nemesis.tend() => {}
+        () = nemesis.restart_failed_nodes() => {}
     }
 }

@@ -26,7 +26,7 @@ pub fn coordinator() -> Caller {
 }
 
 /// Repeats a call on one node after the other until it succeeds.
-async fn insist<T, F>(world: &World, call: impl Fn(Arc<dyn Backend>) -> F) -> T
+async fn retry_on_any<T, F>(world: &World, call: impl Fn(Arc<dyn Backend>) -> F) -> T
 where
     T: Send + 'static,
     F: Future<Output = Answer<T>> + Send + 'static,
@@ -35,7 +35,7 @@ where
         for node in world.up() {
             match world.ask(node, &call).await {
                 Some(Ok(done)) => return done,
-                Some(Err(failure)) => world.trace.say(|| format!("not yet: {failure:?}")),
+                Some(Err(failure)) => world.trace.log(|| format!("not yet: {failure:?}")),
                 None => {}
             }
             sleep(Duration::from_millis(200)).await;
@@ -54,14 +54,14 @@ pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
         time_zone: Some("Europe/Berlin".to_owned()),
     };
     let shared = rng.clone();
-    let venue = insist(world, move |backend| {
+    let venue = retry_on_any(world, move |backend| {
         let (cx, place) = (context(&shared, Freshness::Local), place());
         async move { backend.put_venue(WriteContext { cx, caller: coordinator(), request }, None, place).await }
     })
     .await;
     let venue = venue.value.id;
     let (request, shared, plan) = (fresh_request(&rng), rng.clone(), plan(world.options.seats));
-    insist(world, move |backend| {
+    retry_on_any(world, move |backend| {
         let (cx, plan) = (context(&shared, Freshness::Local), plan.clone());
         async move { backend.put_plan(WriteContext { cx, caller: coordinator(), request }, venue, plan).await }
     })
@@ -69,7 +69,7 @@ pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
     let mut events = Vec::new();
     for _ in 0..world.options.events {
         let (request, shared, price) = (fresh_request(&rng), rng.clone(), world.options.price);
-        let created = insist(world, move |backend| {
+        let created = retry_on_any(world, move |backend| {
             let (cx, event) = (context(&shared, Freshness::Local), event(venue, price));
             async move { backend.create_event(WriteContext { cx, caller: coordinator(), request }, event).await }
         })
@@ -78,13 +78,13 @@ pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
     }
     for event in events.clone() {
         let shared = rng.clone();
-        insist(world, move |backend| {
+        retry_on_any(world, move |backend| {
             let cx = context(&shared, Freshness::Linearizable);
             async move { backend.seat_map(cx, event).await }
         })
         .await;
     }
-    world.trace.say(|| format!("{} events are on sale", events.len()));
+    world.trace.log(|| format!("{} events are on sale", events.len()));
     events
 }
 
@@ -93,7 +93,7 @@ pub async fn queue(world: &World, event: EventId) -> Hash {
     let rng = Rng::new(world.options.seed, "terms of the queue");
     let soon = Timestamp(BEGIN_US + world.trace.now_us() + rng.range(1_000_000, 5_000_000));
     let (request, terms) = (fresh_request(&rng), terms(if rng.per_mille(400) { Timestamp(0) } else { soon }));
-    let created = insist(world, move |backend| {
+    let created = retry_on_any(world, move |backend| {
         let (cx, terms) = (context(&rng, Freshness::Local), terms.clone());
         async move { backend.create_queue(WriteContext { cx, caller: coordinator(), request }, event, terms).await }
     });
@@ -117,7 +117,7 @@ fn terms(closes_at: Timestamp) -> QueueTerms {
 pub async fn reset_time(world: &World) {
     let rng = Rng::new(world.options.seed, "reset time");
     let operator = Caller { role: Role::Operator, ..coordinator() };
-    insist(world, move |backend| {
+    retry_on_any(world, move |backend| {
         let cx = context(&rng, Freshness::Local);
         async move { backend.reset_time(cx, operator).await }
     })

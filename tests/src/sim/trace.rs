@@ -54,7 +54,7 @@ impl Trace {
     }
 
     /// Adds an event to the hash, with a line of text.
-    pub fn say(&self, line: impl FnOnce() -> String) {
+    pub fn log(&self, line: impl FnOnce() -> String) {
         let now = self.now_us();
         let line = format!("{:9.3}  {}", now as f64 / 1e6, line());
         self.note(&line.bytes().map(u64::from).collect::<Vec<_>>());
@@ -69,8 +69,8 @@ impl Trace {
     }
 
     /// Records a violated invariant.
-    pub fn wrong(&self, name: &'static str, detail: String) {
-        self.say(|| format!("WRONG {name}: {detail}"));
+    pub fn violation(&self, name: &'static str, detail: String) {
+        self.log(|| format!("WRONG {name}: {detail}"));
         let at_ms = self.now_us() / 1000;
         self.0.lock().violations.push(Violation { name, detail, at_ms });
     }

@@ -25,36 +25,36 @@ const TIMEOUT: Duration = Duration::from_secs(180);
 const LATE: Duration = Duration::from_secs(11);
 
 /// Resolves unknown outcomes, waits until no work is left, and checks all invariants.
-pub async fn judge(world: &World, history: &History, events: &[EventId], queue: Option<&Queue>, away: &[u64]) {
+pub async fn check(world: &World, history: &History, events: &[EventId], queue: Option<&Queue>, away: &[u64]) {
     sleep(LATE).await;
     reset_time(world).await;
     settle_all(world, history).await;
-    work(world, history).await;
+    check_liveness(world, history).await;
     if let Some(queue) = queue {
-        queue.judge(world).await;
+        queue.check(world).await;
     }
-    if world.trace.is_broken() || !quiet(world, history, events, away).await {
+    if world.trace.is_broken() || !wait_until_quiet(world, history, events, away).await {
         return;
     }
     let Some(node) = world.up().first().copied() else { return };
     for node in world.up() {
-        for broken in world.look(node, |live| live.broken()).unwrap_or_default() {
-            world.trace.wrong("ledger_invariant", format!("node {node}: {broken}"));
+        for broken in world.inspect(node, |live| live.broken_invariants()).unwrap_or_default() {
+            world.trace.violation("ledger_invariant", format!("node {node}: {broken}"));
         }
     }
     for event in events {
         let group = world.event_group(*event);
-        world.look(node, |live| live.seats(group, |ledger| seats(world, history, *event, ledger)));
-        world.look(node, |live| live.seats(group, |ledger| money(world, *event, ledger)));
-        tickets(world, node, *event);
+        world.inspect(node, |live| live.seats(group, |ledger| check_seats(world, history, *event, ledger)));
+        world.inspect(node, |live| live.seats(group, |ledger| check_money(world, *event, ledger)));
+        check_tickets(world, node, *event);
     }
-    cuts::judge(world, node);
+    cuts::check(world, node);
 }
 
 /// If clocks were ahead, resets the time of groups as an operator would. No group may be ahead afterwards.
 async fn reset_time(world: &World) {
     let is_ahead = || {
-        let of = |node: u64| world.look(node, |live| live.raft().status().groups.iter().any(|group| group.ahead_us > 0));
+        let of = |node: u64| world.inspect(node, |live| live.raft().status().groups.iter().any(|group| group.ahead_us > 0));
         world.up().into_iter().any(|node| of(node) == Some(true))
     };
     let until = Instant::now() + TIMEOUT;
@@ -62,7 +62,7 @@ async fn reset_time(world: &World) {
         stage::reset_time(world).await;
         sleep(Duration::from_millis(200)).await;
         if Instant::now() > until {
-            return world.trace.wrong("stuck", "the time of a group is still ahead after its reset".to_owned());
+            return world.trace.violation("stuck", "the time of a group is still ahead after its reset".to_owned());
         }
     }
 }
@@ -80,7 +80,7 @@ async fn settle_all(world: &World, history: &History) {
         if Instant::now() > until {
             return world
                 .trace
-                .wrong("stuck", format!("the outcome of {} writes is still unknown, the first is {:?}", open.len(), open[0]));
+                .violation("stuck", format!("the outcome of {} writes is still unknown, the first is {:?}", open.len(), open[0]));
         }
         for intent in open {
             settle(world, history, &rng, &intent, 4).await;
@@ -91,9 +91,9 @@ async fn settle_all(world: &World, history: &History) {
 }
 
 /// Checks that new events can be put on sale and booked.
-async fn work(world: &World, history: &History) {
+async fn check_liveness(world: &World, history: &History) {
     let Ok(events) = timeout(TIMEOUT, stage::set(world, "encore")).await else {
-        return world.trace.wrong("stuck", "no new event is on sale, although there are no faults".to_owned());
+        return world.trace.violation("stuck", "no new event is on sale, although there are no faults".to_owned());
     };
     let rng = Rng::new(world.options.seed, "work");
     for event in events {
@@ -101,18 +101,18 @@ async fn work(world: &World, history: &History) {
         let op = Op::Hold(event, vec![SeatIndex(0)], None);
         let intent = Intent { user, request: fresh_request(&rng), op, invoked_us: world.trace.now_us() };
         if settle(world, history, &rng, &intent, 50).await.is_none() {
-            world.trace.wrong("stuck", format!("a booking fails, although there are no faults: {intent:?}"));
+            world.trace.violation("stuck", format!("a booking fails, although there are no faults: {intent:?}"));
         }
     }
 }
 
 /// Waits until all replicas have applied the same entries and no work is left. Returns false on timeout.
-async fn quiet(world: &World, history: &History, events: &[EventId], away: &[u64]) -> bool {
+async fn wait_until_quiet(world: &World, history: &History, events: &[EventId], away: &[u64]) -> bool {
     let until = Instant::now() + TIMEOUT;
     loop {
         let Some(waits) = waiting(world, history, events, away) else { return true };
         if Instant::now() > until {
-            world.trace.wrong("stuck", waits);
+            world.trace.violation("stuck", waits);
             return false;
         }
         if world.trace.is_broken() {
@@ -129,7 +129,7 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
         return Some(format!("only {up:?} are up"));
     }
     for group in world.groups() {
-        let of = |node: &u64| world.look(*node, |live| live.raft().group(group).map(|group| group.status())).flatten();
+        let of = |node: &u64| world.inspect(*node, |live| live.raft().group(group).map(|group| group.status())).flatten();
         let all: Vec<_> = up.iter().filter_map(of).collect();
         let (applied, leaders) = (
             all.iter().map(|status| status.applied_index).collect::<BTreeSet<_>>(),
@@ -139,7 +139,7 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
             return Some(format!("{group}: applied {applied:?}, leaders {leaders:?}"));
         }
         if applied.first().is_some_and(|applied| *applied < history.acknowledged(group.0)) {
-            world.trace.wrong(
+            world.trace.violation(
                 "lost_ack",
                 format!("{group}: entry {} was acknowledged, but the last one is {applied:?}", history.acknowledged(group.0)),
             );
@@ -148,7 +148,7 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
     let node = *up.first()?;
     let groups: BTreeSet<GroupId> = events.iter().map(|event| world.event_group(*event)).collect();
     groups.into_iter().find_map(|group| {
-        world.look(node, |live| {
+        world.inspect(node, |live| {
             live.seats(group, |ledger| {
                 let (attempts, refunds) = (ledger.open_attempts(10, 10), ledger.open_refunds(10));
                 let outbox = ledger.outbox_targets();
@@ -160,9 +160,9 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
 }
 
 /// Checks that every acknowledged write took effect, that no seat is sold twice, and that none is taken without a hold.
-fn seats(world: &World, history: &History, event: EventId, ledger: &SeatLedger) {
+fn check_seats(world: &World, history: &History, event: EventId, ledger: &SeatLedger) {
     let Some(sale) = ledger.event(event) else {
-        return world.trace.wrong("lost_ack", format!("{event:?} was on sale, but is missing"));
+        return world.trace.violation("lost_ack", format!("{event:?} was on sale, but is missing"));
     };
     let mut sold: BTreeMap<SeatIndex, OrderId> = BTreeMap::new();
     let mut explained: BTreeSet<SeatIndex> = BTreeSet::new();
@@ -173,19 +173,19 @@ fn seats(world: &World, history: &History, event: EventId, ledger: &SeatLedger) 
             explained.extend(&held.info.seats);
         }
         if held.is_released && matches!(state, Some(HoldState::Active | HoldState::Paying | HoldState::Converted)) {
-            world.trace.wrong("lost_ack", format!("{:?} was released, but is {state:?}", held.info));
+            world.trace.violation("lost_ack", format!("{:?} was released, but is {state:?}", held.info));
         }
         let Some((confirmation, _)) = &held.bought else { continue };
         let order = ledger.order(event, confirmation.order).map(|view| view.order);
         if order.as_ref().is_none_or(|order| !matches!(order.state, OrderState::Confirmed)) {
-            world.trace.wrong("lost_ack", format!("{confirmation:?} was acknowledged, but the order is {order:?}"));
+            world.trace.violation("lost_ack", format!("{confirmation:?} was acknowledged, but the order is {order:?}"));
         }
         for seat in &held.info.seats {
             if let Some(other) = sold.insert(*seat, confirmation.order) {
-                world.trace.wrong("double_sale", format!("seat {} by {other:?} and {:?}", seat.0, confirmation.order));
+                world.trace.violation("double_sale", format!("seat {} by {other:?} and {:?}", seat.0, confirmation.order));
             }
             if sale.seat_state(*seat) != Some(SeatState::Sold) {
-                world.trace.wrong("lost_ack", format!("seat {} was sold, but is {:?}", seat.0, sale.seat_state(*seat)));
+                world.trace.violation("lost_ack", format!("seat {} was sold, but is {:?}", seat.0, sale.seat_state(*seat)));
             }
         }
     }
@@ -193,13 +193,13 @@ fn seats(world: &World, history: &History, event: EventId, ledger: &SeatLedger) 
         let taken = !matches!(sale.seat_state(seat), Some(SeatState::Available));
         if taken && !explained.contains(&seat) {
             let state = sale.seat_state(seat);
-            world.trace.wrong("refused_but_done", format!("seat {} is {state:?}, although no hold was acknowledged", seat.0));
+            world.trace.violation("refused_but_done", format!("seat {} is {state:?}, although no hold was acknowledged", seat.0));
         }
     }
 }
 
 /// Checks that the provider captured exactly what was sold, order by order.
-fn money(world: &World, event: EventId, ledger: &SeatLedger) {
+fn check_money(world: &World, event: EventId, ledger: &SeatLedger) {
     let mut books: BTreeMap<OrderId, Vec<Payment>> = BTreeMap::new();
     for payment in world.provider.books().into_iter().filter(|payment| payment.charge.event == event) {
         books.entry(payment.charge.order).or_default().push(payment);
@@ -220,7 +220,7 @@ fn money(world: &World, event: EventId, ledger: &SeatLedger) {
             _ if reserved > 0 => "money_left_reserved",
             _ => continue,
         };
-        world.trace.wrong(name, format!("{id}: {order:?}, but the provider has {payments:?}"));
+        world.trace.violation(name, format!("{id}: {order:?}, but the provider has {payments:?}"));
     }
     for ticket in tickets_of(ledger, event) {
         let order = ledger.ticket(event, ticket).map(|record| (record.order, record.price));
@@ -228,7 +228,7 @@ fn money(world: &World, event: EventId, ledger: &SeatLedger) {
             && price > 0
             && !books.contains_key(&order)
         {
-            world.trace.wrong("ticket_without_payment", format!("{ticket:?} of {order:?}"));
+            world.trace.violation("ticket_without_payment", format!("{ticket:?} of {order:?}"));
         }
     }
 }
@@ -238,9 +238,9 @@ fn tickets_of(ledger: &SeatLedger, event: EventId) -> Vec<TicketId> {
 }
 
 /// Checks that every issued ticket is in its owner's account, and that no seat has two tickets.
-fn tickets(world: &World, node: u64, event: EventId) {
+fn check_tickets(world: &World, node: u64, event: EventId) {
     let group = world.event_group(event);
-    let issued = world.look(node, |live| {
+    let issued = world.inspect(node, |live| {
         live.seats(group, |ledger| {
             let records = tickets_of(ledger, event).into_iter().filter_map(|ticket| ledger.ticket(event, ticket));
             records.filter(|record| !record.void).collect::<Vec<_>>()
@@ -249,12 +249,13 @@ fn tickets(world: &World, node: u64, event: EventId) {
     let mut seats = BTreeSet::new();
     for record in issued.flatten().unwrap_or_default() {
         if !seats.insert(record.seat) {
-            world.trace.wrong("double_sale", format!("two tickets for seat {:?}", record.seat));
+            world.trace.violation("double_sale", format!("two tickets for seat {:?}", record.seat));
         }
         let users = GroupId(world.options.event_groups + 1 + u32::from(record.user.slot().number()) % world.options.user_groups);
-        let there = world.look(node, |live| live.accounts(users, |accounts| accounts.ticket(record.user, record.id).is_some())).flatten();
+        let there =
+            world.inspect(node, |live| live.accounts(users, |accounts| accounts.ticket(record.user, record.id).is_some())).flatten();
         if there != Some(true) {
-            world.trace.wrong("ticket_not_delivered", format!("{record:?}"));
+            world.trace.violation("ticket_not_delivered", format!("{record:?}"));
         }
     }
 }

@@ -26,20 +26,20 @@ impl Watch {
     pub async fn run(mut self, world: Arc<World>) {
         loop {
             sleep(EVERY).await;
-            self.look(&world);
+            self.check(&world);
         }
     }
 
     /// Checks once.
-    pub fn look(&mut self, world: &World) {
+    pub fn check(&mut self, world: &World) {
         for node in world.up() {
-            let Some(groups) = world.look(node, |live| live.raft().groups()) else { continue };
+            let Some(groups) = world.inspect(node, |live| live.raft().groups()) else { continue };
             for group in groups {
                 let status = group.status();
                 if let Some(reason) = &status.halted
                     && !std::mem::replace(&mut self.halted, true)
                 {
-                    world.trace.wrong("halted", format!("node {node} {}: {reason}", group.id()));
+                    world.trace.violation("halted", format!("node {node} {}: {reason}", group.id()));
                 }
                 let applied = group.applied();
                 if self.applied.insert((node, group.id()), applied) != Some(applied) {
@@ -54,7 +54,7 @@ impl Watch {
         for (index, digest) in digests {
             let (first, expected) = *self.digests.entry((group, *index)).or_insert((node, *digest));
             if expected != *digest {
-                world.trace.wrong("replica_divergence", format!("{group} index {index}: nodes {first} and {node} differ"));
+                world.trace.violation("replica_divergence", format!("{group} index {index}: nodes {first} and {node} differ"));
                 return;
             }
         }

@@ -46,7 +46,7 @@ pub enum Crash {
 pub type Durable = (Option<(u64, u64)>, Option<u64>);
 
 struct Live {
-    life: u64,
+    boot: u64,
     node: Node,
     calls: Vec<AbortHandle>,
 }
@@ -62,7 +62,7 @@ pub struct World {
     idle: Arc<Idle>,
     live: Mutex<BTreeMap<u64, Live>>,
     kept: Mutex<BTreeMap<(u64, GroupId), Durable>>,
-    /// Receives the node and the life of each failed log. The process of that node must end.
+    /// Receives the node and the boot of each failed log. The process of that node must end.
     failed: UnboundedSender<(u64, u64)>,
 }
 
@@ -81,7 +81,7 @@ impl World {
             net,
             disks: nodes.clone().map(|node| (node, SimDisk::new())).collect(),
             clocks: nodes.map(|node| (node, Arc::new(Clock::new(origin, options.all_ahead_h * HOUR_US)))).collect(),
-            provider: Arc::new(Provider::new(rng("provider"), options.unanswered, options.declined)),
+            provider: Arc::new(Provider::new(rng("provider"), options.no_response, options.declined)),
             configs,
             idle,
             live: Mutex::default(),
@@ -110,13 +110,13 @@ impl World {
         self.live.lock().keys().copied().collect()
     }
 
-    /// Whether a node still runs in this life.
-    pub fn is_in_life(&self, node: u64, life: u64) -> bool {
-        self.live.lock().get(&node).is_some_and(|live| live.life == life)
+    /// Whether a node still runs in this boot.
+    pub fn is_in_boot(&self, node: u64, boot: u64) -> bool {
+        self.live.lock().get(&node).is_some_and(|live| live.boot == boot)
     }
 
     /// Reads the state of a running node.
-    pub fn look<T>(&self, node: u64, look: impl FnOnce(&Node) -> T) -> Option<T> {
+    pub fn inspect<T>(&self, node: u64, look: impl FnOnce(&Node) -> T) -> Option<T> {
         self.live.lock().get(&node).map(|live| look(&live.node))
     }
 
@@ -139,17 +139,17 @@ impl World {
 
     /// Starts a node, and checks that it has everything that it had reported as durable.
     pub async fn start(&self, node: u64) -> anyhow::Result<()> {
-        let life = self.net.begin_life(node);
-        let rng = Rng::new(self.options.seed ^ life << 32, &format!("node {node}"));
+        let boot = self.net.begin_boot(node);
+        let rng = Rng::new(self.options.seed ^ boot << 32, &format!("node {node}"));
         let failed = self.failed.clone();
         let env = Env {
             disk: Arc::new(self.disks[&node].clone()),
             clock: self.clocks[&node].clone(),
             random: Arc::new(rng.clone()),
-            peers: Some(self.net.port(node, life)),
+            peers: Some(self.net.port(node, boot)),
             on_log_failure: Some(Arc::new(move |_| {
                 // After the run, there is no receiver any more.
-                let _ = failed.send((node, life));
+                let _ = failed.send((node, boot));
             })),
             inline_blocking: true,
             log_loops: Some(Arc::new(SlowLoops { rng, most_us: self.options.disk_us })),
@@ -157,9 +157,9 @@ impl World {
         let opening = Node::open(&self.configs[&node], self.raft_options(node), env, &self.idle, self.provider.clone());
         let opened = timeout(OPEN_MAX, opening).await.context("the node did not open in time")??;
         self.compare(node, &opened);
-        self.net.plug(node, life, opened.raft().peer_service());
-        self.live.lock().insert(node, Live { life, node: opened, calls: Vec::new() });
-        self.trace.say(|| format!("node {node} is up, life {life}"));
+        self.net.register(node, boot, opened.raft().peer_service());
+        self.live.lock().insert(node, Live { boot, node: opened, calls: Vec::new() });
+        self.trace.log(|| format!("node {node} is up, boot {boot}"));
         Ok(())
     }
 
@@ -191,7 +191,7 @@ impl World {
 
     /// The state that a running node reports as durable, for each group.
     pub fn durable(&self, node: u64) -> Vec<Durable> {
-        self.look(node, |live| live.raft().groups().iter().map(|group| group.durable()).collect()).unwrap_or_default()
+        self.inspect(node, |live| live.raft().groups().iter().map(|group| group.durable()).collect()).unwrap_or_default()
     }
 
     /// Replaces the disk of a stopped node. Its earlier data is no longer expected.
@@ -209,7 +209,7 @@ impl World {
                 kept.insert((node, group.id()), group.durable());
             }
         }
-        self.net.begin_life(node);
+        self.net.begin_boot(node);
         match how {
             Crash::Kill => self.disks[&node].kill(),
             Crash::Power(seed) => self.disks[&node].crash(seed),
@@ -218,7 +218,7 @@ impl World {
             live.calls.iter().for_each(AbortHandle::abort);
             live.node.end_workers();
         }
-        self.trace.say(|| format!("node {node} is down: {how:?}"));
+        self.trace.log(|| format!("node {node} is down: {how:?}"));
     }
 
     fn compare(&self, node: u64, opened: &Node) {
@@ -227,11 +227,11 @@ impl World {
             let Some((vote, written)) = kept.get(&(node, group.id())) else { continue };
             let (status, (vote_now, _)) = (group.status(), group.durable());
             if vote_now.map(|vote| vote.0) < vote.map(|vote| vote.0) {
-                self.trace.wrong("vote_regressed", format!("node {node} {} had voted {vote:?}, now {vote_now:?}", group.id()));
+                self.trace.violation("vote_regressed", format!("node {node} {} had voted {vote:?}, now {vote_now:?}", group.id()));
             }
             if written.is_some_and(|written| status.last_index.max(status.snapshot_index) < written) {
                 let last = status.last_index;
-                self.trace.wrong("log_regressed", format!("node {node} {} had entry {written:?} durable, now {last}", group.id()));
+                self.trace.violation("log_regressed", format!("node {node} {} had entry {written:?} durable, now {last}", group.id()));
             }
         }
     }

@@ -12,7 +12,7 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use super::check::{Purchase, Visit};
-use super::crowd::{Crowd, TIMEOUT, told};
+use super::crowd::{Crowd, TIMEOUT, summarize};
 use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
 use crate::connection::{Reply, text_field};
@@ -114,7 +114,7 @@ struct Seat {
 }
 
 /// The result of a request for seats.
-enum Found {
+enum HoldResult {
     Seats(Held),
     /// Fewer seats are left than the buyer wants.
     Less,
@@ -142,7 +142,7 @@ impl Buyer {
                 (200, _) => Ok(text_field(reply.body, "pass").map(str::to_owned)),
                 // This node does not know yet that the threshold has risen.
                 (409, Some("wait")) => Ok(None),
-                _ => Err(told("enter", &reply)),
+                _ => Err(summarize("enter", &reply)),
             };
             match self.send(Some(Kind::Enter), "POST", &path, &pass, "", read).await? {
                 Ok(Some(pass)) => {
@@ -152,7 +152,7 @@ impl Buyer {
                 Ok(None) if crowd.is_over() => return None,
                 Ok(None) => sleep(TRY_AGAIN_AFTER).await,
                 Err(what) => {
-                    crowd.tally.wrong(what);
+                    crowd.tally.count_unexpected(what);
                     return None;
                 }
             }
@@ -161,21 +161,21 @@ impl Buyer {
 
     /// Chooses seats, and pays for them or releases them.
     async fn shop(&mut self) {
-        self.take_time(CHOOSE).await;
+        self.think(CHOOSE).await;
         let Some(held) = self.hold().await else { return };
-        self.take_time(PAY).await;
+        self.think(PAY).await;
         let path = format!("/event/{}/hold/{}", self.crowd.event, held.id);
         if self.crowd.rng.draw() % 100 < ABANDONED {
-            let read = |reply: Reply<'_>| (reply.status != 204).then(|| told("release", &reply));
+            let read = |reply: Reply<'_>| (reply.status != 204).then(|| summarize("release", &reply));
             if let Some(Some(what)) = self.send(None, "DELETE", &path, "", "", read).await {
-                self.crowd.tally.wrong(what);
+                self.crowd.tally.count_unexpected(what);
             }
             add(&self.crowd.tally.abandoned);
             return;
         }
         let read = |reply: Reply<'_>| {
             let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
-            order.filter(|_| reply.status == 200).ok_or_else(|| told("pay", &reply))
+            order.filter(|_| reply.status == 200).ok_or_else(|| summarize("pay", &reply))
         };
         let body = r#"{"payment_method":"pm_test_ok"}"#;
         let paid = self.send(Some(Kind::Pay), "POST", &format!("{path}/pay"), "", body, read).await;
@@ -185,7 +185,7 @@ impl Buyer {
                 self.crowd.tally.sold.set(self.crowd.tally.sold.get() + seats.len() as u32);
                 Some(order)
             }
-            Some(Err(what)) => return self.crowd.tally.wrong(what),
+            Some(Err(what)) => return self.crowd.tally.count_unexpected(what),
             // The seats may have been sold.
             None => None,
         };
@@ -201,16 +201,18 @@ impl Buyer {
             let round = crowd.situation.borrow().round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
             let body = format!("{{\"best\":{{\"quantity\":{quantity},\"split\":true}}{round}}}");
             match self.send(Some(Kind::Hold), "POST", &path, "", &body, found).await? {
-                Found::Seats(held) => return Some(held),
-                Found::Less if quantity > 1 => quantity -= 1,
-                Found::Round(round) => crowd.situation.borrow_mut().round = round,
-                Found::Less | Found::Nothing if !crowd.is_over() && since.elapsed() < TRY_AGAIN_FOR => sleep(TRY_AGAIN_AFTER).await,
-                Found::Less | Found::Nothing | Found::TooLate => {
+                HoldResult::Seats(held) => return Some(held),
+                HoldResult::Less if quantity > 1 => quantity -= 1,
+                HoldResult::Round(round) => crowd.situation.borrow_mut().round = round,
+                HoldResult::Less | HoldResult::Nothing if !crowd.is_over() && since.elapsed() < TRY_AGAIN_FOR => {
+                    sleep(TRY_AGAIN_AFTER).await
+                }
+                HoldResult::Less | HoldResult::Nothing | HoldResult::TooLate => {
                     add(&crowd.tally.in_vain);
                     return None;
                 }
-                Found::Wrong(what) => {
-                    crowd.tally.wrong(what);
+                HoldResult::Wrong(what) => {
+                    crowd.tally.count_unexpected(what);
                     return None;
                 }
             }
@@ -218,7 +220,7 @@ impl Buyer {
     }
 
     /// Waits as long as a person needs for something. Most need less than the mean.
-    async fn take_time(&self, mean: Duration) {
+    async fn think(&self, mean: Duration) {
         let times = (-self.crowd.rng.share().ln()).min(SLOWEST);
         sleep(mean.div_f64(self.crowd.speed).mul_f64(times)).await;
     }
@@ -242,15 +244,15 @@ impl Buyer {
             body.len()
         );
         let (mut sender, begun) = (crowd.take_sender(), Instant::now());
-        let answer = sender.send(request.as_bytes(), TIMEOUT, read).await;
+        let response = sender.send(request.as_bytes(), TIMEOUT, read).await;
         if let Some(kind) = kind {
             crowd.tally.note(kind, begun.elapsed());
         }
         crowd.put_back(sender);
-        if answer.is_none() {
-            crowd.tally.wrong(format!("{method} {}: no definite response", kind.map_or("release", Into::into)));
+        if response.is_none() {
+            crowd.tally.count_unexpected(format!("{method} {}: no definite response", kind.map_or("release", Into::into)));
         }
-        answer
+        response
     }
 }
 
@@ -266,14 +268,14 @@ fn basket(percentile: u64) -> usize {
     BASKETS.len()
 }
 
-fn found(reply: Reply<'_>) -> Found {
+fn found(reply: Reply<'_>) -> HoldResult {
     match (reply.status, text_field(reply.body, "code").unwrap_or_default()) {
-        (201, _) => serde_json::from_slice(reply.body).map_or_else(|error| Found::Wrong(format!("hold: {error}")), Found::Seats),
-        (409, "sale_round_changed") => Found::Round(text_field(reply.body, "sale_round").map(str::to_owned)),
-        (409, "nothing_fits") => Found::Less,
-        (409, "sold_out") => Found::Nothing,
-        (403, "admission_required") => Found::TooLate,
-        _ => Found::Wrong(told("hold", &reply)),
+        (201, _) => serde_json::from_slice(reply.body).map_or_else(|error| HoldResult::Wrong(format!("hold: {error}")), HoldResult::Seats),
+        (409, "sale_round_changed") => HoldResult::Round(text_field(reply.body, "sale_round").map(str::to_owned)),
+        (409, "nothing_fits") => HoldResult::Less,
+        (409, "sold_out") => HoldResult::Nothing,
+        (403, "admission_required") => HoldResult::TooLate,
+        _ => HoldResult::Wrong(summarize("hold", &reply)),
     }
 }
 
@@ -291,10 +293,10 @@ mod tests {
     fn responses_to_holds_are_told_apart() {
         let found = |status, body: &str| found(Reply { status, body: body.as_bytes() });
         let held = found(201, r#"{"object":"hold","id":"hld_1","seats":[{"index":5,"seat":"A-1-5"},{"index":6}],"areas":[]}"#);
-        assert!(matches!(held, Found::Seats(held) if held.id == "hld_1" && held.seats[1].index == 6));
+        assert!(matches!(held, HoldResult::Seats(held) if held.id == "hld_1" && held.seats[1].index == 6));
         let changed = found(409, r#"{"code":"sale_round_changed","sale_round":"0.7"}"#);
-        assert!(matches!(changed, Found::Round(Some(round)) if round == "0.7"));
-        assert!(matches!(found(409, r#"{"code":"sold_out"}"#), Found::Nothing));
-        assert!(matches!(found(500, "{}"), Found::Wrong(what) if what == "hold: 500 "));
+        assert!(matches!(changed, HoldResult::Round(Some(round)) if round == "0.7"));
+        assert!(matches!(found(409, r#"{"code":"sold_out"}"#), HoldResult::Nothing));
+        assert!(matches!(found(500, "{}"), HoldResult::Wrong(what) if what == "hold: 500 "));
     }
 }

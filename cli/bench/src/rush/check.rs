@@ -94,7 +94,7 @@ pub struct Visit {
 
 /// A threshold that a quorum confirmed between these times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Seen {
+pub struct ObservedThreshold {
     pub begun: Duration,
     pub ended: Duration,
     pub threshold: u64,

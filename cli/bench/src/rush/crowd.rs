@@ -14,7 +14,7 @@ use tokio::time::sleep;
 
 use super::check::{Arrival, Purchase, Visit};
 use super::observer::Situation;
-use super::people::{People, Place};
+use super::people::{People, QueuePlace};
 use super::tally::{Kind, Tally};
 use crate::connection::{Reply, find, number_field, text_field};
 use crate::rng::Rng;
@@ -95,7 +95,7 @@ impl Crowd {
     }
 
     /// Notes where a person is in the join list.
-    fn has_joined(&self, person: u32, place: Place, begun: Duration) {
+    fn mark_joined(&self, person: u32, place: QueuePlace, begun: Duration) {
         self.people.set_place(person, place);
         if !place.is_early {
             self.arrivals.borrow_mut().push(Arrival::new(place.number, begun, self.elapsed()));
@@ -104,7 +104,7 @@ impl Crowd {
 }
 
 /// A response in a few words.
-pub fn told(what: &str, reply: &Reply<'_>) -> String {
+pub fn summarize(what: &str, reply: &Reply<'_>) -> String {
     format!("{what}: {} {}", reply.status, text_field(reply.body, "code").unwrap_or_default())
 }
 
@@ -131,7 +131,7 @@ impl Turns {
 }
 
 /// Runs this number of clients until all have ended.
-async fn all<Work: Future<Output = ()> + 'static>(clients: usize, work: impl Fn() -> Work) -> anyhow::Result<()> {
+async fn run_clients<Work: Future<Output = ()> + 'static>(clients: usize, work: impl Fn() -> Work) -> anyhow::Result<()> {
     let clients: Vec<_> = (0..clients).map(|_| spawn_local(work())).collect();
     for client in clients {
         client.await.context("a client panicked")?;
@@ -142,7 +142,7 @@ async fn all<Work: Future<Output = ()> + 'static>(clients: usize, work: impl Fn(
 /// Lets people join the queue, each as soon as a connection is free. After `until`, nobody else joins.
 pub async fn join(crowd: &Rc<Crowd>, people: Range<u32>, connections: usize, until: Option<Instant>) -> anyhow::Result<()> {
     let turns = Turns::new(people, until);
-    all(connections, || join_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await
+    run_clients(connections, || join_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await
 }
 
 async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
@@ -154,22 +154,22 @@ async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
         let _ =
             write!(request, "POST /event/{event}/queue HTTP/1.1\r\nHost: boxoffice\r\nBoxoffice-Pass: {pass}\r\nContent-Length: 0\r\n\r\n");
         let begun = crowd.elapsed();
-        let answer = sender.send(&request, TIMEOUT, read_place).await;
+        let response = sender.send(&request, TIMEOUT, read_place).await;
         crowd.tally.note(Kind::Join, crowd.elapsed().saturating_sub(begun));
-        match answer {
-            Some(Ok(place)) => crowd.has_joined(person, place, begun),
-            Some(Err(what)) => crowd.tally.wrong(what),
-            None => crowd.tally.wrong("join: no definite response".into()),
+        match response {
+            Some(Ok(place)) => crowd.mark_joined(person, place, begun),
+            Some(Err(what)) => crowd.tally.count_unexpected(what),
+            None => crowd.tally.count_unexpected("join: no definite response".into()),
         }
     }
     crowd.put_back(sender);
 }
 
-fn read_place(reply: Reply<'_>) -> Result<Place, String> {
+fn read_place(reply: Reply<'_>) -> Result<QueuePlace, String> {
     let number = number_field(reply.body, "number").and_then(|number| u32::try_from(number).ok());
     match number.filter(|_| reply.status == 200) {
-        Some(number) => Ok(Place { number, is_early: find(reply.body, b"\"early\":true").is_some() }),
-        None => Err(told("join", &reply)),
+        Some(number) => Ok(QueuePlace { number, is_early: find(reply.body, b"\"early\":true").is_some() }),
+        None => Err(summarize("join", &reply)),
     }
 }
 
@@ -177,7 +177,7 @@ fn read_place(reply: Reply<'_>) -> Result<Place, String> {
 /// and again until the sale is over.
 pub async fn poll(crowd: &Rc<Crowd>, connections: usize) -> anyhow::Result<()> {
     let turns = Turns::new(0..crowd.people.count(), None);
-    all(connections, || poll_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await
+    run_clients(connections, || poll_in_turn(Rc::clone(crowd), Rc::clone(&turns))).await
 }
 
 async fn poll_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
@@ -191,11 +191,11 @@ async fn poll_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
             sleep(LOOK_AGAIN).await;
         }
         let begun = crowd.elapsed();
-        let read = |reply: Reply<'_>| (reply.status != 200).then(|| told("poll", &reply));
+        let read = |reply: Reply<'_>| (reply.status != 200).then(|| summarize("poll", &reply));
         let wrong = sender.send(request.as_bytes(), TIMEOUT, read).await;
         crowd.tally.note(Kind::Poll, crowd.elapsed().saturating_sub(begun));
         if let Some(what) = wrong.unwrap_or_else(|| Some("poll: no definite response".into())) {
-            crowd.tally.wrong(what);
+            crowd.tally.count_unexpected(what);
         }
     }
     crowd.put_back(sender);

@@ -189,7 +189,7 @@ async fn common_digest(nodes: &[Api], group: u32) -> anyhow::Result<Digests> {
 ///
 /// # Errors
 /// Those of `compare`.
-pub async fn settled<T>(mut compare: impl AsyncFnMut() -> anyhow::Result<T>, is_right: impl Fn(&T) -> bool) -> anyhow::Result<T> {
+pub async fn retry_until_equal<T>(mut compare: impl AsyncFnMut() -> anyhow::Result<T>, is_right: impl Fn(&T) -> bool) -> anyhow::Result<T> {
     let since = Instant::now();
     loop {
         let found = compare().await?;

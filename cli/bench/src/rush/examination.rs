@@ -10,7 +10,7 @@ use boxoffice_ledger::merkle::Hash;
 
 use super::check::queue::{JoinList, admission, order_of_arrival, threshold};
 use super::check::sale::{Ticket, costs, payments, replicas, responses, seats, sold_out};
-use super::check::{Check, Seen};
+use super::check::{Check, ObservedThreshold};
 use super::crowd::Crowd;
 use super::evidence::{self, Books};
 use super::observer::{Nodes, Usage};
@@ -21,22 +21,22 @@ use crate::client::Client;
 use boxoffice_node::new_id;
 
 /// What was noted during the sale, apart from what people were told.
-pub struct Course {
+pub struct SaleObservations {
     pub draw: Draw,
     /// The commitment that was published before anyone joined.
     pub promised: Hash,
     /// What each node used while people joined early.
     pub joining: Vec<Usage>,
     /// The thresholds that a quorum confirmed.
-    pub seen: Vec<Seen>,
+    pub seen: Vec<ObservedThreshold>,
 }
 
 /// Reads the evidence and checks everything.
 ///
 /// # Errors
 /// When a response is missing, or not as documented.
-pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, course: &Course) -> anyhow::Result<Vec<Check>> {
-    let (event, Course { draw, promised, joining, seen }) = (crowd.event, course);
+pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, course: &SaleObservations) -> anyhow::Result<Vec<Check>> {
+    let (event, SaleObservations { draw, promised, joining, seen }) = (crowd.event, course);
     let mut clients = Vec::new();
     for endpoint in &crowd.cluster.endpoints {
         clients.push(Client::new(endpoint.clone(), crowd.cluster.buyer(Role::Operator)?.token, new_id::entropy() as u64));
@@ -61,7 +61,7 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, cours
         };
         anyhow::Ok((evidence::tickets(api, event).await?, paid))
     };
-    let (tickets, paid) = evidence::settled(read, is_settled).await?;
+    let (tickets, paid) = evidence::retry_until_equal(read, is_settled).await?;
     let maps = evidence::maps(&mut clients, event, sale.seats).await?;
     checks.push(seats(&crowd.purchases.take(), &tickets, &maps));
     checks.push(match paid {
@@ -73,7 +73,7 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, cours
     let (digests, missing) = evidence::digests(nodes.clients()).await;
     checks.push(replicas(&digests, &missing));
     checks.push(costs(sale.early.into(), joining));
-    checks.push(responses(Kind::ALL.iter().map(|&kind| crowd.tally.count(kind)).sum(), &crowd.tally.all_wrong()));
+    checks.push(responses(Kind::ALL.iter().map(|&kind| crowd.tally.count(kind)).sum(), &crowd.tally.all_unexpected()));
     Ok(checks)
 }
 

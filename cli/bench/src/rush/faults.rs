@@ -149,7 +149,7 @@ impl Plan {
         spawn_blocking(move || machines.start(node)).await??;
         self.timeline.mark(format!("node {node} was started again"));
         // The next fault must not take the majority away.
-        self.nodes.ready().await
+        self.nodes.wait_until_ready().await
     }
 }
 

@@ -12,7 +12,7 @@ use futures::future::join_all;
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
-use super::check::Seen;
+use super::check::ObservedThreshold;
 use super::crowd::Crowd;
 use crate::setup::Cluster;
 
@@ -49,7 +49,7 @@ impl Situation {
 pub struct Observer {
     staff: Client,
     /// Every threshold that was read, in order.
-    pub seen: RefCell<Vec<Seen>>,
+    pub seen: RefCell<Vec<ObservedThreshold>>,
 }
 
 impl Observer {
@@ -62,18 +62,18 @@ impl Observer {
     pub async fn run(self: Rc<Self>, crowd: Rc<Crowd>) {
         loop {
             // While no node responds, the last situation remains.
-            if let Ok(situation) = self.look(&crowd).await {
+            if let Ok(situation) = self.read_situation(&crowd).await {
                 *crowd.situation.borrow_mut() = situation;
             }
             sleep(INTERVAL).await;
         }
     }
 
-    async fn look(&self, crowd: &Crowd) -> anyhow::Result<Situation> {
+    async fn read_situation(&self, crowd: &Crowd) -> anyhow::Result<Situation> {
         let begun = crowd.elapsed();
         let queue = self.staff.get(&format!("/event/{}/queue?consistency=linearizable", crowd.event)).await?;
         let threshold = hexadecimal(&queue["threshold"]).context("the queue has no threshold")?;
-        self.seen.borrow_mut().push(Seen { begun, ended: crowd.elapsed(), threshold });
+        self.seen.borrow_mut().push(ObservedThreshold { begun, ended: crowd.elapsed(), threshold });
         let sale = self.staff.get(&format!("/event/{}/sale", crowd.event)).await?;
         let number = |name: &str| sale[name].as_u64().with_context(|| format!("the sale has no {name}"));
         let (available, held, sold) = (number("available")?, number("held")?, number("sold")?);
@@ -185,7 +185,7 @@ impl Nodes {
     ///
     /// # Errors
     /// When that takes too long.
-    pub async fn ready(&self) -> anyhow::Result<()> {
+    pub async fn wait_until_ready(&self) -> anyhow::Result<()> {
         let since = Instant::now();
         for client in &self.clients {
             while !client.is_ready().await {

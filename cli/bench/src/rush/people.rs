@@ -18,7 +18,7 @@ const EARLY: u32 = 1 << 31;
 
 /// A place in the join list, as a node told it to a person.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct QueuePlace {
     pub number: u32,
     /// Whether the person takes part in the draw.
     pub is_early: bool,
@@ -52,14 +52,14 @@ impl People {
     }
 
     /// Remembers what a node told a person.
-    pub fn set_place(&self, person: u32, place: Place) {
+    pub fn set_place(&self, person: u32, place: QueuePlace) {
         self.places[person as usize].set(place.number | if place.is_early { EARLY } else { 0 });
     }
 
     /// What a node told a person; `None` = they got no response.
-    pub fn place(&self, person: u32) -> Option<Place> {
+    pub fn place(&self, person: u32) -> Option<QueuePlace> {
         let packed = self.places.get(person as usize)?.get();
-        (packed != NO_PLACE).then_some(Place { number: packed & !EARLY, is_early: packed & EARLY != 0 })
+        (packed != NO_PLACE).then_some(QueuePlace { number: packed & !EARLY, is_early: packed & EARLY != 0 })
     }
 
     /// The people whose turn comes first, at most `most`, in the order of their positions. Takes some seconds for ten million people.
@@ -97,19 +97,19 @@ impl Draw {
     ///
     /// # Errors
     /// When the response is not as documented.
-    pub fn read(answer: &Value) -> anyhow::Result<Option<Self>> {
+    pub fn read(response: &Value) -> anyhow::Result<Option<Self>> {
         let hash = |value: &Value| {
             let parsed = value.as_str().and_then(|text| text.parse::<Hash>().ok());
             parsed.with_context(|| format!("expected a hash: {value}"))
         };
-        let commitment = hash(&answer["commitment"])?;
-        let Some(early) = answer["closing"]["early"].as_u64() else { return Ok(None) };
-        let result = match answer["draw"]["distinct"].as_u64() {
-            Some(distinct) => Some((hash(&answer["draw"]["secret"])?, distinct)),
+        let commitment = hash(&response["commitment"])?;
+        let Some(early) = response["closing"]["early"].as_u64() else { return Ok(None) };
+        let result = match response["draw"]["distinct"].as_u64() {
+            Some(distinct) => Some((hash(&response["draw"]["secret"])?, distinct)),
             None if early == 0 => None,
             None => return Ok(None),
         };
-        Ok(Some(Self { commitment, early, root: hash(&answer["closing"]["root"])?, result }))
+        Ok(Some(Self { commitment, early, root: hash(&response["closing"]["root"])?, result }))
     }
 
     /// Computes the positions of people who joined early. `None` = there are none.
@@ -137,9 +137,9 @@ mod tests {
         let people = People::new(EventId(7 << 90), Passes::new(&[7; 32]), 100);
         assert_eq!((people.count(), people.place(3)), (100, None));
         for person in 0..90 {
-            people.set_place(person, Place { number: 89 - person, is_early: person >= 10 });
+            people.set_place(person, QueuePlace { number: 89 - person, is_early: person >= 10 });
         }
-        assert_eq!(people.place(9), Some(Place { number: 80, is_early: false }));
+        assert_eq!(people.place(9), Some(QueuePlace { number: 80, is_early: false }));
         let draw = Draw { commitment: Hash([0; 32]), early: 80, root: Hash([1; 32]), result: Some((Hash([2; 32]), 80)) };
         let all = people.first_in_line(&draw, 1_000);
         assert_eq!((all.len(), all.is_sorted()), (90, true));
@@ -151,14 +151,14 @@ mod tests {
     #[test]
     fn a_draw_is_read_once_it_has_taken_place() {
         let hash = "5baea394e9ec0ec21a0409b768e25f60f767547f0566db4526ad405cfe8a304f";
-        let mut answer = json!({"commitment": hash});
-        assert_eq!(Draw::read(&answer).unwrap(), None);
-        answer["closing"] = json!({"early": 0, "root": hash});
-        assert_eq!(Draw::read(&answer).unwrap().map(|draw| draw.result), Some(None), "nobody joined early");
-        answer["closing"]["early"] = 5.into();
-        assert_eq!(Draw::read(&answer).unwrap(), None);
-        answer["draw"] = json!({"distinct": 4, "secret": hash});
-        assert_eq!(Draw::read(&answer).unwrap().and_then(|draw| draw.result), Some((hash.parse().unwrap(), 4)));
+        let mut response = json!({"commitment": hash});
+        assert_eq!(Draw::read(&response).unwrap(), None);
+        response["closing"] = json!({"early": 0, "root": hash});
+        assert_eq!(Draw::read(&response).unwrap().map(|draw| draw.result), Some(None), "nobody joined early");
+        response["closing"]["early"] = 5.into();
+        assert_eq!(Draw::read(&response).unwrap(), None);
+        response["draw"] = json!({"distinct": 4, "secret": hash});
+        assert_eq!(Draw::read(&response).unwrap().and_then(|draw| draw.result), Some((hash.parse().unwrap(), 4)));
         assert!(Draw::read(&json!({"commitment": 5})).is_err());
     }
 }

@@ -28,7 +28,7 @@ const FAILOVER: Duration = Duration::from_secs(5);
 /// How long real buyers can hold seats and choose them, and the least that the API allows, in seconds.
 const HOLD_S: (f64, f64) = (480.0, 120.0);
 const SESSION_S: (f64, f64) = (600.0, 30.0);
-/// The nodes answer at least this many polls in the time of one join.
+/// The nodes serve at least this many polls in the time of one join.
 const POLLS_PER_JOIN: f64 = 1.5;
 /// The longest time in which everyone looks once, in seconds.
 pub const SPREAD_S_MAX: f64 = 600.0;

@@ -25,7 +25,7 @@ impl Screen {
     }
 
     /// Prints what happens, unless the view will show it.
-    pub fn tell(&self, mark: &Mark) {
+    pub fn print_progress(&self, mark: &Mark) {
         if !self.is_terminal || self.lines.get() == 0 {
             eprintln!("{}", line_of(mark));
         }

@@ -27,7 +27,7 @@ impl Kind {
     pub const ALL: [Self; 5] = [Self::Join, Self::Poll, Self::Enter, Self::Hold, Self::Pay];
 }
 
-/// How many requests of one kind were answered, and how long that took, in microseconds.
+/// How many requests of one kind got a response, and how long that took, in microseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Figures {
     pub count: u64,
@@ -72,23 +72,23 @@ impl Default for Tally {
 }
 
 impl Tally {
-    /// Counts a request that was answered.
+    /// Counts a request that got a response.
     pub fn note(&self, kind: Kind, took: Duration) {
         self.recent.borrow_mut()[kind as usize].saturating_record(u64::try_from(took.as_micros()).unwrap_or(u64::MAX));
     }
 
-    /// The number of requests that were answered.
+    /// The number of requests that got a response.
     pub fn count(&self, kind: Kind) -> u64 {
         self.whole.borrow()[kind as usize].len() + self.recent.borrow()[kind as usize].len()
     }
 
     /// Counts a response that should not have come, or did not come.
-    pub fn wrong(&self, what: String) {
+    pub fn count_unexpected(&self, what: String) {
         *self.wrong.borrow_mut().entry(what).or_default() += 1;
     }
 
     /// The unexpected responses, with their numbers.
-    pub fn all_wrong(&self) -> BTreeMap<String, u64> {
+    pub fn all_unexpected(&self) -> BTreeMap<String, u64> {
         self.wrong.borrow().clone()
     }
 

@@ -55,7 +55,7 @@ impl Timeline {
     /// Notes that something happens now.
     pub fn mark(&self, text: impl Into<String>) {
         let mark = Mark { at: self.began.elapsed().as_secs_f64(), text: text.into() };
-        self.screen.tell(&mark);
+        self.screen.print_progress(&mark);
         self.marks.borrow_mut().push(mark);
     }
 

@@ -65,8 +65,8 @@ fn denied_requests_do_not_displace_other_entries() {
 #[test]
 fn an_audited_command_holds_no_other() {
     let nested = asked(asked(promoted()));
-    let answer = full().apply(Timestamp(500), &nested, &mut vec![]);
-    assert!(matches!(answer.outcome, AccountOutcome::Rejected(Rejection::Malformed { .. })), "{answer:?}");
+    let reply = full().apply(Timestamp(500), &nested, &mut vec![]);
+    assert!(matches!(reply.outcome, AccountOutcome::Rejected(Rejection::Malformed { .. })), "{reply:?}");
     assert!(matches!(AccountLedger::decode_command(&AccountLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
 }
 

@@ -4,7 +4,7 @@ use alloc::vec;
 
 use proptest::prelude::*;
 
-use super::super::guests::{CROWDED_GUEST_LIFE, IDLE_GUESTS_MAX};
+use super::super::guests::{CROWDED_GUEST_TTL, IDLE_GUESTS_MAX};
 use super::identity::{Bench, hash};
 use super::*;
 use crate::command::GuestCommand;
@@ -44,7 +44,7 @@ fn too_many_idle_guests_are_deleted_after_a_day() {
             ledger.apply(Timestamp(at), &command, &mut vec![]);
         };
         (0..count).for_each(|number| open(number, 1));
-        (count..count + 100).for_each(|number| open(number, 1 + CROWDED_GUEST_LIFE.0 * 1000));
+        (count..count + 100).for_each(|number| open(number, 1 + CROWDED_GUEST_TTL.0 * 1000));
         ledger.check_invariants().unwrap();
         ledger.guests.len()
     };

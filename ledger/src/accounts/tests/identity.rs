@@ -89,14 +89,14 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
         "email" => ledger.user(user)?.email.to_string(),
         "address-since" => ledger.user(user)?.address_since().0.to_string(),
         "pointer" => ledger.pointer(line.text("email")?).map_or("none".into(), |pointer| format!("{} {}", pointer.user.0, pointer.change)),
-        "moving" => ledger.moving().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" "),
+        "moving" => ledger.pending_email_changes().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" "),
         "has-key" => ledger.user(user)?.key(hash(line.text("token")?), at).map_or("none".into(), |key| format!("{:?}", key.scopes)),
         "epochs" => {
             let live = ledger.identity().live_epochs(at);
             live.iter().map(|epoch| epoch.number.to_string()).collect::<Vec<_>>().join(" ")
         }
         "audit" => audit::page(ledger.audit(), None, 100).iter().map(|entry| format!("{:?}", entry.action)).collect::<Vec<_>>().join(" "),
-        "uninvited" => ledger.uninvited().map(|(user, orders, _)| format!("{}:{orders}", user.0)).collect::<Vec<_>>().join(" "),
+        "uninvited" => ledger.unmailed_guests().map(|(user, orders, _)| format!("{}:{orders}", user.0)).collect::<Vec<_>>().join(" "),
         "heir" => ledger.user(user)?.heir.map_or("none".into(), |heir| heir.0.to_string()),
         "known" => {
             if ledger.user(user).is_some() {
@@ -138,9 +138,9 @@ impl Bench {
                 }
             }
         }
-        let answer = self.ledger.apply(Timestamp(self.at), &command, &mut vec![]);
+        let reply = self.ledger.apply(Timestamp(self.at), &command, &mut vec![]);
         self.ledger.check_invariants().unwrap();
-        words(&answer)
+        words(&reply)
     }
 }
 

@@ -205,8 +205,8 @@ fn takeover() -> Vec<AccountCommand> {
 fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
     let mut ledger = registered();
     for command in takeover() {
-        let answer = ledger.apply(Timestamp(9), &command, &mut vec![]);
-        assert!(!matches!(answer.outcome, AccountOutcome::Rejected(_)), "{answer:?}");
+        let reply = ledger.apply(Timestamp(9), &command, &mut vec![]);
+        assert!(!matches!(reply.outcome, AccountOutcome::Rejected(_)), "{reply:?}");
         // A retry queues no second notice.
         let again = ledger.apply(Timestamp(9), &command, &mut vec![]);
         assert!(again.replayed || !matches!(command, AccountCommand::WebhookDisabled { .. }), "{again:?}");

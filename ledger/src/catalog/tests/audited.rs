@@ -25,8 +25,8 @@ fn lived() -> (CatalogLedger, usize) {
     let (mut ledger, mut stored) = (CatalogLedger::default(), 0);
     for (step, command) in commands().into_iter().enumerate() {
         let command = asked(command);
-        let answer = ledger.apply(Timestamp(step as u64), &command, &mut vec![]);
-        stored += usize::from(matches!(answer.outcome, CatalogOutcome::Stored { .. }));
+        let reply = ledger.apply(Timestamp(step as u64), &command, &mut vec![]);
+        stored += usize::from(matches!(reply.outcome, CatalogOutcome::Stored { .. }));
         ledger.apply(Timestamp(step as u64), &command, &mut vec![]);
     }
     (ledger, stored)
@@ -48,7 +48,7 @@ fn changes_by_staff_are_in_the_audit_trail_once() {
 #[test]
 fn an_audited_command_holds_no_other() {
     let nested = asked(asked(CatalogCommand::Pulse));
-    let answer = CatalogLedger::default().apply(Timestamp(5), &nested, &mut vec![]);
-    assert!(matches!(answer.outcome, CatalogOutcome::Rejected(Rejection::Malformed { .. })), "{answer:?}");
+    let reply = CatalogLedger::default().apply(Timestamp(5), &nested, &mut vec![]);
+    assert!(matches!(reply.outcome, CatalogOutcome::Rejected(Rejection::Malformed { .. })), "{reply:?}");
     assert!(matches!(CatalogLedger::decode_command(&CatalogLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
 }

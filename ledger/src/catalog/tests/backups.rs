@@ -43,11 +43,11 @@ fn reconciled(incarnation: u64) -> CatalogCommand {
 /// Applies a command, and checks that the state survives a snapshot.
 fn apply(ledger: &mut CatalogLedger, command: &CatalogCommand) -> CatalogOutcome {
     let at = Timestamp(ledger.at().0 + 1);
-    let answer = ledger.apply(at, command, &mut Vec::new());
+    let reply = ledger.apply(at, command, &mut Vec::new());
     ledger.check_invariants().unwrap();
     assert_eq!(restore(ledger).backup_status(), ledger.backup_status());
     assert_eq!(CatalogLedger::decode_command(&CatalogLedger::encode_command(command)).as_ref(), Ok(command));
-    answer.outcome
+    reply.outcome
 }
 
 #[test]
@@ -106,14 +106,14 @@ fn after_a_restore_nothing_is_sold_until_payments_are_settled() {
     apply(&mut ledger, &restored());
     assert_eq!((ledger.backup_status().is_open(), ledger.backup_status().asked, &ledger.backup_status().last), (false, None, &None));
     apply(&mut ledger, &reconciled(29));
-    assert!(!ledger.backup_status().is_open(), "that was about another life");
+    assert!(!ledger.backup_status().is_open(), "that was about another incarnation");
     apply(&mut ledger, &reconciled(30));
     let recovery = ledger.backup_status().recovery.unwrap();
     assert_eq!((recovery.is_open, recovery.asked, recovery.returned), (true, 4, 1));
 }
 
 #[test]
-fn a_restore_removes_the_members_of_the_previous_life() {
+fn a_restore_removes_the_members_of_the_previous_incarnation() {
     let mut ledger = CatalogLedger::default();
     let founder = |node| Founder { node, peer: "box:7580".to_string(), http: "http://box:7480".to_string() };
     let found = |nodes: &[u64]| CatalogCommand::Member(MemberCommand::Found(nodes.iter().map(|node| founder(*node)).collect()));

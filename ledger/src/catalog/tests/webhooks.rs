@@ -172,11 +172,11 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
     apply(&mut ledger, late, &report(5, 5, true));
     let given_up = ledger.webhooks().get(WebhookId(1)).unwrap();
     assert_eq!((given_up.active, given_up.given_up_at, given_up.version), (false, Some(Timestamp(late)), 2));
-    assert!(ledger.webhooks().untold().eq([given_up]), "the owner must get an e-mail");
+    assert!(ledger.webhooks().unannounced().eq([given_up]), "the owner must get an e-mail");
     apply(&mut ledger, late, &told(late - 1));
-    assert_eq!(ledger.webhooks().untold().count(), 1, "that was about an earlier time");
+    assert_eq!(ledger.webhooks().unannounced().count(), 1, "that was about an earlier time");
     apply(&mut ledger, late, &told(late));
-    assert_eq!(ledger.webhooks().untold().count(), 0);
+    assert_eq!(ledger.webhooks().unannounced().count(), 0);
     apply(&mut ledger, late + 1, &put(3, hook(1, 2)));
     let again = ledger.webhooks().get(WebhookId(1)).unwrap();
     assert_eq!((again.active, again.given_up_at), (true, None));

@@ -54,7 +54,7 @@ fn check_unpaid(sale: &EventSale, order: &Order) -> Check {
 fn check_cancelled(order: &Order) -> Check {
     must!(last(order) == Some(AttemptState::CaptureFailed), "cancelled, but its capture did not fail");
     must!(
-        !order.admits() && order.receipt > 0 && order.refunded == 0,
+        !order.has_valid_ticket() && order.receipt > 0 && order.refunded == 0,
         "a cancelled order has valid tickets or refunded money, or no receipt"
     );
     must!(order.refunds.iter().all(|refund| refund.state != RefundState::Requested), "a cancelled order has an open refund");
@@ -86,7 +86,7 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
         must!(ticket.epoch == 1 + u32::from(ticket.void) + moves, "epoch {} of {id} does not match {moves} transfers", ticket.epoch);
     }
     let open = order.refunds.iter().any(|refund| refund.state == RefundState::Requested);
-    must!(last(order) != Some(AttemptState::Voided) || (order.is_undone() && !open), "voided, but not fully refunded");
+    must!(last(order) != Some(AttemptState::Voided) || (order.is_fully_refunded() && !open), "voided, but not fully refunded");
     Ok(())
 }
 

@@ -9,10 +9,10 @@ use crate::seats::queue::Queue;
 
 pub(super) fn check(queue: &Queue) -> Check {
     let list = &queue.list;
-    must!(list.is_sound(), "the tree does not fit the {} people in the queue", list.count());
-    let lives = &queue.incarnations;
-    must!(lives.is_sorted_by(|left, right| left.0 < right.0 && left.1 <= right.1), "the queue's incarnations are out of order");
-    must!(lives.last().is_some_and(|last| last.1 <= list.count()), "the queue's last incarnation starts after its last number");
+    must!(list.is_consistent(), "the tree does not fit the {} people in the queue", list.count());
+    let incarnations = &queue.incarnations;
+    must!(incarnations.is_sorted_by(|left, right| left.0 < right.0 && left.1 <= right.1), "the queue's incarnations are out of order");
+    must!(incarnations.last().is_some_and(|last| last.1 <= list.count()), "the queue's last incarnation starts after its last number");
     check_draw(queue)?;
     check_entries(queue)
 }

@@ -5,7 +5,7 @@ use alloc::string::ToString;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{BEFORE_MONEY, EVENT, life, lived_through, order_id, request};
+use super::{BEFORE_MONEY, EVENT, lived_through, order_id, request, scenario};
 use crate::audit::{self, AuditAction};
 use crate::codec::CodecError;
 use crate::command::{Audited, BlockAction, MoneyCommand, SaleAction, SeatCommand};
@@ -52,8 +52,8 @@ fn actions_of_staff_are_recorded_once() {
     let mut ledger = lived_through(BEFORE_MONEY);
     for (number, command) in (0_u64..).zip(deeds()) {
         let at = Timestamp((40 + number) * 1_000_000);
-        let answer = ledger.apply(at, &command, &mut Vec::new());
-        assert!(!answer.replayed && !matches!(answer.outcome, SeatOutcome::Rejected(_)), "{answer:?}");
+        let reply = ledger.apply(at, &command, &mut Vec::new());
+        assert!(!reply.replayed && !matches!(reply.outcome, SeatOutcome::Rejected(_)), "{reply:?}");
         assert!(ledger.apply(at, &command, &mut Vec::new()).replayed);
     }
     let refused = ledger.apply(Timestamp(50_000_000), &asked(moved(304, SaleAction::Pause)), &mut Vec::new());
@@ -76,15 +76,15 @@ fn actions_of_staff_are_recorded_once() {
 #[test]
 fn an_audited_command_holds_no_other() {
     let nested = asked(asked(moved(1, SaleAction::Pause)));
-    let answer = lived_through(BEFORE_MONEY).apply(Timestamp(99_000_000), &nested, &mut Vec::new());
-    assert!(matches!(answer.outcome, SeatOutcome::Rejected(Rejection::Malformed { .. })), "{answer:?}");
+    let reply = lived_through(BEFORE_MONEY).apply(Timestamp(99_000_000), &nested, &mut Vec::new());
+    assert!(matches!(reply.outcome, SeatOutcome::Rejected(Rejection::Malformed { .. })), "{reply:?}");
     assert!(matches!(SeatLedger::decode_command(&SeatLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
 }
 
 /// The time between `begun_at` and `decided_at` is how long the seats were pinned.
 #[test]
 fn an_attempt_knows_when_it_was_decided() {
-    let ledger = lived_through(life().len());
+    let ledger = lived_through(scenario().len());
     let attempts = |number| ledger.order(EVENT, order_id(number)).unwrap().order.attempts;
     let times = |attempts: Vec<crate::orders::Attempt>| attempts.iter().map(|one| (one.begun_at.0, one.decided_at.0)).collect::<Vec<_>>();
     assert_eq!(times(attempts(1)), [(5_000_000, 6_000_000)]);

@@ -22,7 +22,7 @@ fn standing(minutes: u64, hours: i64) -> Now {
 fn opened(terms: SaleTerms) -> SeatLedger {
     let mut ledger = SeatLedger::default();
     let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms };
-    for command in [life()[0].clone(), create, life()[2].clone()] {
+    for command in [scenario()[0].clone(), create, scenario()[2].clone()] {
         ledger.apply(NINE, &command, &mut Vec::new());
     }
     ledger
@@ -53,7 +53,7 @@ fn a_live_hold_keeps_the_time_it_has_left() {
 }
 
 #[test]
-fn a_payment_keeps_its_time_and_a_repeated_request_its_answer() {
+fn a_payment_keeps_its_time_and_a_repeated_request_its_reply() {
     for corrected in [later(3, 48), later(3, -8), standing(3, -8)] {
         let mut ledger = opened(terms());
         apply(&mut ledger, NINE, &hold(1, &[0, 1], &[]));

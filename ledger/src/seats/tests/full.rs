@@ -78,7 +78,7 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     assert!(matches!(refund(&mut ledger, 900, 1, vec![]), SeatOutcome::Rejected(Rejection::WrongState { .. })));
     let ticket = TicketId::of_order(order, 0);
     assert!(matches!(refund(&mut ledger, 901, 5, vec![ticket]), SeatOutcome::Voided { refund: 5, .. }));
-    let left = sale(&ledger).order(order).unwrap().order.left();
+    let left = sale(&ledger).order(order).unwrap().order.refundable();
     assert!(matches!(refund(&mut ledger, 902, left, vec![]), SeatOutcome::Voided { refund, .. } if refund == left));
     for number in 0..=DISPUTES_MAX {
         let (dispute, state) = (format!("dp_{number}"), DisputeState::Open);

@@ -29,7 +29,7 @@ fn reprice(level: u16, version: u32, from: u64) -> SeatCommand {
 }
 
 /// Every kind of price change, on an event that is on sale.
-fn price_life() -> Vec<SeatCommand> {
+fn price_scenario() -> Vec<SeatCommand> {
     let (event, order) = (EVENT, order_id(1));
     vec![
         hold(1, &[0, 1], &[(0, 1)]),
@@ -49,13 +49,13 @@ fn price_life() -> Vec<SeatCommand> {
 }
 
 fn priced() -> SeatLedger {
-    on_sale(SaleTerms { pricing: pricing(), ..terms() }, 10, 1, price_life())
+    on_sale(SaleTerms { pricing: pricing(), ..terms() }, 10, 1, price_scenario())
 }
 
 #[test]
 fn prices_survive_encoding() {
     let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms: SaleTerms { pricing: pricing(), ..terms() } };
-    check_round_trips("prices", &[price_life(), vec![create]].concat(), &[], &priced());
+    check_round_trips("prices", &[price_scenario(), vec![create]].concat(), &[], &priced());
 }
 
 #[test]
@@ -84,8 +84,8 @@ fn the_oldest_changes_are_forgotten_and_the_rest_still_follows() {
     // A fixed price of zero can be set to fixed again any number of times.
     let count = CHANGES_MAX as u128 + 5;
     for number in 0..count {
-        let answer = ledger.apply(Timestamp(20_000_000 + number as u64), &set(1000 + number, 1, Policy::Fixed), &mut Vec::new());
-        assert_eq!(answer.outcome, SeatOutcome::Done);
+        let reply = ledger.apply(Timestamp(20_000_000 + number as u64), &set(1000 + number, 1, Policy::Fixed), &mut Vec::new());
+        assert_eq!(reply.outcome, SeatOutcome::Done);
     }
     assert_eq!(ledger.check_invariants(), Ok(()));
     let sale = ledger.event(EVENT).unwrap();

@@ -9,7 +9,7 @@ fn promo(number: u128, action: PromoAction) -> SeatCommand {
 }
 
 /// Every kind of promo code, and holds with them, on an event that is on sale.
-fn promo_life() -> Vec<SeatCommand> {
+fn promo_scenario() -> Vec<SeatCommand> {
     let (event, order) = (EVENT, order_id(1));
     let create = |code: &str, terms| PromoAction::Create { code: code.to_string(), terms, currency: Currency::parse("EUR") };
     let full = PromoTerms {
@@ -58,14 +58,14 @@ fn promo_life() -> Vec<SeatCommand> {
 }
 
 fn promo_lived() -> SeatLedger {
-    on_sale(terms(), 10, 1, promo_life())
+    on_sale(terms(), 10, 1, promo_scenario())
 }
 
 #[test]
 fn codes_survive_encoding() {
     let (ledger, refusal) = (promo_lived(), Rejection::PromoRefused { reason: PromoReason::UsedUp });
     let outcomes = [SeatOutcome::Hold(ledger.hold(EVENT, hold_id(2)).unwrap()), SeatOutcome::Rejected(refusal)];
-    check_round_trips("codes", &promo_life(), &outcomes, &ledger);
+    check_round_trips("codes", &promo_scenario(), &outcomes, &ledger);
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn promise(incarnation: u64) -> Commitment {
 }
 
 /// A queue from its creation to its first buyers, one command every 20 seconds.
-fn queue_life() -> Vec<SeatCommand> {
+fn queue_scenario() -> Vec<SeatCommand> {
     let event = EVENT;
     let terms = QueueTerms {
         closes_at: Timestamp(90_000_000),
@@ -48,7 +48,7 @@ fn queue_life() -> Vec<SeatCommand> {
 }
 
 fn queue_lived() -> SeatLedger {
-    on_sale(terms(), 20, 20, queue_life())
+    on_sale(terms(), 20, 20, queue_scenario())
 }
 
 #[test]
@@ -59,14 +59,14 @@ fn queues_survive_encoding() {
     let session = queue.session(USER, ledger.now()).unwrap();
     let refusal = Rejection::QueueRefused { reason: QueueReason::NotYourTurn };
     let outcomes = [SeatOutcome::Joined { first: 300, early: true }, SeatOutcome::Entered(session), SeatOutcome::Rejected(refusal)];
-    check_round_trips("queue", &queue_life(), &outcomes, &ledger);
+    check_round_trips("queue", &queue_scenario(), &outcomes, &ledger);
 }
 
 /// 16 bytes for each person, and a few for the command.
 #[test]
 fn a_waiting_person_costs_little_log_and_no_state() {
     let (mut ledger, mut digest) = (SeatLedger::default(), None);
-    for (number, command) in (1_u64..).zip(life().into_iter().take(3).chain(queue_life().into_iter().take(1))) {
+    for (number, command) in (1_u64..).zip(scenario().into_iter().take(3).chain(queue_scenario().into_iter().take(1))) {
         ledger.apply(Timestamp(number), &command, &mut Vec::new());
     }
     let size = |ledger: &SeatLedger| frames(ledger).concat().len();

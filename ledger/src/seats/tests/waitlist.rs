@@ -22,7 +22,7 @@ fn join(number: u128, position: Option<u64>) -> SeatCommand {
 }
 
 /// All seats of the first level are held. Then they come back, and one of two buyers is offered a pair.
-fn waiting_life() -> Vec<SeatCommand> {
+fn waiting_scenario() -> Vec<SeatCommand> {
     let event = EVENT;
     vec![
         hold(1, &[0, 1, 2], &[]),
@@ -35,9 +35,9 @@ fn waiting_life() -> Vec<SeatCommand> {
     ]
 }
 
-/// A ledger after the first commands of [`waiting_life`].
+/// A ledger after the first commands of [`waiting_scenario`].
 fn waited(count: usize) -> SeatLedger {
-    on_sale(SaleTerms { prices: vec![2500, 9000], ..terms() }, 10, 1, waiting_life().into_iter().take(count).collect())
+    on_sale(SaleTerms { prices: vec![2500, 9000], ..terms() }, 10, 1, waiting_scenario().into_iter().take(count).collect())
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn waiting_lists_survive_encoding() {
     assert_eq!(entry(1).map(|entry| entry.position), Some(Some(1)));
     assert_eq!(entry(2).and_then(|entry| entry.offer).map(|offer| offer.seats), Some(vec![SeatIndex(1), SeatIndex(2)]));
     assert_eq!(entry(3), None);
-    check_round_trips("waitlist", &waiting_life(), &[], &ledger);
+    check_round_trips("waitlist", &waiting_scenario(), &[], &ledger);
 }
 
 #[test]

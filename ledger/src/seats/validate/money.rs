@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::{at_most, check_tickets, malformed, same_slot_order};
+use super::{at_most, check_order_slot, check_tickets, malformed};
 use crate::command::MoneyCommand;
 use crate::ids::{OrderId, TicketId};
 use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_BYTES_MAX};
@@ -16,19 +16,19 @@ const REFUND_NEXT_MAX: u32 = 200;
 pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
     match command {
         MoneyCommand::Note { event, order, reference, action, .. } => {
-            same_slot_order(*event, *order)?;
+            check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)?;
             action.as_deref().map_or(Ok(()), |url| at_most("/action", url, PAYMENT_URL_BYTES_MAX))
         }
         MoneyCommand::GiveUp { event, order, .. }
         | MoneyCommand::Voided { event, order, .. }
-        | MoneyCommand::RefundDone { event, order, .. } => same_slot_order(*event, *order),
+        | MoneyCommand::RefundDone { event, order, .. } => check_order_slot(*event, *order),
         MoneyCommand::CaptureFailed { event, order, code, .. } | MoneyCommand::RefundFailed { event, order, code, .. } => {
-            same_slot_order(*event, *order)?;
+            check_order_slot(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
         }
         MoneyCommand::Refund { event, order, tickets, amount, reason, .. } => {
-            same_slot_order(*event, *order)?;
+            check_order_slot(*event, *order)?;
             at_most("/reason", reason, REASON_BYTES_MAX)?;
             check_refund(*order, tickets, *amount)
         }
@@ -37,7 +37,7 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
             _ => Err(malformed("/limit", format!("{limit}: 1 to {REFUND_NEXT_MAX} are allowed"))),
         },
         MoneyCommand::Dispute { event, order, dispute, .. } => {
-            same_slot_order(*event, *order)?;
+            check_order_slot(*event, *order)?;
             at_most("/dispute", dispute, PAYMENT_METHOD_BYTES_MAX)
         }
     }

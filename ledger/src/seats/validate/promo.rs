@@ -5,7 +5,7 @@ use alloc::format;
 use super::{EventSale, check_areas, check_seats, malformed};
 use crate::limits::{BLOCK_SEATS_MAX, PRICE_MAX};
 use crate::outcome::Rejection;
-use crate::promos::{ALLOCATION_BYTES_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, is_normal};
+use crate::promos::{ALLOCATION_BYTES_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, is_normalized};
 
 /// See `check` in the parent module.
 pub(super) fn check(action: &PromoAction, sale: Option<&EventSale>) -> Result<(), Rejection> {
@@ -31,7 +31,7 @@ pub(super) fn check(action: &PromoAction, sale: Option<&EventSale>) -> Result<()
 
 /// Checks that a promo code is in its normal form.
 pub(super) fn check_code(pointer: &str, code: &str) -> Result<(), Rejection> {
-    if is_normal(code) { Ok(()) } else { Err(malformed(pointer, "3 to 40 letters, digits, - and _")) }
+    if is_normalized(code) { Ok(()) } else { Err(malformed(pointer, "3 to 40 letters, digits, - and _")) }
 }
 
 fn check_name(pointer: &str, name: &str) -> Result<(), Rejection> {

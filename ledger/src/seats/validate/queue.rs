@@ -10,7 +10,7 @@ use crate::outcome::Rejection;
 pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
     match command {
         QueueCommand::Create { terms, .. } => {
-            terms.fault().map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/terms{pointer}"), detail)))
+            terms.invalid_field().map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/terms{pointer}"), detail)))
         }
         QueueCommand::Join { people, .. } if people.is_empty() || people.len() > QUEUE_JOINS_MAX => {
             Err(malformed("/people", format!("{} people: 1 to {QUEUE_JOINS_MAX} are allowed", people.len())))

@@ -87,10 +87,10 @@ fn records_without_an_issued_ticket_are_found() {
     accounts.apply(AT, &AccountCommand::Deliver { records }, &mut Vec::new());
     assert_eq!((accounts.tickets().count(), accounts.orders().count()), (1, 1));
     let seats = SeatLedger::default();
-    let finding = shown(&accounts, |asked| (asked == event()).then_some(&seats));
+    let finding = check_issued(&accounts, |asked| (asked == event()).then_some(&seats));
     assert_eq!((finding.checked, finding.violated), (2, 2));
     assert!(finding.violations[0].ends_with("never issued") && finding.violations[1].ends_with("never sold"), "{finding:?}");
-    assert_eq!(shown(&accounts, |_| None).checked, 0, "a group that is not here says nothing");
+    assert_eq!(check_issued(&accounts, |_| None).checked, 0, "a group that is not here says nothing");
 }
 
 #[test]

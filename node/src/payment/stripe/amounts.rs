@@ -4,7 +4,7 @@
 use boxoffice_ledger::money::{Currency, Money};
 use serde_json::Value;
 
-use crate::payment::{NoAnswer, Payable};
+use crate::payment::{NoResponse, Payable};
 
 /// The currencies in which Stripe charges cards, for accounts in all countries together. Sorted for binary search.
 #[rustfmt::skip]
@@ -98,16 +98,16 @@ pub fn has_valid_decimals(currency: Currency, amount: u64) -> bool {
 ///
 /// # Errors
 /// When the object has no such amount, or no known currency.
-pub fn read(object: &Value, amount: &Value) -> Result<u64, NoAnswer> {
-    Ok(minor_units(currency(object)?, amount.as_u64().ok_or(NoAnswer)?))
+pub fn read(object: &Value, amount: &Value) -> Result<u64, NoResponse> {
+    Ok(minor_units(currency(object)?, amount.as_u64().ok_or(NoResponse)?))
 }
 
 /// The currency of one of Stripe's objects.
 ///
 /// # Errors
 /// When it has no known currency.
-pub fn currency(object: &Value) -> Result<Currency, NoAnswer> {
-    object["currency"].as_str().and_then(|code| Currency::parse(&code.to_ascii_uppercase())).ok_or(NoAnswer)
+pub fn currency(object: &Value) -> Result<Currency, NoResponse> {
+    object["currency"].as_str().and_then(|code| Currency::parse(&code.to_ascii_uppercase())).ok_or(NoResponse)
 }
 
 #[cfg(test)]

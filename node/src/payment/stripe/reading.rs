@@ -5,7 +5,7 @@ use boxoffice_ledger::money::Money;
 use serde_json::Value;
 
 use super::amounts;
-use crate::payment::{Listed, NoAnswer, Origin, RefundStanding, Standing};
+use crate::payment::{Listed, NoResponse, Origin, ProviderRefundStatus, ProviderStatus};
 
 /// Longest id of the provider, in bytes.
 const REFERENCE_MAX: usize = 255;
@@ -19,29 +19,29 @@ pub fn is_reference(text: &str) -> bool {
 ///
 /// # Errors
 /// When it has none, which means that the response is not the provider's.
-pub fn id(object: &Value) -> Result<&str, NoAnswer> {
-    object["id"].as_str().filter(|id| is_reference(id)).ok_or(NoAnswer)
+pub fn id(object: &Value) -> Result<&str, NoResponse> {
+    object["id"].as_str().filter(|id| is_reference(id)).ok_or(NoResponse)
 }
 
 /// The state of a payment intent; `None` for a status that this version does not know.
-pub fn standing(intent: &Value) -> Option<Standing> {
+pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
     let amount = |value: &Value| amounts::read(intent, value).ok();
     Some(match intent["status"].as_str()? {
         "requires_action" => {
             let url = intent["next_action"]["redirect_to_url"]["url"].as_str().unwrap_or_default();
-            Standing::RequiresAction { url: url.to_owned() }
+            ProviderStatus::RequiresAction { url: url.to_owned() }
         }
-        "processing" | "requires_confirmation" => Standing::Processing,
-        "requires_capture" => Standing::Authorized { amount: amount(&intent["amount_capturable"])? },
+        "processing" | "requires_confirmation" => ProviderStatus::Processing,
+        "requires_capture" => ProviderStatus::Authorized { amount: amount(&intent["amount_capturable"])? },
         "succeeded" => {
             let refunded = amount(&intent["latest_charge"]["amount_refunded"]).unwrap_or_default();
-            Standing::Captured { amount: amount(&intent["amount_received"])?, refunded }
+            ProviderStatus::Captured { amount: amount(&intent["amount_received"])?, refunded }
         }
-        "canceled" => Standing::Cancelled,
+        "canceled" => ProviderStatus::Cancelled,
         "requires_payment_method" => {
             let error = &intent["last_payment_error"];
             let code = error["decline_code"].as_str().or(error["code"].as_str());
-            Standing::Declined { code: code.unwrap_or("requires_payment_method").to_owned() }
+            ProviderStatus::Declined { code: code.unwrap_or("requires_payment_method").to_owned() }
         }
         _ => return None,
     })
@@ -51,20 +51,20 @@ pub fn standing(intent: &Value) -> Option<Standing> {
 ///
 /// # Errors
 /// When it lacks a required field.
-pub fn listed(origin: Origin, intent: &Value) -> Result<Listed, NoAnswer> {
+pub fn listed(origin: Origin, intent: &Value) -> Result<Listed, NoResponse> {
     let total = Money { amount: amounts::read(intent, &intent["amount"])?, currency: amounts::currency(intent)? };
-    let standing = standing(intent).unwrap_or(Standing::Processing);
-    Ok(Listed { origin, reference: id(intent)?.to_owned(), standing, total })
+    let status = payment_status(intent).unwrap_or(ProviderStatus::Processing);
+    Ok(Listed { origin, reference: id(intent)?.to_owned(), status, total })
 }
 
 /// The state of a refund.
-pub fn refund_standing(refund: &Value) -> RefundStanding {
+pub fn refund_status(refund: &Value) -> ProviderRefundStatus {
     match refund["status"].as_str() {
-        Some("succeeded") => RefundStanding::Done,
+        Some("succeeded") => ProviderRefundStatus::Done,
         Some(status @ ("failed" | "canceled")) => {
-            RefundStanding::Failed { code: refund["failure_reason"].as_str().unwrap_or(status).to_owned() }
+            ProviderRefundStatus::Failed { code: refund["failure_reason"].as_str().unwrap_or(status).to_owned() }
         }
-        _ => RefundStanding::Pending,
+        _ => ProviderRefundStatus::Pending,
     }
 }
 

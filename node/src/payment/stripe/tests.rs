@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::reading::{is_reference, refund_standing, standing};
-use super::wire::{Answer, sort};
-use crate::payment::{RefundStanding, Standing};
+use super::reading::{is_reference, payment_status, refund_status};
+use super::wire::{ApiResponse, classify};
+use crate::payment::{ProviderRefundStatus, ProviderStatus};
 
 fn intent(status: &str, more: Value) -> Value {
     let mut value = json!({"id": "pi_1", "status": status, "currency": "eur"});
@@ -18,34 +18,38 @@ fn every_status_has_a_meaning() {
     let declined = json!({"last_payment_error": {"code": "card_declined", "decline_code": "insufficient_funds"}});
     let captured = json!({"amount_received": 900, "latest_charge": {"amount_refunded": 300}});
     let table = [
-        ("requires_action", action, Some(Standing::RequiresAction { url: "https://bank/1".into() })),
-        ("processing", json!({}), Some(Standing::Processing)),
-        ("requires_capture", json!({"amount_capturable": 900}), Some(Standing::Authorized { amount: 900 })),
-        ("succeeded", captured, Some(Standing::Captured { amount: 900, refunded: 300 })),
-        ("succeeded", json!({"amount_received": 900, "latest_charge": "ch_1"}), Some(Standing::Captured { amount: 900, refunded: 0 })),
-        ("canceled", json!({}), Some(Standing::Cancelled)),
-        ("requires_payment_method", declined, Some(Standing::Declined { code: "insufficient_funds".into() })),
-        ("requires_payment_method", json!({}), Some(Standing::Declined { code: "requires_payment_method".into() })),
+        ("requires_action", action, Some(ProviderStatus::RequiresAction { url: "https://bank/1".into() })),
+        ("processing", json!({}), Some(ProviderStatus::Processing)),
+        ("requires_capture", json!({"amount_capturable": 900}), Some(ProviderStatus::Authorized { amount: 900 })),
+        ("succeeded", captured, Some(ProviderStatus::Captured { amount: 900, refunded: 300 })),
+        (
+            "succeeded",
+            json!({"amount_received": 900, "latest_charge": "ch_1"}),
+            Some(ProviderStatus::Captured { amount: 900, refunded: 0 }),
+        ),
+        ("canceled", json!({}), Some(ProviderStatus::Cancelled)),
+        ("requires_payment_method", declined, Some(ProviderStatus::Declined { code: "insufficient_funds".into() })),
+        ("requires_payment_method", json!({}), Some(ProviderStatus::Declined { code: "requires_payment_method".into() })),
         ("of_tomorrow", json!({}), None),
     ];
     for (status, more, meaning) in table {
-        assert_eq!(standing(&intent(status, more)), meaning, "{status}");
+        assert_eq!(payment_status(&intent(status, more)), meaning, "{status}");
     }
-    assert_eq!(standing(&json!({})), None);
+    assert_eq!(payment_status(&json!({})), None);
 }
 
 #[test]
 fn every_refund_status_has_a_meaning() {
     let failed = json!({"status": "failed", "failure_reason": "lost_or_stolen_card"});
-    assert_eq!(refund_standing(&json!({"status": "succeeded"})), RefundStanding::Done);
-    assert_eq!(refund_standing(&failed), RefundStanding::Failed { code: "lost_or_stolen_card".into() });
-    assert_eq!(refund_standing(&json!({"status": "canceled"})), RefundStanding::Failed { code: "canceled".into() });
-    assert_eq!(refund_standing(&json!({"status": "requires_action"})), RefundStanding::Pending);
-    assert_eq!(refund_standing(&json!({})), RefundStanding::Pending);
+    assert_eq!(refund_status(&json!({"status": "succeeded"})), ProviderRefundStatus::Done);
+    assert_eq!(refund_status(&failed), ProviderRefundStatus::Failed { code: "lost_or_stolen_card".into() });
+    assert_eq!(refund_status(&json!({"status": "canceled"})), ProviderRefundStatus::Failed { code: "canceled".into() });
+    assert_eq!(refund_status(&json!({"status": "requires_action"})), ProviderRefundStatus::Pending);
+    assert_eq!(refund_status(&json!({})), ProviderRefundStatus::Pending);
 }
 
 #[test]
-fn errors_that_say_nothing_about_the_request_are_no_answer() {
+fn errors_that_say_nothing_about_the_request_are_no_response() {
     let error = |kind: &str| json!({"error": {"type": kind, "code": "some_code"}});
     for (status, body) in [
         (500, error("api_error")),
@@ -59,12 +63,14 @@ fn errors_that_say_nothing_about_the_request_are_no_answer() {
         (302, json!({})),
         (400, Value::Null),
     ] {
-        assert!(sort(status, false, body.clone()).is_err(), "{status} {body}");
+        assert!(classify(status, false, body.clone()).is_err(), "{status} {body}");
     }
-    assert!(matches!(sort(400, false, error("idempotency_error")), Ok(Answer::KeyReused)));
-    assert!(matches!(sort(402, false, error("card_error")), Ok(Answer::Refused { code, object: None, .. }) if code == "some_code"));
-    assert!(matches!(sort(404, false, error("invalid_request_error")), Ok(Answer::Refused { .. })));
-    assert!(matches!(sort(200, true, json!({"id": "pi_1"})), Ok(Answer::Object { replayed: true, .. })));
+    assert!(matches!(classify(400, false, error("idempotency_error")), Ok(ApiResponse::KeyReused)));
+    assert!(
+        matches!(classify(402, false, error("card_error")), Ok(ApiResponse::Refused { code, object: None, .. }) if code == "some_code")
+    );
+    assert!(matches!(classify(404, false, error("invalid_request_error")), Ok(ApiResponse::Refused { .. })));
+    assert!(matches!(classify(200, true, json!({"id": "pi_1"})), Ok(ApiResponse::Object { replayed: true, .. })));
 }
 
 #[test]

@@ -7,17 +7,17 @@ use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderName, Header
 use serde_json::Value;
 
 use crate::payment::pacer::Pacer;
-use crate::payment::{NoAnswer, http};
+use crate::payment::{NoResponse, http};
 
 /// The version of Stripe's API that the adapter uses.
 pub const API_VERSION: &str = "2024-06-20";
 
 /// Maximum size of a response.
-const ANSWER_BYTES_MAX: usize = 2 * 1024 * 1024;
+const RESPONSE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// A response about the request itself. Everything else (no response, a server error, a rate limit, a wrong key) is [`NoAnswer`].
+/// A response about the request itself. Everything else (no response, a server error, a rate limit, a wrong key) is [`NoResponse`].
 #[derive(Debug)]
-pub enum Answer {
+pub enum ApiResponse {
     Object {
         object: Value,
         /// Whether this is the stored response to the first request with the same idempotency key.
@@ -69,13 +69,13 @@ impl Wire {
         Ok(Self { http, base_url, headers, pacer })
     }
 
-    pub async fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Answer, NoAnswer> {
+    pub async fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<ApiResponse, NoResponse> {
         let url = format!("{}{path}?{}", self.base_url, encode(query));
         self.send(path, self.http.get(url)).await
     }
 
     /// `key` is the idempotency key.
-    pub async fn post(&self, path: &str, key: Option<&str>, form: &[(&str, &str)]) -> Result<Answer, NoAnswer> {
+    pub async fn post(&self, path: &str, key: Option<&str>, form: &[(&str, &str)]) -> Result<ApiResponse, NoResponse> {
         let request = self.http.post(format!("{}{path}", self.base_url)).body(encode(form));
         let request = match key {
             Some(key) => request.header("idempotency-key", key),
@@ -84,34 +84,34 @@ impl Wire {
         self.send(path, request).await
     }
 
-    async fn send(&self, path: &str, request: reqwest::RequestBuilder) -> Result<Answer, NoAnswer> {
+    async fn send(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
         // No buyer waits for captures and refunds, and they keep no seats pinned.
         let is_background = path.ends_with("/capture") || path.starts_with("/v1/refunds");
-        let turn = if is_background { Some(self.pacer.background().await) } else { self.pacer.urgent().await };
+        let turn = if is_background { Some(self.pacer.acquire_background().await) } else { self.pacer.acquire_urgent().await };
         let Some(turn) = turn else {
             tracing::warn!(path, "did not send a request to the payment provider, because too many are waiting");
-            return Err(NoAnswer);
+            return Err(NoResponse);
         };
         let received = self.exchange(path, request).await;
         turn.end(received.as_ref().ok().map(|received| received.status));
         let Received { status, replayed, body } = received?;
-        sort(status, replayed, body)
-            .inspect_err(|NoAnswer| tracing::warn!(path, status, "the payment provider returned an unexpected response"))
+        classify(status, replayed, body)
+            .inspect_err(|NoResponse| tracing::warn!(path, status, "the payment provider returned an unexpected response"))
     }
 
-    async fn exchange(&self, path: &str, request: reqwest::RequestBuilder) -> Result<Received, NoAnswer> {
+    async fn exchange(&self, path: &str, request: reqwest::RequestBuilder) -> Result<Received, NoResponse> {
         let lost = |error: reqwest::Error| {
             tracing::warn!(path, error = %error.without_url(), "the payment provider did not answer");
-            NoAnswer
+            NoResponse
         };
         let mut response = request.headers(self.headers.clone()).send().await.map_err(lost)?;
         let status = response.status().as_u16();
         let replayed = response.headers().get("idempotent-replayed").is_some_and(|value| value == "true");
         let mut bytes = Vec::new();
         while let Some(chunk) = response.chunk().await.map_err(lost)? {
-            if bytes.len() + chunk.len() > ANSWER_BYTES_MAX {
+            if bytes.len() + chunk.len() > RESPONSE_BYTES_MAX {
                 tracing::warn!(path, status, "the payment provider's answer is too large");
-                return Err(NoAnswer);
+                return Err(NoResponse);
             }
             bytes.extend_from_slice(&chunk);
         }
@@ -120,19 +120,19 @@ impl Wire {
 }
 
 /// Classifies a response.
-pub fn sort(status: u16, replayed: bool, body: Value) -> Result<Answer, NoAnswer> {
+pub fn classify(status: u16, replayed: bool, body: Value) -> Result<ApiResponse, NoResponse> {
     if status == 200 && body.is_object() {
-        return Ok(Answer::Object { object: body, replayed });
+        return Ok(ApiResponse::Object { object: body, replayed });
     }
     let error = &body["error"];
     match (status, error["type"].as_str()) {
-        (400, Some("idempotency_error")) => Ok(Answer::KeyReused),
+        (400, Some("idempotency_error")) => Ok(ApiResponse::KeyReused),
         (400 | 404, Some("invalid_request_error")) | (400 | 402, Some("card_error")) => {
             let code = error["decline_code"].as_str().or(error["code"].as_str()).unwrap_or("invalid_request").to_owned();
             let object = Some(error["payment_intent"].clone()).filter(Value::is_object);
-            Ok(Answer::Refused { code, object, replayed })
+            Ok(ApiResponse::Refused { code, object, replayed })
         }
-        _ => Err(NoAnswer),
+        _ => Err(NoResponse),
     }
 }
 

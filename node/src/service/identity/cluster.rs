@@ -8,20 +8,20 @@ use boxoffice_ledger::ids::{Request, Slot, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 
-use crate::service::accounts::{follows, shown};
-use crate::service::events::need;
-use crate::service::{Applied, Service, asked, refused};
+use crate::service::accounts::{account_view, derived_request};
+use crate::service::events::check_role;
+use crate::service::{Applied, Service, audited, refused};
 
 impl Service {
     /// The group that stores what exists once per cluster.
-    pub(super) fn home(&self) -> GroupId {
+    pub(super) fn home_group(&self) -> GroupId {
         self.user_slot_group(Slot::new(0))
     }
 
     /// The account that opened the first admin's link, and whether there has been any admin since.
     async fn first_admin(&self, cx: Context) -> Answer<(Option<UserId>, bool)> {
-        self.barrier(cx, self.home()).await?;
-        let accounts = self.accounts(self.home())?.read();
+        self.barrier(cx, self.home_group()).await?;
+        let accounts = self.accounts(self.home_group())?.read();
         let identity = accounts.identity();
         Ok((identity.claimed_by, identity.has_had_admin))
     }
@@ -35,7 +35,7 @@ impl Service {
     pub async fn end_claim(&self, write: WriteContext) -> Answer<Option<Applied<AccountOutcome>>> {
         let WriteContext { cx, caller, request } = write;
         let command = AccountCommand::Cluster(ClusterCommand::EndClaim { request });
-        let applied = self.write::<AccountLedger>(cx, self.home(), &AccountCommand::Audited(asked(cx, caller, command))).await?;
+        let applied = self.write::<AccountLedger>(cx, self.home_group(), &AccountCommand::Audited(audited(cx, caller, command))).await?;
         match applied.outcome {
             AccountOutcome::Done => Ok(Some(applied)),
             AccountOutcome::Rejected(Rejection::WrongState { .. }) => Ok(None),
@@ -46,7 +46,7 @@ impl Service {
 
     /// Creates the first admin: registers the account (or uses the one with this e-mail and password), claims the cluster for it, sets its
     /// role, and ends the link. Only one account can claim the cluster, so after a crash between two steps only that account can continue.
-    /// Once the link has ended, only a retry of the original request gets an answer, which is the original one.
+    /// Once the link has ended, only a retry of the original request gets a reply, which is the original one.
     pub(super) async fn claim_cluster(
         &self,
         cx: Context,
@@ -64,12 +64,12 @@ impl Service {
             return Err(Failure::LinkOver);
         }
         let account = match known {
-            Some(account) => shown(&self.with_password(Some(account), new.password).await?),
+            Some(account) => account_view(&self.with_password(Some(account), new.password).await?),
             None => self.register(cx, request, new).await?.value,
         };
         let user = account.user;
         let caller = Caller { user, role: account.role };
-        let end = follows(follows(request));
+        let end = derived_request(derived_request(request));
         if is_over {
             return self
                 .end_claim(WriteContext { cx, caller, request: end })
@@ -77,16 +77,16 @@ impl Service {
                 .map(|applied| applied.written(account))
                 .ok_or(Failure::LinkOver);
         }
-        let claim = AccountCommand::Audited(asked(cx, caller, AccountCommand::Cluster(ClusterCommand::Claim { user })));
-        let applied = self.write::<AccountLedger>(cx, self.home(), &claim).await?;
+        let claim = AccountCommand::Audited(audited(cx, caller, AccountCommand::Cluster(ClusterCommand::Claim { user })));
+        let applied = self.write::<AccountLedger>(cx, self.home_group(), &claim).await?;
         match applied.outcome {
             AccountOutcome::Done => {}
             AccountOutcome::Rejected(Rejection::WrongState { .. }) => return Err(Failure::LinkOver),
             AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
             _ => return Err(Failure::Unknown),
         }
-        let command = AccountCommand::SetRole { request: follows(request), user, role: Role::Admin, actor: user };
-        let applied = self.write_account(cx, user, &AccountCommand::Audited(asked(cx, caller, command))).await?;
+        let command = AccountCommand::SetRole { request: derived_request(request), user, role: Role::Admin, actor: user };
+        let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
@@ -96,7 +96,7 @@ impl Service {
 
     /// The valid signing keys, as far as this node knows.
     pub(super) fn signing_epochs(&self) -> Vec<KeyEpoch> {
-        match self.users.get(&self.home()) {
+        match self.users.get(&self.home_group()) {
             Some(replica) => replica.read().identity().live_epochs(self.clock()),
             None => vec![KeyEpoch::default()],
         }
@@ -105,10 +105,10 @@ impl Service {
     /// Switches to a new signing key. The old one stays valid for `overlap`.
     pub(super) async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> Answer<Written<u32>> {
         let WriteContext { cx, caller, request } = write;
-        need(caller, Role::Admin)?;
+        check_role(caller, Role::Admin)?;
         let command = AccountCommand::Cluster(ClusterCommand::RotateKey { request, actor: caller.user, overlap });
-        let command = AccountCommand::Audited(asked(cx, caller, command));
-        let applied = self.write::<AccountLedger>(cx, self.home(), &command).await?;
+        let command = AccountCommand::Audited(audited(cx, caller, command));
+        let applied = self.write::<AccountLedger>(cx, self.home_group(), &command).await?;
         match &applied.outcome {
             AccountOutcome::VersionRaised { version } => Ok(applied.written(*version)),
             AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),

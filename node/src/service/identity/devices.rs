@@ -25,9 +25,9 @@ const BETWEEN: &str = ".";
 /// Locks for the addresses whose passwords unknown devices try at this node. Attempts run one after the other, so that concurrent ones
 /// cannot exceed the limit.
 #[derive(Default)]
-pub struct Turns(Mutex<HashMap<String, Arc<tokio::sync::Mutex<()>>>>);
+pub struct AddressLocks(Mutex<HashMap<String, Arc<tokio::sync::Mutex<()>>>>);
 
-impl Turns {
+impl AddressLocks {
     async fn take(&self, email: &str) -> OwnedMutexGuard<()> {
         let turn = {
             let mut turns = self.0.lock();
@@ -73,12 +73,19 @@ impl Service {
         if found.as_ref().is_some_and(|account| self.knows_device(account.id, account.version, device)) {
             return self.with_password(found, password).await;
         }
-        self.guessed(cx, self.user_slot_group(new_id::slot_of_email(email)), email, found, password).await
+        self.check_password_throttled(cx, self.user_slot_group(new_id::slot_of_email(email)), email, found, password).await
     }
 
     /// The account, if the password is right, for a caller who may be guessing. After a few wrong passwords for the same `name`, callers
     /// must wait. The group counts them. A name has the form of an address.
-    pub async fn guessed(&self, cx: Context, group: GroupId, name: &str, account: Option<Account>, password: String) -> Answer<Account> {
+    pub async fn check_password_throttled(
+        &self,
+        cx: Context,
+        group: GroupId,
+        name: &str,
+        account: Option<Account>,
+        password: String,
+    ) -> Answer<Account> {
         let _turn = self.turns.take(name).await;
         let wait = {
             let accounts = self.accounts(group)?.read();

@@ -14,14 +14,14 @@ use super::passwords::done_by_link;
 use crate::credentials::{Kind, Named};
 use crate::mail::templates;
 use crate::new_id;
-use crate::service::accounts::shown;
+use crate::service::accounts::account_view;
 use crate::service::{Applied, LinkRequest, Service, refused};
 
 /// Maximum number of steps in one call, with some to spare. The worker completes a change that needs more.
 const STEPS_MAX: usize = 6;
 
 /// Lifetime of a link that proves access to a mailbox: the same as that of an offered ticket.
-const ADDRESS_LINK_LIFE: Millis = Millis::from_mins(7 * 24 * 60);
+const ADDRESS_LINK_TTL: Millis = Millis::from_mins(7 * 24 * 60);
 
 impl Service {
     /// Mails a link to the new address. The ledger queues a notice to the old one.
@@ -43,7 +43,7 @@ impl Service {
 
     /// The token of a link that is mailed to an address. It proves access to that mailbox.
     pub fn address_token(&self, email: &str) -> String {
-        self.credentials.of_address(email, self.clock().0 / 1000 + ADDRESS_LINK_LIFE.0)
+        self.credentials.of_address(email, self.clock().0 / 1000 + ADDRESS_LINK_TTL.0)
     }
 
     /// Changes the caller's address, given the token of the link. If the token only proves that their current address is theirs, records
@@ -59,21 +59,21 @@ impl Service {
         }
         let command = EmailCommand::Confirm { token: self.credentials.hash(token) };
         done_by_link(self.write_account(cx, user, &AccountCommand::Email { user, command }).await?)?;
-        self.carry_on_email(cx, user).await
+        self.resume_email_change(cx, user).await
     }
 
     async fn own_email(&self, cx: Context, caller: Caller, token: &str) -> Answer<backend::Account> {
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
-        if !self.credentials.shows_address(token, &account.email, self.clock().0 / 1000) {
+        if !self.credentials.proves_address(token, &account.email, self.clock().0 / 1000) {
             return Err(Failure::LinkOver);
         }
         let command = EmailCommand::Own { email: account.email.to_string() };
         self.email_step(cx, self.user_group(caller.user), caller.user, command).await?;
-        Ok(shown(&account))
+        Ok(account_view(&account))
     }
 
     /// Completes a confirmed change of e-mail, from whichever step it has reached. Returns the account as it is afterwards.
-    pub async fn carry_on_email(&self, cx: Context, user: UserId) -> Answer<backend::Account> {
+    pub async fn resume_email_change(&self, cx: Context, user: UserId) -> Answer<backend::Account> {
         for _ in 0..STEPS_MAX {
             let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
             let change = account.email_changes;
@@ -84,7 +84,7 @@ impl Service {
                     self.email_step(cx, group, user, EmailCommand::Release { email, change }).await?;
                     self.email_step(cx, self.user_group(user), user, EmailCommand::Settle { change }).await?;
                 }
-                _ => return Ok(shown(&account)),
+                _ => return Ok(account_view(&account)),
             }
         }
         Err(Failure::Unknown)

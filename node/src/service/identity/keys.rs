@@ -9,10 +9,10 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::credentials::{Kind, Named};
 use crate::new_id;
-use crate::service::{Service, asked, refused};
+use crate::service::{Service, audited, refused};
 
 impl Service {
-    /// Creates a key. A repeated request gets the same text, which is derived from the request, and the id from the first answer.
+    /// Creates a key. A repeated request gets the same text, which is derived from the request, and the id from the first reply.
     pub(super) async fn create_key(&self, write: WriteContext, new: NewKey) -> Answer<Written<KeyView>> {
         let WriteContext { cx, caller, request } = write;
         let user = caller.user;
@@ -27,7 +27,7 @@ impl Service {
             scopes: new.scopes,
             expires_at: new.expires_at,
         };
-        let command = AccountCommand::Audited(asked(cx, caller, AccountCommand::Key { user, command }));
+        let command = AccountCommand::Audited(audited(cx, caller, AccountCommand::Key { user, command }));
         let applied = self.write_account(cx, user, &command).await?;
         match &applied.outcome {
             AccountOutcome::KeyCreated { key } => Ok(applied.written(KeyView { key: Some(text), ..KeyView::new(*key, new) })),
@@ -42,7 +42,7 @@ impl Service {
         let group = self.user_group(user);
         let look = |accounts: &AccountLedger| {
             let keys = accounts.user(user).map(|account| account.keys.as_slice()).unwrap_or_default();
-            keys.iter().rev().filter(|key| !key.is_over(accounts.at())).map(view).collect()
+            keys.iter().rev().filter(|key| !key.is_expired(accounts.at())).map(view).collect()
         };
         self.read(cx, self.accounts(group)?, look).await
     }
@@ -51,7 +51,7 @@ impl Service {
     pub(super) async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> Answer<Written<()>> {
         let user = caller.user;
         let command = AccountCommand::Key { user, command: KeyCommand::Revoke { key, actor: user } };
-        let applied = self.write_account(cx, user, &AccountCommand::Audited(asked(cx, caller, command))).await?;
+        let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
         match applied.outcome {
             AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
             _ => Ok(applied.written(())),

@@ -1,14 +1,14 @@
 //! Setting a new password: with the old one, or with a mailed link.
 
 use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, WriteContext, Written};
-use boxoffice_ledger::accounts::RESET_LIFE;
+use boxoffice_ledger::accounts::RESET_TTL;
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand};
 use boxoffice_ledger::ids::{Request, SessionId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::credentials::{Kind, Named};
 use crate::mail::{Email, templates};
-use crate::service::accounts::shown;
+use crate::service::accounts::account_view;
 use crate::service::{Applied, Service, refused};
 
 impl Service {
@@ -24,13 +24,13 @@ impl Service {
         let user = caller.user;
         let account = self.account_now(cx, user).await?.ok_or(Failure::BadCredentials)?;
         // A retry may come after the change, when the old password is no longer valid. Only the first request checks it.
-        let first = self.accounts(self.user_group(user))?.read().first_answer(request);
+        let first = self.accounts(self.user_group(user))?.read().first_reply(request);
         let account = if first.is_some() { account } else { self.own_account(cx, caller, old).await? };
         let hash = self.passwords.hash(new).await?;
         let command = PasswordCommand::Set { request, version: account.version, hash, keep };
         let applied = self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
         let version = self.after_access_ended(cx, caller, &applied).await?;
-        Ok(applied.written(backend::Account { version, ..shown(&account) }))
+        Ok(applied.written(backend::Account { version, ..account_view(&account) }))
     }
 
     /// Sets a new password, given the token of a mailed link.
@@ -52,8 +52,8 @@ impl Service {
         let Some(account) = self.account_at(cx, email).await? else { return Ok(None) };
         let user = account.id;
         // Repeated requests get the same link, so they do not invalidate the one that the owner is about to open.
-        let turn = u128::from(self.clock().as_millis() / RESET_LIFE.0);
-        let token = self.credentials.lasting(Kind::Reset, Named { user, object: u128::from(account.version) << 64 | turn });
+        let turn = u128::from(self.clock().as_millis() / RESET_TTL.0);
+        let token = self.credentials.stable(Kind::Reset, Named { user, object: u128::from(account.version) << 64 | turn });
         let command = PasswordCommand::AskReset { token: self.credentials.hash(&token) };
         let applied = self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
         if let AccountOutcome::Rejected(rejection) = applied.outcome {

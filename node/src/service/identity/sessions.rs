@@ -4,7 +4,7 @@ use boxoffice_api::backend::{
     Answer, Caller, Context, Failure, Freshness, Grant, Opened, Read, SessionView, Standing, Visitor, WriteContext, Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
-use boxoffice_ledger::accounts::{Account, AccountLedger, SESSION_LIFE, Session};
+use boxoffice_ledger::accounts::{Account, AccountLedger, SESSION_TTL, Session};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand, SessionCommand};
 use boxoffice_ledger::ids::{SessionId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
@@ -12,7 +12,7 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use crate::credentials::{Kind, Named};
 use crate::new_id;
 use crate::passwords;
-use crate::service::accounts::shown;
+use crate::service::accounts::account_view;
 use crate::service::{Applied, Service, refused};
 
 impl Service {
@@ -32,13 +32,13 @@ impl Service {
             AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
             _ => return Err(Failure::Unknown),
         }
-        self.strengthen(cx, &account, password).await;
+        self.rehash_if_weak(cx, &account, password).await;
         let device = Some(self.new_device(account.id, account.version, device.as_deref()));
-        Ok(Opened { account: shown(&account), session, refresh_token, device })
+        Ok(Opened { account: account_view(&account), session, refresh_token, device })
     }
 
     /// Hashes a password again if its hash has a lower cost than today's. If that fails, the next log-in tries again.
-    async fn strengthen(&self, cx: Context, account: &Account, password: String) {
+    async fn rehash_if_weak(&self, cx: Context, account: &Account, password: String) {
         if passwords::is_weak(&account.password_hash)
             && let Ok(hash) = self.passwords.hash(password).await
         {
@@ -51,7 +51,7 @@ impl Service {
     }
 
     /// Exchanges a refresh token for the next one.
-    pub(super) async fn go_on(&self, cx: Context, token: &str) -> Answer<Opened> {
+    pub(super) async fn refresh_session(&self, cx: Context, token: &str) -> Answer<Opened> {
         let named = self.credentials.read(Kind::Refresh, token).ok_or(Failure::LoggedOut)?;
         let (user, session) = (named.user, SessionId(named.object));
         let refresh_token = self.credentials.next(named, token);
@@ -83,7 +83,7 @@ impl Service {
         let (group, current) = (self.user_group(user), cx.grant.and_then(|grant| grant.session));
         let look = |accounts: &AccountLedger| {
             let sessions = accounts.user(user).map(|account| account.sessions.as_slice()).unwrap_or_default();
-            sessions.iter().rev().filter(|session| !session.is_over(accounts.at())).map(|session| view(session, current)).collect()
+            sessions.iter().rev().filter(|session| !session.is_expired(accounts.at())).map(|session| view(session, current)).collect()
         };
         self.read(cx, self.accounts(group)?, look).await
     }
@@ -141,7 +141,7 @@ impl Service {
     }
 
     /// Fails if the caller's access ended during a write. The code that called this must then undo the write.
-    pub async fn must_still_have_access(&self, cx: Context) -> Answer<()> {
+    pub async fn check_access_remains(&self, cx: Context) -> Answer<()> {
         match cx.grant.filter(|grant| grant.version.is_some()) {
             Some(grant) if self.confirmed_standing(cx, &grant).await? != Standing::Good => Err(Failure::LoggedOut),
             _ => Ok(()),
@@ -160,7 +160,7 @@ fn view(session: &Session, current: Option<SessionId>) -> SessionView {
         id: Text(session.id),
         created_at: Rfc3339(session.opened_at),
         last_used_at: Rfc3339(session.used_at),
-        expires_at: Rfc3339(session.used_at.plus(SESSION_LIFE)),
+        expires_at: Rfc3339(session.used_at.plus(SESSION_TTL)),
         address: session.address.clone(),
         agent: session.agent.clone(),
         current: current == Some(session.id),

@@ -19,7 +19,7 @@ impl Service {
         after: Option<u64>,
         limit: usize,
     ) -> Answer<Read<AuditPage>> {
-        let group = group.map_or_else(|| self.home(), GroupId);
+        let group = group.map_or_else(|| self.home_group(), GroupId);
         let (revision, age_ms) = self.fresh(cx, group).await.map_err(|failure| match self.groups.contains_key(&group) {
             true => failure,
             false => Failure::NotFound("group"),

@@ -17,19 +17,19 @@ const IN_PROGRESS_MAX: usize = 65_536;
 const DUE: [(usize, Duration); 3] = [(QUEUE_JOINS_MAX, Duration::ZERO), (64, Duration::from_millis(50)), (1, Duration::from_millis(100))];
 
 /// A batch of this many people is also due when nobody has come for this long. Behind a proxy with a pool of connections, nobody can come
-/// until the batch is answered. And a request that waits for more than 40 ms costs a separate TCP acknowledgement.
+/// until the batch has its reply. And a request that waits for more than 40 ms costs a separate TCP acknowledgement.
 const PAUSE: (usize, Duration) = (256, Duration::from_millis(3));
 
 /// Somebody who joins a queue.
 pub struct Join {
     pub event: EventId,
     pub person: PersonId,
-    /// When their request needs an answer.
+    /// When their request needs a reply.
     pub deadline: Instant,
-    pub answer: oneshot::Sender<Answer<QueuePlace>>,
+    pub reply: oneshot::Sender<Answer<QueuePlace>>,
 }
 
-/// The joins of one event group. `workers/joins.rs` sends and answers them.
+/// The joins of one event group. `workers/joins.rs` sends them and replies.
 #[derive(Default)]
 pub struct Joins {
     state: Mutex<State>,
@@ -52,7 +52,7 @@ impl Joins {
     /// # Errors
     /// 503 when too many are in progress.
     pub fn add(&self, event: EventId, person: PersonId, deadline: Instant) -> Answer<oneshot::Receiver<Answer<QueuePlace>>> {
-        let (answer, joined) = oneshot::channel();
+        let (reply, joined) = oneshot::channel();
         let mut state = self.state.lock();
         if state.in_progress >= IN_PROGRESS_MAX {
             return Err(Failure::Overloaded(1_000));
@@ -60,7 +60,7 @@ impl Joins {
         state.in_progress += 1;
         let now = Instant::now();
         state.arrivals = Some((state.arrivals.map_or(now, |(first, _)| first), now));
-        state.waiting.push(Join { event, person, deadline, answer });
+        state.waiting.push(Join { event, person, deadline, reply });
         if DUE.iter().chain([&PAUSE]).any(|(size, _)| *size == state.waiting.len()) {
             self.grown.notify_one();
         }

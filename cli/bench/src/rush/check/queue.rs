@@ -6,7 +6,7 @@ use boxoffice_ledger::ids::PersonId;
 use boxoffice_ledger::merkle::{Hash, Tree};
 use boxoffice_ledger::queue::commitment;
 
-use super::{Arrival, Check, Seen, Visit};
+use super::{Arrival, Check, ObservedThreshold, Visit};
 use crate::rush::people::{Draw, People};
 
 /// In the list by number: nobody was told this number.
@@ -136,7 +136,7 @@ pub fn admission(list: &JoinList<'_>, draw: &Draw, entries: &[Entry], visits: &[
 }
 
 /// Checks that the threshold never fell: in the records of those who entered, in what a quorum showed during the run, and between the two.
-pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[Seen]) -> Check {
+pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[ObservedThreshold]) -> Check {
     let mut check = Check::new("threshold", "the threshold never fell");
     for pair in entries.windows(2) {
         let (one, next) = (pair[0].threshold, pair[1].threshold);
@@ -153,7 +153,7 @@ pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[S
         let after = visit.ended.and_then(|ended| seen.get(seen.partition_point(|seen| seen.begun <= ended)));
         let fits = before.is_none_or(|seen| seen.threshold <= threshold) && after.is_none_or(|seen| threshold <= seen.threshold);
         check.expect(fits, || {
-            let shown = |seen: Option<&Seen>| seen.map_or_else(|| "unknown".into(), |seen| format!("{:016x}", seen.threshold));
+            let shown = |seen: Option<&ObservedThreshold>| seen.map_or_else(|| "unknown".into(), |seen| format!("{:016x}", seen.threshold));
             let (person, before, after) = (visit.person, shown(before), shown(after));
             format!("person {person} is recorded at {threshold:016x}, but it was {before} before and {after} after")
         });

@@ -108,12 +108,12 @@ pub fn sold_out(seats: u64, sold: u64, waiting: u64) -> Check {
     check
 }
 
-/// Checks that nodes answered as documented. `wrong` has other responses, with their numbers.
-pub fn responses(answered: u64, wrong: &BTreeMap<String, u64>) -> Check {
+/// Checks that nodes responded as documented. `wrong` has other responses, with their numbers.
+pub fn responses(responded: u64, wrong: &BTreeMap<String, u64>) -> Check {
     let mut check = Check::new("responses", "every request got the response that the API documents");
     for (what, count) in wrong {
         check.expect(false, || format!("{what}: {count} times"));
     }
-    check.checked = answered;
+    check.checked = responded;
     check
 }

@@ -10,16 +10,16 @@ use boxoffice_ledger::queue::{FIRST_LATE, commitment};
 
 use super::queue::{Entry, JoinList, admission, order_of_arrival, threshold};
 use super::sale::{Digests, Ticket, costs, payments, replicas, responses, seats, sold_out};
-use super::{Arrival, Check, Purchase, Seen, Visit};
+use super::{Arrival, Check, ObservedThreshold, Purchase, Visit};
 use crate::rush::observer::Usage;
-use crate::rush::people::{Draw, People, Place};
+use crate::rush::people::{Draw, People, QueuePlace};
 
 const SECRET: Hash = Hash([7; 32]);
 
 /// Persons 0 to 7 join early, 8 and 9 late, each with their own number.
 fn people() -> People {
     let people = People::new(EventId(7 << 90), Passes::new(&[7; 32]), 10);
-    (0..10).for_each(|person| people.set_place(person, Place { number: person, is_early: person < 8 }));
+    (0..10).for_each(|person| people.set_place(person, QueuePlace { number: person, is_early: person < 8 }));
     people
 }
 
@@ -65,9 +65,9 @@ fn wrong_join_lists_are_found() {
     let list = list_of(&people, &right);
     assert_eq!(list.finish(&draw(&right), commitment(&SECRET), SECRET)[0].violated, 1, "another root is published");
 
-    people.set_place(4, Place { number: 3, is_early: true });
+    people.set_place(4, QueuePlace { number: 3, is_early: true });
     assert!(violated(&people, &right, &draw(&right))[0] > 0, "two people have one number");
-    people.set_place(4, Place { number: 4, is_early: false });
+    people.set_place(4, QueuePlace { number: 4, is_early: false });
     assert_eq!(violated(&people, &right, &draw(&right)), [1, 0], "somebody was told that they are late");
 }
 
@@ -107,12 +107,12 @@ const fn second(second: u64) -> Duration {
 }
 
 /// Persons 0 and 8 enter in the seconds 10 and 20.
-fn entered(people: &People, draw: &Draw) -> (Vec<Entry>, Vec<Visit>, Vec<Seen>) {
+fn entered(people: &People, draw: &Draw) -> (Vec<Entry>, Vec<Visit>, Vec<ObservedThreshold>) {
     let first = draw.position(draw.positions().as_ref(), 0, || people.id(0)) + 1;
     let entry = |person, number, threshold| Entry { person, number, threshold, is_bypass: false };
     let entries = vec![entry(people.id(0), 0, first), entry(people.id(8), 8, FIRST_LATE + 1)];
     let visit = |person, at| Visit { person, begun: second(at), ended: Some(second(at + 1)) };
-    let seen = |at, threshold| Seen { begun: second(at), ended: second(at + 1), threshold };
+    let seen = |at, threshold| ObservedThreshold { begun: second(at), ended: second(at + 1), threshold };
     (entries, vec![visit(0, 10), visit(8, 20)], vec![seen(5, 0), seen(15, first), seen(25, FIRST_LATE + 1)])
 }
 
