@@ -21,7 +21,7 @@ use crate::cursor::Cursors;
 use crate::endpoint::Class;
 use crate::extract::ClientAddress;
 use crate::idempotency::Requests;
-use crate::layout::Offers;
+use crate::layout::PriceLists;
 use crate::limits::Limits;
 use crate::live::Hub;
 use crate::metrics::Metrics;
@@ -67,7 +67,7 @@ impl Api {
             requests: Requests::new(&config.secret, process),
             limits: Limits::new(&config),
             denials: Denials::default(),
-            offers: Offers::default(),
+            offers: PriceLists::default(),
             cursors: Cursors::new(&config.secret),
             packed: Packed::default(),
             pages: PageCache::default(),

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::Scopes;
 
-use crate::backend::{Answer, Backend, Caller, Context};
+use crate::backend::{Backend, BackendResult, Caller, Context};
 
 /// The prefix of every API key.
 pub const KEY_PREFIX: &str = "bo_live_";
@@ -16,6 +16,6 @@ pub fn is_key(text: &str) -> bool {
 }
 
 /// The account that a key acts for, and the key's scopes. `None` if the key is not valid.
-pub async fn holder(backend: &dyn Backend, cx: Context, text: &str) -> Answer<Option<(Caller, Scopes)>> {
+pub async fn holder(backend: &dyn Backend, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
     if text.len() > KEY_BYTES_MAX { Ok(None) } else { backend.key_holder(cx, text).await }
 }

@@ -30,11 +30,11 @@ pub struct Denials {
 
 #[derive(Default)]
 struct Inner {
-    kinds: HashMap<Kind, Seen>,
+    kinds: HashMap<Kind, DenialCount>,
     minute: Option<(Instant, u32)>,
 }
 
-struct Seen {
+struct DenialCount {
     noted: Option<Instant>,
     /// Denied requests since then.
     times: u32,
@@ -42,7 +42,7 @@ struct Seen {
 
 impl Denials {
     /// Counts a denied request. If a record is due, returns the number of requests since the last one.
-    pub fn note(&self, user: UserId, endpoint: Endpoint, now: Instant) -> Option<u32> {
+    pub fn add(&self, user: UserId, endpoint: Endpoint, now: Instant) -> Option<u32> {
         let mut inner = self.inner.lock();
         let kind = (user, endpoint);
         if inner.kinds.len() >= KINDS_MAX && !inner.kinds.contains_key(&kind) {
@@ -51,20 +51,20 @@ impl Denials {
                 return None;
             }
         }
-        let seen = inner.kinds.entry(kind).or_insert(Seen { noted: None, times: 0 });
+        let seen = inner.kinds.entry(kind).or_insert(DenialCount { noted: None, times: 0 });
         seen.times = seen.times.saturating_add(1);
         let (times, is_due) = (seen.times, seen.noted.is_none_or(|noted| now.duration_since(noted) >= AGAIN_AFTER));
-        if !is_due || !inner.has_room(now) {
+        if !is_due || !inner.take_record(now) {
             return None;
         }
-        inner.kinds.insert(kind, Seen { noted: Some(now), times: 0 });
+        inner.kinds.insert(kind, DenialCount { noted: Some(now), times: 0 });
         Some(times)
     }
 }
 
 impl Inner {
     /// Takes one of this minute's records. `false` if none is left.
-    fn has_room(&mut self, now: Instant) -> bool {
+    fn take_record(&mut self, now: Instant) -> bool {
         let (since, used) = self.minute.filter(|(since, _)| now.duration_since(*since) < Duration::from_secs(60)).unwrap_or((now, 0));
         self.minute = Some((since, used.saturating_add(1)));
         used < PER_MINUTE
@@ -81,17 +81,17 @@ mod tests {
     #[test]
     fn the_first_is_recorded_and_the_next_are_counted() {
         let (denials, now) = (Denials::default(), Instant::now());
-        assert_eq!(denials.note(UserId(1), ONE, now), Some(1));
-        assert!((0..50).all(|_| denials.note(UserId(1), ONE, now).is_none()));
-        assert_eq!(denials.note(UserId(1), OTHER, now), Some(1), "another route");
-        assert_eq!(denials.note(UserId(2), ONE, now), Some(1), "another account");
-        assert_eq!(denials.note(UserId(1), ONE, now + AGAIN_AFTER), Some(51));
+        assert_eq!(denials.add(UserId(1), ONE, now), Some(1));
+        assert!((0..50).all(|_| denials.add(UserId(1), ONE, now).is_none()));
+        assert_eq!(denials.add(UserId(1), OTHER, now), Some(1), "another route");
+        assert_eq!(denials.add(UserId(2), ONE, now), Some(1), "another account");
+        assert_eq!(denials.add(UserId(1), ONE, now + AGAIN_AFTER), Some(51));
     }
 
     #[test]
     fn a_flood_is_bounded() {
         let (denials, now) = (Denials::default(), Instant::now());
-        let noted = |at: Instant| (0..10_000_u128).filter(|&user| denials.note(UserId(user), ONE, at).is_some()).count();
+        let noted = |at: Instant| (0..10_000_u128).filter(|&user| denials.add(UserId(user), ONE, at).is_some()).count();
         assert_eq!(noted(now), PER_MINUTE as usize);
         assert_eq!(noted(now + Duration::from_secs(59)), 0);
         assert_eq!(noted(now + Duration::from_secs(61)), PER_MINUTE as usize);

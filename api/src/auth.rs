@@ -44,11 +44,11 @@ pub struct Tokens {
     ring: RwLock<Arc<Ring>>,
     validation: Validation,
     cache_key: [u8; 32],
-    seen: Vec<Mutex<HashMap<[u8; 16], Seen>>>,
+    seen: Vec<Mutex<HashMap<[u8; 16], VerifiedToken>>>,
 }
 
 #[derive(Clone, Copy)]
-struct Seen {
+struct VerifiedToken {
     grant: Grant,
     expires_s: u64,
 }
@@ -83,7 +83,7 @@ impl Tokens {
         Ok(Self {
             cluster: cluster.into(),
             secret: *secret,
-            standing: SigningKey::standing(secret)?,
+            standing: SigningKey::cluster_key(secret)?,
             ring: RwLock::new(Arc::new(Ring::new(secret, &[KeyEpoch::default()])?)),
             validation,
             cache_key: blake3::derive_key("boxoffice 2026 token cache", secret),
@@ -95,7 +95,7 @@ impl Tokens {
     ///
     /// # Errors
     /// If the cryptographic library refuses a derived key.
-    pub fn follow(&self, epochs: &[KeyEpoch]) -> Result<bool, KeyError> {
+    pub fn use_keys(&self, epochs: &[KeyEpoch]) -> Result<bool, KeyError> {
         if self.ring.read().epochs() == epochs {
             return Ok(false);
         }
@@ -176,7 +176,7 @@ impl Tokens {
         ring.keys().chain([&self.standing]).map(SigningKey::public).collect()
     }
 
-    fn verify(&self, token: &str, now_us: u64) -> Option<Seen> {
+    fn verify(&self, token: &str, now_us: u64) -> Option<VerifiedToken> {
         let header = jsonwebtoken::decode_header(token).ok()?;
         if header.alg != Algorithm::EdDSA {
             return None;
@@ -195,7 +195,7 @@ impl Tokens {
         let session = claims.sid.map(|sid| SessionId::parse(&sid)).transpose().ok()?;
         // The result is cached no longer than the key is valid.
         let expires_s = until_us.map_or(claims.exp, |until| claims.exp.min(until / 1_000_000));
-        Some(Seen { grant: Grant { caller, version: claims.ver, session }, expires_s })
+        Some(VerifiedToken { grant: Grant { caller, version: claims.ver, session }, expires_s })
     }
 }
 

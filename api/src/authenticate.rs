@@ -9,7 +9,7 @@ use boxoffice_ledger::command::{Scope, Scopes};
 use boxoffice_ledger::ids::UserId;
 
 use crate::api_key;
-use crate::backend::{Caller, Context, Freshness, Grant, Standing};
+use crate::backend::{Caller, Context, Freshness, Grant, TokenStatus};
 use crate::endpoint::{Access, Route, Verb};
 use crate::error::{Code, HttpProblem};
 use crate::state::{App, AppState};
@@ -83,15 +83,15 @@ async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -
 }
 
 /// Whether the credentials of a stream's reader are still valid. A stream can stay open longer than its access token is valid.
-pub async fn still_is(app: &AppState, caller: Caller, headers: &HeaderMap, cx: Context) -> bool {
+pub async fn is_still_valid(app: &AppState, caller: Caller, headers: &HeaderMap, cx: Context) -> bool {
     let Ok(who) = find(app, Verb::Get, headers, &cx).await else { return false };
-    who.caller() == Some(caller) && check_standing(app, &who, &cx, Proof::OfReader).await.is_ok()
+    who.caller() == Some(caller) && check_token_status(app, &who, &cx, Proof::OfReader).await.is_ok()
 }
 
 /// Records a denied request in the audit trail, in the background.
 fn note_denied(app: &App, route: &Route, who: &Who, cx: Context) {
     let Some(caller) = who.caller() else { return };
-    let Some(times) = app.denials.note(caller.user, (route.method.name(), route.path), Instant::now()) else { return };
+    let Some(times) = app.denials.add(caller.user, (route.method.name(), route.path), Instant::now()) else { return };
     let (app, what) = (app.clone(), format!("{} {}", route.method.name(), route.path));
     tokio::spawn(async move { app.backend.note_denied(cx, caller, what, times).await });
 }
@@ -110,7 +110,7 @@ pub enum Proof {
 
 /// Whether a quorum must confirm, for a change by this route, that the caller's access has not been revoked. Booking and scanning need no
 /// confirmation: they grant no rights that outlive the session.
-pub fn must_be_proved(route: &Route) -> bool {
+pub fn needs_quorum(route: &Route) -> bool {
     route.method != Verb::Get && !matches!(route.scope, Some(Scope::Book | Scope::Scan))
 }
 
@@ -123,7 +123,7 @@ pub async fn with_access(app: &AppState, route: &Route, who: Who, cx: &Context, 
     if route.access == Access::Public {
         return Ok(Who::Visitor);
     }
-    match check_standing(app, &who, cx, proof).await {
+    match check_token_status(app, &who, cx, proof).await {
         Err(problem) if route.access == Access::Optional && problem.code == Code::Unauthenticated => Ok(Who::Visitor),
         checked => checked.map(|()| who),
     }
@@ -133,16 +133,16 @@ pub async fn with_access(app: &AppState, route: &Route, who: Who, cx: &Context, 
 ///
 /// # Errors
 /// 401 if it may not.
-async fn check_standing(app: &AppState, who: &Who, cx: &Context, proof: Proof) -> Result<(), HttpProblem> {
+async fn check_token_status(app: &AppState, who: &Who, cx: &Context, proof: Proof) -> Result<(), HttpProblem> {
     let Who::Person(grant) = who else { return Ok(()) };
-    let mut standing = app.backend.standing(grant);
+    let mut standing = app.backend.token_status(grant);
     // Tokens issued with the cluster's secret have no account version that a quorum could confirm.
     let is_proved = proof != Proof::ByQuorum || grant.version.is_none();
-    if standing == Standing::Unsure || (standing == Standing::Good && !is_proved) {
-        let confirmed = app.backend.confirmed_standing(Context { freshness: Freshness::Linearizable, ..*cx }, grant).await;
-        standing = if proof == Proof::OfReader { confirmed.unwrap_or(Standing::Good) } else { confirmed? };
+    if standing == TokenStatus::Unsure || (standing == TokenStatus::Good && !is_proved) {
+        let confirmed = app.backend.confirmed_token_status(Context { freshness: Freshness::Linearizable, ..*cx }, grant).await;
+        standing = if proof == Proof::OfReader { confirmed.unwrap_or(TokenStatus::Good) } else { confirmed? };
     }
-    if standing == Standing::Good { Ok(()) } else { Err(HttpProblem::unauthenticated()) }
+    if standing == TokenStatus::Good { Ok(()) } else { Err(HttpProblem::unauthenticated()) }
 }
 
 fn allow(route: &Route, who: &Who) -> Result<(), HttpProblem> {

@@ -18,7 +18,7 @@ pub struct Check {
 
 impl Check {
     /// Adds a problem.
-    pub fn wrong(&mut self, pointer: impl Into<String>, code: &'static str, detail: impl Into<String>) {
+    pub fn add_problem(&mut self, pointer: impl Into<String>, code: &'static str, detail: impl Into<String>) {
         self.problems.push(Problem { pointer: pointer.into(), code, detail: detail.into() });
     }
 
@@ -42,7 +42,7 @@ impl Check {
     /// trimmed.
     pub fn line(&mut self, pointer: &str, text: &str, bytes_max: usize) -> String {
         if text.trim().is_empty() {
-            self.wrong(pointer, "empty", "must not be empty");
+            self.add_problem(pointer, "empty", "must not be empty");
         }
         self.optional_line(pointer, text, bytes_max)
     }
@@ -62,57 +62,57 @@ impl Check {
     fn characters(&mut self, pointer: &str, text: &str, lines: bool) {
         let breaks = |letter: char| lines && (letter == '\n' || letter == '\r' || letter == '\t');
         if text.chars().any(|letter| letter.is_control() && !breaks(letter)) {
-            self.wrong(pointer, "control_character", "must not contain control characters");
+            self.add_problem(pointer, "control_character", "must not contain control characters");
         }
         if text.chars().any(|letter| matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{200e}' | '\u{200f}')) {
-            self.wrong(pointer, "direction_character", "must not contain characters that change the text direction");
+            self.add_problem(pointer, "direction_character", "must not contain characters that change the text direction");
         }
     }
 
     fn length(&mut self, pointer: &str, text: &str, bytes_max: usize) -> String {
         if text.len() > bytes_max {
-            self.wrong(pointer, "too_long", format!("must have at most {bytes_max} bytes"));
+            self.add_problem(pointer, "too_long", format!("must have at most {bytes_max} bytes"));
         }
         text.into()
     }
 
     /// Parses an id. `None` if it is not valid.
     pub fn id<T: FromStr<Err: Display>>(&mut self, pointer: &str, text: &str) -> Option<T> {
-        text.parse().map_err(|error: T::Err| self.wrong(pointer, "invalid_id", error.to_string())).ok()
+        text.parse().map_err(|error: T::Err| self.add_problem(pointer, "invalid_id", error.to_string())).ok()
     }
 
     /// Checks that a number is within a range.
     pub fn range(&mut self, pointer: &str, number: u64, least: u64, most: u64) {
         if !(least..=most).contains(&number) {
-            self.wrong(pointer, "out_of_range", format!("must be from {least} to {most}"));
+            self.add_problem(pointer, "out_of_range", format!("must be from {least} to {most}"));
         }
     }
 
     /// Parses a query parameter that is `true` or absent.
     pub fn flag(&mut self, pointer: &str, text: Option<&str>) -> bool {
         if text.is_some_and(|text| text != "true") {
-            self.wrong(pointer, "invalid", "must be true if present");
+            self.add_problem(pointer, "invalid", "must be true if present");
         }
         text.is_some()
     }
 
     /// Parses an RFC 3339 time with its offset from UTC, from 1970 to 9999.
-    pub fn moment(&mut self, pointer: &str, text: &str) -> Timestamp {
-        match moment(text) {
+    pub fn timestamp(&mut self, pointer: &str, text: &str) -> Timestamp {
+        match timestamp(text) {
             Some(at) => at,
             None => {
-                self.wrong(pointer, "invalid_time", "must be an RFC 3339 time with an offset, such as 2026-07-19T15:00:00-04:00");
+                self.add_problem(pointer, "invalid_time", "must be an RFC 3339 time with an offset, such as 2026-07-19T15:00:00-04:00");
                 Timestamp(0)
             }
         }
     }
 
-    /// Like [`Check::moment`], but the time must be in the future.
+    /// Like [`Check::timestamp`], but the time must be in the future.
     pub fn future(&mut self, pointer: &str, text: &str, now: Timestamp) -> Timestamp {
         let found = self.problems.len();
-        let at = self.moment(pointer, text);
+        let at = self.timestamp(pointer, text);
         if at <= now && self.problems.len() == found {
-            self.wrong(pointer, "in_the_past", "must be in the future");
+            self.add_problem(pointer, "in_the_past", "must be in the future");
         }
         at
     }
@@ -121,29 +121,29 @@ impl Check {
     pub fn currency(&mut self, pointer: &str, code: &str) -> Option<Currency> {
         let currency = Currency::parse(code).filter(|currency| currency.decimals().is_some());
         if currency.is_none() {
-            self.wrong(pointer, "unknown_currency", "must be an ISO 4217 code such as EUR");
+            self.add_problem(pointer, "unknown_currency", "must be an ISO 4217 code such as EUR");
         }
         currency
     }
 }
 
 /// Parses an RFC 3339 time with its offset from UTC.
-pub fn moment(text: &str) -> Option<Timestamp> {
+pub fn timestamp(text: &str) -> Option<Timestamp> {
     Rfc3339::parse(text).map(|at| at.0)
 }
 
 /// Parses an RFC 3339 time, or a day such as `2026-07-19`.
-pub fn moment_or_day(text: &str) -> Option<Bound> {
+pub fn timestamp_or_day(text: &str) -> Option<Bound> {
     if text.len() != "2026-07-19".len() {
-        return moment(text).map(Bound::Moment);
+        return timestamp(text).map(Bound::Moment);
     }
-    moment(&format!("{}T00:00:00Z", text.parse::<jiff::civil::Date>().ok()?)).map(Bound::Day)
+    timestamp(&format!("{}T00:00:00Z", text.parse::<jiff::civil::Date>().ok()?)).map(Bound::Day)
 }
 
 /// Parses a day as people write it: `2027-05-01`, `1.5.2027`, and with slashes if it is clear which number is the month. Returns its
 /// midnight in UTC.
 pub fn written_day(text: &str) -> Option<Timestamp> {
-    if let Some(Bound::Day(midnight)) = moment_or_day(text) {
+    if let Some(Bound::Day(midnight)) = timestamp_or_day(text) {
         return Some(midnight);
     }
     let mark = text.chars().find(|letter| !letter.is_ascii_digit())?;
@@ -156,7 +156,7 @@ pub fn written_day(text: &str) -> Option<Timestamp> {
         _ => return None,
     };
     let date = jiff::civil::Date::new(year, i8::try_from(month).ok()?, i8::try_from(day).ok()?).ok()?;
-    moment(&format!("{date}T00:00:00Z")).filter(|_| year >= 1000)
+    timestamp(&format!("{date}T00:00:00Z")).filter(|_| year >= 1000)
 }
 
 /// Normalises an e-mail address: trimmed, in lower case. `None` if it cannot be an address.
@@ -218,7 +218,7 @@ mod tests {
 
     #[test]
     fn unambiguous_days_are_parsed() {
-        let day = moment("2027-05-13T00:00:00Z");
+        let day = timestamp("2027-05-13T00:00:00Z");
         for text in ["2027-05-13", "13.5.2027", "13.05.2027", "13/5/2027", "05/13/2027"] {
             assert_eq!(written_day(text), day, "{text}");
         }
@@ -229,13 +229,13 @@ mod tests {
 
     #[test]
     fn times_need_an_offset() {
-        assert_eq!(moment("1970-01-01T00:00:01Z"), Some(Timestamp(1_000_000)));
-        assert_eq!(moment("1970-01-01T02:00:00+02:00"), Some(Timestamp(0)));
-        assert_eq!(moment_or_day("1970-01-02"), Some(Bound::Day(Timestamp(86_400_000_000))));
+        assert_eq!(timestamp("1970-01-01T00:00:01Z"), Some(Timestamp(1_000_000)));
+        assert_eq!(timestamp("1970-01-01T02:00:00+02:00"), Some(Timestamp(0)));
+        assert_eq!(timestamp_or_day("1970-01-02"), Some(Bound::Day(Timestamp(86_400_000_000))));
         for bad in ["", "2026-07-19", "2026-07-19T15:00:00", "1969-01-01T00:00:00Z", "yesterday", "2026-13-01T00:00:00Z"] {
-            assert_eq!(moment(bad), None, "{bad}");
+            assert_eq!(timestamp(bad), None, "{bad}");
         }
-        assert_eq!(moment_or_day("2026-07-19T15:00:00"), None, "a time without an offset is no day");
+        assert_eq!(timestamp_or_day("2026-07-19T15:00:00"), None, "a time without an offset is no day");
     }
 
     #[test]

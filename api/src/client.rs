@@ -19,7 +19,7 @@ use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 
 pub use import::{IMPORT_BATCH, ImportTerms};
-pub use prices::{LevelPrice, Prices, read_moment, read_policy};
+pub use prices::{LevelPrice, Prices, parse_time, read_policy};
 pub use queue::{OwnPlace, PublishedQueue, QueueAudit, QueueClosing, QueueDraw, QueueDrawResult, QueueEntry, QueueRecord};
 pub use stream::Events;
 pub use types::{Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, Ticket, User, WaitlistEntry};
@@ -30,8 +30,8 @@ const TRIES: usize = 8;
 /// Pause between two tries.
 const PAUSE: Duration = Duration::from_millis(250);
 
-/// Longest wait for one answer.
-const ANSWER_MAX: Duration = Duration::from_secs(60);
+/// Longest wait for one response.
+const RESPONSE_MAX: Duration = Duration::from_secs(60);
 
 /// A client of one cluster.
 #[derive(Clone, Debug)]
@@ -63,9 +63,9 @@ pub enum ClientError {
     /// The call may or may not have happened.
     #[error("outcome unknown: the request may have taken effect; retry with the same key")]
     Unknown,
-    /// The client does not understand the answer.
+    /// The client does not understand the response.
     #[error("unexpected response: {0}")]
-    Answer(String),
+    Response(String),
 }
 
 /// The input for a new event.
@@ -125,7 +125,7 @@ impl Client {
         if endpoints.is_empty() {
             return Err(ClientError::Unavailable("no endpoint is configured".into()));
         }
-        let http = http().timeout(ANSWER_MAX);
+        let http = http().timeout(RESPONSE_MAX);
         // Root certificates are loaded only if an endpoint needs them.
         let http = if endpoints.iter().any(|url| url.starts_with("https://")) { http } else { http.tls_certs_only([]) };
         let http = http.build().map_err(|error| ClientError::Unavailable(error.to_string()))?;
@@ -148,8 +148,8 @@ impl Client {
     /// # Errors
     /// See [`ClientError`]. A refusal contains the reason.
     pub async fn readiness(&self) -> Result<(), ClientError> {
-        let answer = self.http.get(format!("{}/readyz", self.endpoints[0])).timeout(Duration::from_secs(2)).send().await;
-        read(answer.map_err(|error| ClientError::Unavailable(error.to_string()))?).await.map(|_| ())
+        let response = self.http.get(format!("{}/readyz", self.endpoints[0])).timeout(Duration::from_secs(2)).send().await;
+        read(response.map_err(|error| ClientError::Unavailable(error.to_string()))?).await.map(|_| ())
     }
 
     /// Reads a path.
@@ -169,7 +169,7 @@ impl Client {
             Err(refused @ ClientError::Refused { status: 401, .. }) if self.token.is_some() => {
                 ask(&Self { token: None, ..self.clone() }).await.map_err(|_| refused)
             }
-            answer => answer,
+            response => response,
         }
     }
 
@@ -198,10 +198,10 @@ impl Client {
             Some(fix) => format!("/venue/{venue}/plan?fix={fix}"),
             None => format!("/venue/{venue}/plan"),
         };
-        let answer = self.call(Method::POST, &path, Some(plan), Some(key)).await?;
-        let layout = text_of(&answer, "layout")?;
+        let response = self.call(Method::POST, &path, Some(plan), Some(key)).await?;
+        let layout = text_of(&response, "layout")?;
         let levels = self.get(&format!("/layout/{layout}")).await?["levels"].as_array().map_or(0, Vec::len);
-        let capacity = answer["capacity"].as_u64().unwrap_or(0);
+        let capacity = response["capacity"].as_u64().unwrap_or(0);
         Ok(VenuePlan { capacity, levels })
     }
 
@@ -227,8 +227,8 @@ impl Client {
             "pricing": event.pricing,
             "per_user_limit": event.per_user_limit,
         });
-        let answer = self.post("/event", &body, key).await?;
-        Ok(CreatedEvent { id: id_of(&answer)?, on_sale: answer["sale"]["state"] == "on_sale" })
+        let response = self.post("/event", &body, key).await?;
+        Ok(CreatedEvent { id: id_of(&response)?, on_sale: response["sale"]["state"] == "on_sale" })
     }
 
     async fn call(&self, method: Method, path: &str, body: Option<Vec<u8>>, key: Option<&str>) -> Result<Value, ClientError> {
@@ -254,7 +254,7 @@ impl Client {
                 request = request.header("Content-Type", "application/json").body(body.clone());
             }
             last = match request.send().await {
-                Ok(answer) => match receive(answer).await {
+                Ok(response) => match receive(response).await {
                     Err(error) if error.is_worth_another_try() => error,
                     settled => return settled,
                 },
@@ -274,7 +274,7 @@ impl ClientError {
         match self {
             Self::Refused { status, .. } => matches!(status, 429 | 503),
             Self::Unknown | Self::Unavailable(_) => true,
-            Self::Answer(_) => false,
+            Self::Response(_) => false,
         }
     }
 }
@@ -291,23 +291,23 @@ impl Received {
     fn json(&self) -> Result<Value, ClientError> {
         if self.is_lines {
             let lines = self.bytes.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()).map(serde_json::from_slice);
-            return lines.collect::<Result<Vec<Value>, _>>().map(Value::Array).map_err(|error| ClientError::Answer(error.to_string()));
+            return lines.collect::<Result<Vec<Value>, _>>().map(Value::Array).map_err(|error| ClientError::Response(error.to_string()));
         }
         if self.bytes.is_empty() {
             return Ok(Value::Null);
         }
-        serde_json::from_slice(&self.bytes).map_err(|error| ClientError::Answer(format!("HTTP {}: {error}", self.status)))
+        serde_json::from_slice(&self.bytes).map_err(|error| ClientError::Response(format!("HTTP {}: {error}", self.status)))
     }
 }
 
-async fn read(answer: reqwest::Response) -> Result<Value, ClientError> {
-    receive(answer).await?.json()
+async fn read(response: reqwest::Response) -> Result<Value, ClientError> {
+    receive(response).await?.json()
 }
 
-async fn receive(answer: reqwest::Response) -> Result<Received, ClientError> {
-    let status = answer.status();
-    let is_lines = answer.headers().get("content-type").is_some_and(|media| media == "application/x-ndjson");
-    let bytes = answer.bytes().await.map_err(|_| ClientError::Unknown)?;
+async fn receive(response: reqwest::Response) -> Result<Received, ClientError> {
+    let status = response.status();
+    let is_lines = response.headers().get("content-type").is_some_and(|media| media == "application/x-ndjson");
+    let bytes = response.bytes().await.map_err(|_| ClientError::Unknown)?;
     if status == StatusCode::GATEWAY_TIMEOUT {
         return Err(ClientError::Unknown);
     }
@@ -324,12 +324,12 @@ async fn receive(answer: reqwest::Response) -> Result<Received, ClientError> {
     Err(ClientError::Refused { status: status.as_u16(), code: text("code"), detail, request_id: text("request_id"), problem: value })
 }
 
-fn id_of(answer: &Value) -> Result<String, ClientError> {
-    text_of(answer, "id")
+fn id_of(response: &Value) -> Result<String, ClientError> {
+    text_of(response, "id")
 }
 
-fn text_of(answer: &Value, field: &str) -> Result<String, ClientError> {
-    answer[field].as_str().map(str::to_owned).ok_or_else(|| ClientError::Answer(format!("missing field {field}")))
+fn text_of(response: &Value, field: &str) -> Result<String, ClientError> {
+    response[field].as_str().map(str::to_owned).ok_or_else(|| ClientError::Response(format!("missing field {field}")))
 }
 
 /// Quotes a text as JSON, for the commands that write a few lines of JSON themselves.

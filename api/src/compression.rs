@@ -16,13 +16,13 @@ const PACKED_BYTES_MIN: usize = 512;
 const GZIP_LEVEL: u32 = 5;
 const ZSTD_LEVEL: i32 = 3;
 
-/// Smallest answer that is compressed, in bytes. Shorter ones fit into one packet as they are.
-const ANSWER_BYTES_MIN: u64 = 1_400;
-/// Number of compressed answers in the cache, and the smallest body that is cached, in bytes. Larger bodies take long to compress.
+/// Smallest response that is compressed, in bytes. Shorter ones fit into one packet as they are.
+const RESPONSE_BYTES_MIN: u64 = 1_400;
+/// Number of compressed responses in the cache, and the smallest body that is cached, in bytes. Larger bodies take long to compress.
 const KEPT_MAX: usize = 256;
 const KEPT_BYTES_MIN: usize = 32 * 1024;
 
-/// A cache of large compressed answers, by URI, ETag and coding.
+/// A cache of large compressed responses, by URI, ETag and coding.
 pub struct Packed(Cache<(u64, Coding), Bytes>);
 
 impl Default for Packed {
@@ -32,16 +32,16 @@ impl Default for Packed {
 }
 
 impl Packed {
-    /// Compresses a text answer with the client's coding. An answer that is short, already compressed or not text stays as it is.
+    /// Compresses a text response with the client's coding. A response that is short, already compressed or not text stays as it is.
     pub fn pack(&self, coding: Coding, uri: &Uri, response: Response<Body>) -> Response<Body> {
         let headers = response.headers();
-        let is_long = response.body().size_hint().exact().is_some_and(|bytes| bytes >= ANSWER_BYTES_MIN);
+        let is_long = response.body().size_hint().exact().is_some_and(|bytes| bytes >= RESPONSE_BYTES_MIN);
         let is_text = || headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).is_some_and(is_text);
         if !is_long || !is_text() || headers.contains_key(header::CONTENT_ENCODING) {
             return response;
         }
         let (mut parts, body) = response.into_parts();
-        // Set on uncompressed answers too: a cache must not serve them to clients that accept compressed ones.
+        // Set on uncompressed responses too: a cache must not serve them to clients that accept compressed ones.
         let names_coding = |value: &HeaderValue| value.to_str().is_ok_and(|names| names.contains("accept-encoding"));
         if !parts.headers.get_all(header::VARY).iter().any(names_coding) {
             parts.headers.append(header::VARY, HeaderValue::from_static("accept-encoding"));
@@ -121,7 +121,7 @@ impl Coding {
         let Some(text) = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()) else { return Self::Identity };
         let (mut zstd, mut gzip, mut any) = (None, None, 0);
         for part in text.split(',') {
-            let (name, rating) = rated(part);
+            let (name, rating) = parse_rating(part);
             match name {
                 name if name.eq_ignore_ascii_case("zstd") => zstd = Some(rating),
                 name if name.eq_ignore_ascii_case("gzip") || name.eq_ignore_ascii_case("x-gzip") => gzip = Some(rating),
@@ -157,7 +157,7 @@ fn gzip(body: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// The name and the rating of one coding in `Accept-Encoding`, in thousandths. Without a rating it is 1000.
-fn rated(part: &str) -> (&str, u32) {
+fn parse_rating(part: &str) -> (&str, u32) {
     let mut pieces = part.split(';');
     let name = pieces.next().unwrap_or_default().trim();
     let rating = pieces.find_map(|piece| piece.trim().strip_prefix("q=")).map_or(1000, thousandths);
@@ -214,20 +214,20 @@ mod tests {
     #[test]
     fn long_texts_are_compressed_once_and_keep_their_version() {
         let packed = Packed::default();
-        let answer = |kind: &'static str, body: String| {
-            let answer = Response::builder().header(header::CONTENT_TYPE, kind).header(header::ETAG, "\"v1\"");
-            packed.pack(Coding::Zstd, &Uri::from_static("/layout/x"), answer.body(Body::from(body)).unwrap())
+        let response = |kind: &'static str, body: String| {
+            let response = Response::builder().header(header::CONTENT_TYPE, kind).header(header::ETAG, "\"v1\"");
+            packed.pack(Coding::Zstd, &Uri::from_static("/layout/x"), response.body(Body::from(body)).unwrap())
         };
         let long = "a seat, another seat, ".repeat(5_000);
         for _ in 0..2 {
-            let answer = answer("application/json", long.clone());
-            assert_eq!(answer.headers()[header::CONTENT_ENCODING], "zstd");
-            assert_eq!(answer.headers()[header::ETAG], "\"v1-zstd\"");
-            let body = axum::body::to_bytes(answer.into_body(), usize::MAX).now_or_never().unwrap().unwrap();
+            let response = response("application/json", long.clone());
+            assert_eq!(response.headers()[header::CONTENT_ENCODING], "zstd");
+            assert_eq!(response.headers()[header::ETAG], "\"v1-zstd\"");
+            let body = axum::body::to_bytes(response.into_body(), usize::MAX).now_or_never().unwrap().unwrap();
             assert_eq!(zstd::bulk::decompress(&body, 1_000_000).unwrap(), long.as_bytes());
         }
-        assert!(!answer("image/png", long).headers().contains_key(header::CONTENT_ENCODING));
-        assert!(!answer("application/json", "{}".into()).headers().contains_key(header::CONTENT_ENCODING));
+        assert!(!response("image/png", long).headers().contains_key(header::CONTENT_ENCODING));
+        assert!(!response("application/json", "{}".into()).headers().contains_key(header::CONTENT_ENCODING));
         assert_eq!([&b"W/\"v1-zstd\""[..], b"\"v1-gzip\"", b"\"v1\"", b"v1"].map(plain_tag), [b"v1"; 4]);
     }
 }

@@ -42,7 +42,7 @@ struct Slot {
 }
 
 /// The slot of a connection. Dropping it frees the slot.
-pub struct Place {
+pub struct SlotGuard {
     connections: Arc<Connections>,
     slot: Arc<Slot>,
 }
@@ -50,7 +50,7 @@ pub struct Place {
 /// The value of `Slot::at` after the connection was closed to make room.
 const GONE: usize = usize::MAX;
 
-impl Place {
+impl SlotGuard {
     /// Serves the connection in a task of its own, which is aborted if the connection must make room.
     pub fn spawn<F: Future<Output = ()> + Send + 'static>(self, serve: impl FnOnce(Self) -> F) {
         let slot = Arc::clone(&self.slot);
@@ -71,7 +71,7 @@ impl Connections {
     }
 
     /// Takes a slot for a new connection. If all are in use, a connection that has been idle for long is closed. `None` if all are busy.
-    pub fn take(self: &Arc<Self>) -> Option<Place> {
+    pub fn take(self: &Arc<Self>) -> Option<SlotGuard> {
         let mut places = self.places.lock();
         if places.len() >= self.most {
             let at = longest_idle(self.samples(&places))?;
@@ -79,12 +79,12 @@ impl Connections {
         }
         let slot = Arc::new(Slot { at: AtomicUsize::new(places.len()), ..Slot::default() });
         places.push(Arc::clone(&slot));
-        Some(Place { connections: Arc::clone(self), slot })
+        Some(SlotGuard { connections: Arc::clone(self), slot })
     }
 
     /// Counts a connection for its address and network. If one of them is at its limit, its connection that has been idle the longest is
     /// closed to make room: thousands of phones share the addresses of their carrier. `None` if none of them is idle.
-    pub fn take_share(&self, place: &Place, address: IpAddr) -> Option<(Share, Share)> {
+    pub fn take_share(&self, place: &SlotGuard, address: IpAddr) -> Option<(Share, Share)> {
         let (own, around) = (household(address), network(address));
         let shares = match self.addresses.take(own) {
             Some(share) => (share, self.networks.take(around).or_else(|| self.replace(&self.networks, around, network))?),
@@ -143,7 +143,7 @@ fn remove(places: &mut Vec<Arc<Slot>>, at: usize) -> Arc<Slot> {
     slot
 }
 
-impl Drop for Place {
+impl Drop for SlotGuard {
     fn drop(&mut self) {
         let mut places = self.connections.places.lock();
         let at = self.slot.at.load(Ordering::Relaxed);
@@ -216,7 +216,7 @@ impl IdleTracker {
 }
 
 impl Work {
-    /// Keeps the connection busy while a long answer is sent, even if the body of the request was not read.
+    /// Keeps the connection busy while a long response is sent, even if the body of the request was not read.
     pub fn sending(self) -> Self {
         self.0.arrived();
         self
@@ -297,7 +297,7 @@ mod tests {
     use super::*;
 
     /// Serves a connection that never sends anything. The result completes when its task has ended.
-    fn serve_idle(place: Place) -> impl Future<Output = bool> {
+    fn serve_idle(place: SlotGuard) -> impl Future<Output = bool> {
         let (alive, ended) = tokio::sync::oneshot::channel::<()>();
         place.spawn(|place| async move {
             let _held = (place, alive);
@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn a_connection_is_busy_from_the_end_of_a_request_to_the_end_of_its_answer() {
+    fn a_connection_is_busy_from_the_end_of_a_request_to_the_end_of_its_response() {
         let tracker = Arc::new(IdleTracker::default());
         let work = tracker.begin(true);
         assert!(tracker.idle_since().is_some(), "the body is still arriving");

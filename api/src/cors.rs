@@ -1,5 +1,5 @@
-//! Cross-origin requests (CORS). A browser lets pages of other sites read our answers only if their origin is configured. Such pages use an
-//! access token. They must not use our cookies, so credentials are not allowed.
+//! Cross-origin requests (CORS). A browser lets pages of other sites read our responses only if their origin is configured. Such pages use
+//! an access token. They must not use our cookies, so credentials are not allowed.
 
 use axum::body::Body;
 use axum::extract::Request;
@@ -22,7 +22,7 @@ pub fn allowed(config: &ApiConfig, headers: &HeaderMap) -> Option<HeaderValue> {
     config.allowed_origins.iter().any(|known| known.as_bytes() == origin.as_bytes()).then(|| origin.clone())
 }
 
-/// Lets pages of this origin read the answer.
+/// Lets pages of this origin read the response.
 pub fn allow(headers: &mut HeaderMap, origin: Option<HeaderValue>) {
     let Some(origin) = origin else { return };
     headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
@@ -30,7 +30,7 @@ pub fn allow(headers: &mut HeaderMap, origin: Option<HeaderValue>) {
     headers.append(header::VARY, HeaderValue::from_static("origin"));
 }
 
-/// The answer to a preflight request of a configured origin. `None` for all other requests.
+/// The response to a preflight request of a configured origin. `None` for all other requests.
 pub fn preflight(config: &ApiConfig, request: &Request) -> Option<Response<Body>> {
     if request.method() != Method::OPTIONS || !request.headers().contains_key(header::ACCESS_CONTROL_REQUEST_METHOD) {
         return None;

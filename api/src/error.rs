@@ -132,7 +132,7 @@ impl HttpProblem {
         response
     }
 
-    /// Writes the JSON member by member: when an event sells out, refusals are as frequent as successful answers.
+    /// Writes the JSON member by member: when an event sells out, refusals are as frequent as successful responses.
     fn write(&self, bytes: &mut Vec<u8>, instance: &str, request_id: &str) -> serde_json::Result<()> {
         let entry = self.code.entry();
         let mut serializer = serde_json::Serializer::new(bytes);

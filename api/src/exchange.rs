@@ -1,4 +1,4 @@
-//! The start and the end of every request to a route: its id and deadline, and the headers, metrics and log lines of its answer.
+//! The start and the end of every request to a route: its id and deadline, and the headers, metrics and log lines of its response.
 
 use std::fmt::Display;
 use std::net::IpAddr;
@@ -18,10 +18,10 @@ use crate::state::{AppState, REQUEST_ID};
 
 type Outcome = Result<Response<Body>, HttpProblem>;
 
-/// A request that has no answer yet.
+/// A request that has no response yet.
 pub struct Exchange {
     id: HeaderValue,
-    /// The other site that may read the answer.
+    /// The other site that may read the response.
     origin: Option<HeaderValue>,
     started: Instant,
     method: Verb,
@@ -49,18 +49,18 @@ impl Exchange {
         })
     }
 
-    /// Counts and logs the outcome, and returns the complete answer.
+    /// Counts and logs the outcome, and returns the complete response.
     pub fn end(self, app: &AppState, path: &dyn Display, outcome: Outcome) -> Response<Body> {
         let Self { id, origin, started, method, class } = self;
         let mut response = outcome.unwrap_or_else(|problem| {
-            app.metrics.refused(problem.code);
+            app.metrics.count_problem(problem.code);
             problem.at(app.config.now_us()).response(&path.to_string(), id.to_str().unwrap_or_default())
         });
         let (status, took) = (response.status().as_u16(), started.elapsed());
-        app.metrics.answered(method == Verb::Get, status, took);
+        app.metrics.count_response(method == Verb::Get, status, took);
         tracing::debug!(target: LOG_TARGET, request_id = ?id, ?method, %path, status, us = took.as_micros(), "answered");
         if class != Class::Probe
-            && let Some(left_out) = app.request_log.should_log(status, took, started + took)
+            && let Some(left_out) = app.request_log.sample(status, took, started + took)
         {
             tracing::info!(request_id = ?id, ?method, %path, status, us = took.as_micros(), left_out, "request failed or was slow");
         }
@@ -70,7 +70,7 @@ impl Exchange {
     }
 }
 
-/// Sets the headers of every answer.
+/// Sets the headers of every response.
 pub fn set_headers(app: &AppState, headers: &mut HeaderMap, id: HeaderValue) {
     if app.config.secure_cookies {
         headers.insert(header::STRICT_TRANSPORT_SECURITY, HeaderValue::from_static("max-age=31536000"));

@@ -1,8 +1,8 @@
-//! Answers the requests of people who wait, `GET` and `POST /event/{id}/queue`, without the router and the middleware. They are
+//! Responds to the requests of people who wait, `GET` and `POST /event/{id}/queue`, without the router and the middleware. They are
 //! nearly all requests of a large on-sale.
 //!
 //! It takes only the usual ones: a poll of a cached state, and a join with a valid pass. Both have the same limits per address, headers,
-//! metrics and logs as other requests. The session cookie is not read, because the answers do not depend on an account. Everything else
+//! metrics and logs as other requests. The session cookie is not read, because the responses do not depend on an account. Everything else
 //! goes to the routes of these paths.
 
 use std::net::IpAddr;
@@ -22,7 +22,7 @@ use crate::route::queue;
 use crate::route::queue_pass::{PASS, PassHeader};
 use crate::state::App;
 
-/// The answer to a request; `None` if it needs the router. The future does not keep the request, so the connection can reuse its buffer.
+/// The response to a request; `None` if it needs the router. The future does not keep the request, so the connection can reuse its buffer.
 pub fn respond(app: &App, request: &Request, from: IpAddr) -> Option<impl Future<Output = Response<Body>> + use<>> {
     let (uri, headers) = (request.uri(), request.headers());
     let event: EventId = uri.path().strip_suffix("/queue")?.strip_prefix("/event/")?.parse().ok()?;

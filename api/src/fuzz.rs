@@ -73,7 +73,7 @@ fn same<T: ToString, E>(text: &str, read: impl Fn(&str) -> Result<T, E>) -> bool
 /// Parses a text that identifies something: an id, a revision, a time, an address.
 pub fn word(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
-    let _ = (check::moment(text), check::moment_or_day(text), api_key::is_key(text), extract::number::<u64>(text));
+    let _ = (check::timestamp(text), check::timestamp_or_day(text), api_key::is_key(text), extract::number::<u64>(text));
     let named = [
         same(text, EventId::parse),
         same(text, HoldId::parse),

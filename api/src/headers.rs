@@ -5,14 +5,14 @@ use std::io::Write;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri, header};
 
-use crate::backend::{Reach, Revision, Written};
+use crate::backend::{ReadPosition, Revision, Written};
 use crate::compression::plain_tag;
 
-/// Header of the revision that an answer reflects.
+/// Header of the revision that a response reflects.
 pub const REVISION: HeaderName = HeaderName::from_static("boxoffice-revision");
 /// Header of the age of a read, in milliseconds.
 pub const AGE_MS: HeaderName = HeaderName::from_static("boxoffice-age-ms");
-/// Header of an answer that repeats the outcome of an earlier request with the same key.
+/// Header of a response that repeats the outcome of an earlier request with the same key.
 pub const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
 /// Header with the oldest revision that a response may reflect.
 pub const MIN_REVISION: HeaderName = HeaderName::from_static("boxoffice-min-revision");
@@ -26,7 +26,7 @@ pub const CACHE_FOREVER: HeaderValue = HeaderValue::from_static("public, max-age
 /// Content security policy of an image that is opened as a page: it can load and run nothing.
 pub const SANDBOX: HeaderValue = HeaderValue::from_static("default-src 'none'; sandbox");
 
-/// Capacity for the headers of most answers, so that their table is allocated once.
+/// Capacity for the headers of most responses, so that their table is allocated once.
 pub const HEADERS_USUAL: usize = 12;
 
 /// Longest text of [`short_value`], in bytes. Two revisions have at most 105.
@@ -57,7 +57,7 @@ pub fn set_read(headers: &mut HeaderMap, revision: Revision, age_ms: u64) {
 }
 
 /// Sets the headers of a read from two groups.
-pub fn set_reach(headers: &mut HeaderMap, reach: Reach) {
+pub fn set_read_position(headers: &mut HeaderMap, reach: ReadPosition) {
     if let Some(value) = short_value(format_args!("{},{}", reach.catalog, reach.sale)) {
         headers.insert(REVISION, value);
     }

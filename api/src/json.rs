@@ -13,7 +13,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use strum::VariantNames;
 
-use crate::layout::Offer;
+use crate::layout::PriceList;
 
 pub use crate::wire::{MoneyOut, Named, Rfc3339, Text, money};
 pub use price::*;
@@ -66,7 +66,7 @@ impl<T> ListOut<T> {
 }
 
 /// A seat by index and label, as a member of problems.
-pub fn seat_value(seat: SeatIndex, offer: Option<&Offer>) -> Value {
+pub fn seat_value(seat: SeatIndex, offer: Option<&PriceList>) -> Value {
     match offer.and_then(|offer| offer.layout.place(seat)) {
         Some(place) => json!({
             "index": seat.0, "seat": place.label(), "section": place.section.name, "row": place.row.name, "name": place.seat.name,
@@ -76,7 +76,7 @@ pub fn seat_value(seat: SeatIndex, offer: Option<&Offer>) -> Value {
 }
 
 /// An area by index and name with a count, as a member of problems.
-pub fn area_value(area: AreaIndex, offer: Option<&Offer>, count_name: &str, count: u32) -> Value {
+pub fn area_value(area: AreaIndex, offer: Option<&PriceList>, count_name: &str, count: u32) -> Value {
     let mut value = json!({"index": area.0, count_name: count});
     if let Some(found) = offer.and_then(|offer| offer.layout.plan().areas.get(usize::from(area.0))) {
         value["area"] = found.name.as_str().into();

@@ -9,7 +9,7 @@ use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::{AreaIndex, Plan, PlanIndex, Row, Seat, SeatIndex, Section, SectionIndex};
 use boxoffice_ledger::states::SaleState;
 
-use crate::backend::{Answer, Backend, Context, Freshness};
+use crate::backend::{Backend, BackendResult, Context, Freshness};
 use crate::cache::Cache;
 
 /// Offers in the cache. Each is small and shares its layout.
@@ -26,7 +26,7 @@ pub struct Layout {
 
 /// A seat with its section and row.
 #[derive(Clone, Copy)]
-pub struct Place<'a> {
+pub struct LocatedSeat<'a> {
     pub section: &'a Section,
     pub row: &'a Row,
     pub seat: &'a Seat,
@@ -48,8 +48,8 @@ impl Layout {
     }
 
     /// The seat at an index.
-    pub fn place(&self, index: SeatIndex) -> Option<Place<'_>> {
-        self.index.parts(index).map(|(section, row, seat)| Place { section, row, seat })
+    pub fn place(&self, index: SeatIndex) -> Option<LocatedSeat<'_>> {
+        self.index.parts(index).map(|(section, row, seat)| LocatedSeat { section, row, seat })
     }
 
     /// The seat with this label, `SECTION-ROW-SEAT`.
@@ -80,7 +80,7 @@ impl Layout {
     }
 }
 
-impl Place<'_> {
+impl LocatedSeat<'_> {
     /// The seat's label, `SECTION-ROW-SEAT`.
     pub fn label(&self) -> String {
         [self.section.name.as_str(), &self.row.name, &self.seat.name].join("-")
@@ -89,14 +89,14 @@ impl Place<'_> {
 
 /// The layout of an event, and its prices if they are fixed. Neither changes once the sale has been opened.
 #[derive(Clone)]
-pub struct Offer {
+pub struct PriceList {
     pub layout: Arc<Layout>,
     /// Price of each level, in minor units. Empty if prices change over time.
     pub prices: Arc<[u64]>,
     pub currency: Currency,
 }
 
-impl Offer {
+impl PriceList {
     /// The price of a seat, in minor units.
     pub fn price(&self, seat: SeatIndex) -> Option<u64> {
         let level = self.layout.place(seat)?.seat.level;
@@ -110,20 +110,20 @@ impl Offer {
 }
 
 /// Offers by event and layouts by hash.
-pub struct Offers {
-    events: Cache<EventId, Arc<Offer>>,
+pub struct PriceLists {
+    events: Cache<EventId, Arc<PriceList>>,
     layouts: Cache<PlanHash, Arc<Layout>>,
 }
 
-impl Default for Offers {
+impl Default for PriceLists {
     fn default() -> Self {
         Self { events: Cache::new(EVENTS_MAX), layouts: Cache::new(LAYOUTS_MAX) }
     }
 }
 
-impl Offers {
+impl PriceLists {
     /// The offer of an event, if it is cached.
-    pub fn known(&self, event: EventId) -> Option<Arc<Offer>> {
+    pub fn cached(&self, event: EventId) -> Option<Arc<PriceList>> {
         self.events.get(&event)
     }
 
@@ -132,14 +132,14 @@ impl Offers {
     ///
     /// # Errors
     /// Those of [`Backend::seat_map`].
-    pub async fn of_event(&self, backend: &dyn Backend, cx: Context, event: EventId) -> Answer<Arc<Offer>> {
+    pub async fn of_event(&self, backend: &dyn Backend, cx: Context, event: EventId) -> BackendResult<Arc<PriceList>> {
         if let Some(offer) = self.events.get(&event) {
             return Ok(offer);
         }
         let map = backend.seat_map(Context { freshness: Freshness::Linearizable, ..cx }, event).await?.value;
         let layout = self.layout_of(map.layout, &map.plan);
         let prices = if map.price_versions.is_empty() { map.prices } else { Vec::new() };
-        let offer = Arc::new(Offer { layout, prices: prices.into(), currency: map.currency });
+        let offer = Arc::new(PriceList { layout, prices: prices.into(), currency: map.currency });
         // Until the sale opens, a level with a fixed price can still get another price policy.
         if map.state != SaleState::Published {
             self.events.put(event, Arc::clone(&offer));
@@ -151,7 +151,7 @@ impl Offers {
     ///
     /// # Errors
     /// Those of [`Backend::layout`].
-    pub async fn layout(&self, backend: &dyn Backend, cx: Context, hash: PlanHash) -> Answer<Arc<Layout>> {
+    pub async fn layout(&self, backend: &dyn Backend, cx: Context, hash: PlanHash) -> BackendResult<Arc<Layout>> {
         if let Some(layout) = self.layouts.get(&hash) {
             return Ok(layout);
         }

@@ -60,7 +60,7 @@ impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
         self.limiter.check_key(key).map_err(|until| self.policy.exceeded(until.wait_time_from(clock.now())))
     }
 
-    fn tidy(&self) {
+    fn remove_idle(&self) {
         self.limiter.retain_recent();
         self.limiter.shrink_to_fit();
     }
@@ -127,7 +127,7 @@ impl Failures {
         *until = (*until).max(now) + self.each;
     }
 
-    fn tidy(&self) {
+    fn remove_idle(&self) {
         let now = Instant::now();
         self.until.lock().retain(|_, until| *until > now);
     }
@@ -168,7 +168,7 @@ impl Limits {
     }
 
     /// Counts a request that costs little: a health check, a file of the page, or an unknown path. These have a separate, wider limit, so
-    /// that a client above the usual one still gets its health checks answered.
+    /// that a client above the usual one still gets its health checks served.
     ///
     /// # Errors
     /// 429 if the address sends too many.
@@ -289,16 +289,16 @@ impl Limits {
     }
 
     /// Removes the counters of clients that have sent nothing for a while.
-    pub fn tidy(&self) {
-        self.address.tidy();
-        self.light.tidy();
-        self.user.tidy();
-        self.login_source.tidy();
-        self.login_account.tidy();
-        self.guest_address.tidy();
-        self.mail.tidy();
-        self.mail_day.tidy();
-        self.wrong_promo.tidy();
+    pub fn remove_idle(&self) {
+        self.address.remove_idle();
+        self.light.remove_idle();
+        self.user.remove_idle();
+        self.login_source.remove_idle();
+        self.login_account.remove_idle();
+        self.guest_address.remove_idle();
+        self.mail.remove_idle();
+        self.mail_day.remove_idle();
+        self.wrong_promo.remove_idle();
     }
 
     /// Whether an address is exempt from per-address limits.
@@ -421,7 +421,7 @@ mod tests {
         failures.add(address);
         assert!(failures.check(address).unwrap_err().more.retry_after_ms > Some(wait), "each concurrent guess adds to the wait");
         failures.check("192.0.2.2".parse().unwrap()).unwrap();
-        failures.tidy();
+        failures.remove_idle();
         assert_eq!(failures.until.lock().len(), 1);
     }
 

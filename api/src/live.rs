@@ -24,7 +24,7 @@ use boxoffice_ledger::ids::EventId;
 use parking_lot::RwLock;
 use tokio::sync::watch;
 
-use crate::backend::{Answer, Backend, Context, Failure, Freshness};
+use crate::backend::{Backend, BackendResult, Context, Failure, Freshness};
 use crate::event_version::EventVersions;
 pub(crate) use feed::Subscription;
 use feed::{Feed, Item};
@@ -138,7 +138,7 @@ impl Hub {
     }
 
     /// Subscribes to an event, from a revision on or (`None`) from a snapshot.
-    pub(crate) async fn subscribe(self: &Arc<Self>, event: EventId, since: Option<u64>) -> Answer<Subscription> {
+    pub(crate) async fn subscribe(self: &Arc<Self>, event: EventId, since: Option<u64>) -> BackendResult<Subscription> {
         let feed = self.feed(event);
         self.start();
         feed.loaded(|| self.load(event)).await?;
@@ -157,7 +157,7 @@ impl Hub {
         Arc::clone(feed)
     }
 
-    async fn load(&self, event: EventId) -> Answer<feed::Loaded> {
+    async fn load(&self, event: EventId) -> BackendResult<feed::Loaded> {
         let backend = self.backend.get().ok_or(Failure::Overloaded(1_000))?;
         let cx = Context {
             deadline: Instant::now() + LOAD_DEADLINE,

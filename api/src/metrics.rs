@@ -33,7 +33,7 @@ pub struct Metrics {
     reads: Histogram,
     writes: Histogram,
     unavailable: Histogram,
-    answers: Counters,
+    responses: Counters,
     refusals: Counters,
     bad_handshakes: Counter,
 }
@@ -45,7 +45,7 @@ impl Default for Metrics {
             reads: histogram(),
             writes: histogram(),
             unavailable: histogram(),
-            answers: Counters::new(CLASSES.len()),
+            responses: Counters::new(CLASSES.len()),
             refusals: Counters::new(Code::all().count()),
             bad_handshakes: Counter::default(),
         }
@@ -53,19 +53,19 @@ impl Default for Metrics {
 }
 
 impl Metrics {
-    /// Counts an answer and its duration.
-    pub fn answered(&self, is_read: bool, status: u16, took: Duration) {
+    /// Counts a response and its duration.
+    pub fn count_response(&self, is_read: bool, status: u16, took: Duration) {
         let histogram = if is_read { &self.reads } else { &self.writes };
         histogram.observe(took.as_secs_f64());
         if status == 503 {
             self.unavailable.observe(took.as_secs_f64());
         }
         let class = usize::from(status / 100).clamp(1, CLASSES.len()) - 1;
-        self.answers.count(class, [("class", CLASSES[class])]);
+        self.responses.count(class, [("class", CLASSES[class])]);
     }
 
     /// Counts a problem.
-    pub fn refused(&self, code: Code) {
+    pub fn count_problem(&self, code: Code) {
         self.refusals.count(code as usize, [("code", code.entry().name)]);
     }
 
@@ -87,7 +87,7 @@ impl Metrics {
         );
         registry.register("http_write_seconds", "Like http_read_seconds, for all other methods", self.writes.clone());
         registry.register("http_unavailable_seconds", "Time to refuse requests with status 503", self.unavailable.clone());
-        registry.register("http_answers", "Responses by status class", self.answers.family.clone());
+        registry.register("http_answers", "Responses by status class", self.responses.family.clone());
         registry.register("http_problems", "Error responses by error code", self.refusals.family.clone());
         registry.register("http_bad_handshakes", "Failed TLS handshakes", self.bad_handshakes.clone());
         registry.register_collector(Box::new(Node(measures)));
@@ -116,7 +116,7 @@ impl Counters {
     }
 }
 
-/// The measurements of the node for this answer.
+/// The measurements of the node for this response.
 #[derive(Debug)]
 struct Node(Vec<Measure>);
 
@@ -162,9 +162,9 @@ mod tests {
     #[test]
     fn counters_and_measurements_are_in_the_text() {
         let metrics = Metrics::default();
-        metrics.answered(true, 200, Duration::from_millis(3));
-        metrics.answered(false, 409, Duration::from_millis(30));
-        metrics.refused(Code::SeatUnavailable);
+        metrics.count_response(true, 200, Duration::from_millis(3));
+        metrics.count_response(false, 409, Duration::from_millis(30));
+        metrics.count_problem(Code::SeatUnavailable);
         let lag = |node: &str, value| Sample { labels: vec![("group", "1".to_owned()), ("node", node.to_owned())], value };
         let text = metrics
             .text(vec![

@@ -74,7 +74,7 @@ async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut 
     };
     let body = if is_read { Bytes::new() } else { read_body(app, route, &parts.headers, body).await? };
     // The body may have taken long to arrive, and access may have been revoked meanwhile.
-    if authenticate::must_be_proved(route) {
+    if authenticate::needs_quorum(route) {
         who = authenticate::with_access(app, route, who, &cx, Proof::ByQuorum).await?;
     }
     // The permit is taken after the body has arrived, so slow senders do not block other clients.

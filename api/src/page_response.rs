@@ -18,7 +18,7 @@ use axum::response::Response;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::time::Timestamp;
 
-use crate::backend::{Context, Freshness, Reach};
+use crate::backend::{Context, Freshness, ReadPosition};
 use crate::compression::Coding;
 use crate::headers;
 use crate::page_cache::{CachedPage, PageKind, Rendered};
@@ -36,8 +36,8 @@ pub async fn cached(
 ) -> HttpResult {
     // This index must be read before the cache: see the module documentation.
     let reach = match cx.freshness {
-        Freshness::Local => app.backend.reach(event),
-        _ => app.backend.reached(cx, event).await?,
+        Freshness::Local => app.backend.read_position(event),
+        _ => app.backend.fresh_read_position(cx, event).await?,
     };
     let versions = app.hub.versions();
     let is_over = |until: Timestamp| until.0 <= app.config.now_us();
@@ -58,7 +58,7 @@ pub async fn cached(
     Ok(response(coding, kind, &page, reach))
 }
 
-fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: Reach) -> Response {
+fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: ReadPosition) -> Response {
     let [catalog, sale] = page.shows;
     reach.catalog.index = reach.catalog.index.max(catalog);
     reach.sale.index = reach.sale.index.max(sale);
@@ -78,7 +78,7 @@ fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: Reach)
     }
     match kind {
         PageKind::Map => headers::set_read(headers, reach.sale, reach.age_ms),
-        _ => headers::set_reach(headers, reach),
+        _ => headers::set_read_position(headers, reach),
     }
     response
 }

@@ -123,7 +123,7 @@ impl Passes {
 
     /// Whether a text is the code for this address. Case, spaces and hyphens do not matter.
     pub fn is_code(&self, event: EventId, email: &str, text: &str) -> bool {
-        let typed: String = text.chars().filter(char::is_ascii_alphanumeric).map(intended).collect();
+        let typed: String = text.chars().filter(char::is_ascii_alphanumeric).map(correct_letter).collect();
         blake3::hash(typed.as_bytes()) == blake3::hash(self.code(event, email).as_bytes())
     }
 
@@ -166,7 +166,7 @@ fn decoded(text: &str) -> Option<([u8; 49], Pass)> {
 }
 
 /// The letter of a code that a person meant.
-fn intended(letter: char) -> char {
+fn correct_letter(letter: char) -> char {
     match letter.to_ascii_lowercase() {
         'o' => '0',
         'i' | 'l' => '1',
@@ -176,7 +176,7 @@ fn intended(letter: char) -> char {
 
 impl Work {
     /// Whether it is a solution for this event, at this hour.
-    pub fn is_done(self, event: EventId, now: u64) -> bool {
+    pub fn is_valid_for(self, event: EventId, now: u64) -> bool {
         self.hour.abs_diff(now) <= 1 && is_solution(&format!("{event}:{}:", self.hour), self.nonce)
     }
 
@@ -261,8 +261,8 @@ mod tests {
     #[test]
     fn a_proof_of_work_is_bound_to_event_and_hour() {
         let work = Work::find(EVENT, 500_000);
-        assert!([499_999, 500_000, 500_001].iter().all(|&now| work.is_done(EVENT, now)));
-        assert!(!work.is_done(EVENT, 500_002) && !work.is_done(OTHER, 500_000));
-        assert!(!Work { nonce: work.nonce + 1, ..work }.is_done(EVENT, 500_000));
+        assert!([499_999, 500_000, 500_001].iter().all(|&now| work.is_valid_for(EVENT, now)));
+        assert!(!work.is_valid_for(EVENT, 500_002) && !work.is_valid_for(OTHER, 500_000));
+        assert!(!Work { nonce: work.nonce + 1, ..work }.is_valid_for(EVENT, 500_000));
     }
 }

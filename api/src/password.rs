@@ -14,9 +14,9 @@ static COMMON: &str = include_str!("password/common.txt");
 /// Checks a new password.
 pub fn check(check: &mut Check, pointer: &str, password: &str, email: &str) {
     if !CHARS.contains(&password.chars().count()) {
-        check.wrong(pointer, "out_of_range", "the password must have 8 to 128 characters");
+        check.add_problem(pointer, "out_of_range", "the password must have 8 to 128 characters");
     } else if is_common(password) || (!email.is_empty() && password.eq_ignore_ascii_case(email)) {
-        check.wrong(pointer, "too_common", "this password is too common; combine several words instead");
+        check.add_problem(pointer, "too_common", "this password is too common; combine several words instead");
     }
 }
 

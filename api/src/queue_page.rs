@@ -17,9 +17,9 @@ use crate::headers::{self, HEADERS_USUAL};
 const QUEUES_MAX: usize = 1024;
 
 /// How long a page is served, in microseconds.
-const LIFE_US: u64 = 1_000_000;
+const TTL_US: u64 = 1_000_000;
 
-/// A cache between a node and a million pages can answer almost all of them.
+/// A cache between a node and a million pages can serve almost all of them.
 const PUBLIC: HeaderValue = HeaderValue::from_static("public, max-age=2, stale-while-revalidate=10");
 
 /// The rendered state of a queue.
@@ -41,7 +41,7 @@ impl Default for QueuePages {
 impl QueuePages {
     /// The page of an event's queue, unless it is too old.
     pub fn get(&self, event: EventId, now_us: u64) -> Option<Arc<QueuePage>> {
-        self.0.get(&event).filter(|page| now_us.abs_diff(page.rendered_us) < LIFE_US)
+        self.0.get(&event).filter(|page| now_us.abs_diff(page.rendered_us) < TTL_US)
     }
 
     /// Renders a queue, signs it and keeps the page.

@@ -12,7 +12,7 @@ use crate::backend::{Failure, Problem, SaleRound, SaleStage};
 use crate::error::{Code, HttpProblem};
 use crate::headers::BEARER;
 use crate::json::{self, Rfc3339};
-use crate::layout::Offer;
+use crate::layout::PriceList;
 
 impl From<Failure> for HttpProblem {
     fn from(failure: Failure) -> Self {
@@ -21,7 +21,7 @@ impl From<Failure> for HttpProblem {
 }
 
 /// The problem for a failure. `offer` provides the labels and prices of seats, if the event is known.
-pub fn from_failure(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
+pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem {
     match failure {
         Failure::Rejected(rejection, revision) => {
             let mut problem = match rejection {
@@ -79,12 +79,12 @@ pub fn from_failure(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
     }
 }
 
-/// 401 for a wrong e-mail or password. The answer does not reveal which one is wrong.
+/// 401 for a wrong e-mail or password. The response does not reveal which one is wrong.
 pub fn bad_credentials() -> HttpProblem {
     HttpProblem::new(Code::BadCredentials, "There is no account with this e-mail and password.").header(WWW_AUTHENTICATE, BEARER)
 }
 
-fn from_rejection(rejection: Rejection, offer: Option<&Offer>) -> HttpProblem {
+fn from_rejection(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
     match rejection {
         Rejection::Malformed { pointer, detail } => HttpProblem::invalid(&[Problem { pointer, code: "invalid", detail }]),
         Rejection::RequestReused => {
@@ -132,7 +132,7 @@ fn from_rejection(rejection: Rejection, offer: Option<&Offer>) -> HttpProblem {
 }
 
 /// The problems for a buyer's choice of seats or terms.
-fn from_choice(rejection: Rejection, offer: Option<&Offer>) -> HttpProblem {
+fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
     match rejection {
         Rejection::SoldOut => HttpProblem::new(Code::SoldOut, "Nothing is left at the moment."),
         Rejection::SeatsUnavailable { conflicts, areas, alternatives } => seats_unavailable(&conflicts, &areas, &alternatives, offer),
@@ -230,7 +230,7 @@ fn seats_unavailable(
     conflicts: &[(boxoffice_ledger::plan::SeatIndex, boxoffice_ledger::states::SeatState)],
     areas: &[(boxoffice_ledger::plan::AreaIndex, u32)],
     alternatives: &[Vec<boxoffice_ledger::plan::SeatIndex>],
-    offer: Option<&Offer>,
+    offer: Option<&PriceList>,
 ) -> HttpProblem {
     let conflicts: Vec<Value> = conflicts
         .iter()

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-/// Answers that take at least this long are slow.
+/// Responses that take at least this long are slow.
 const SLOW: Duration = Duration::from_secs(2);
 /// Most lines in a period.
 const LINES_MAX: u32 = 20;
@@ -23,8 +23,8 @@ struct Period {
 }
 
 impl RequestLog {
-    /// Whether to log an answer like this. If so, returns how many were left out since the last line.
-    pub fn should_log(&self, status: u16, took: Duration, now: Instant) -> Option<u64> {
+    /// Whether to log a response like this. If so, returns how many were left out since the last line.
+    pub fn sample(&self, status: u16, took: Duration, now: Instant) -> Option<u64> {
         if status < 500 && took < SLOW {
             return None;
         }
@@ -49,11 +49,11 @@ mod tests {
     #[test]
     fn lines_are_bounded_and_what_is_left_out_is_counted() {
         let (log, now, quick) = (RequestLog::default(), Instant::now(), Duration::from_millis(3));
-        assert_eq!(log.should_log(409, quick, now), None);
-        assert_eq!(log.should_log(200, SLOW, now), Some(0));
-        let told = (0..100).filter(|_| log.should_log(503, quick, now).is_some()).count();
+        assert_eq!(log.sample(409, quick, now), None);
+        assert_eq!(log.sample(200, SLOW, now), Some(0));
+        let told = (0..100).filter(|_| log.sample(503, quick, now).is_some()).count();
         assert_eq!(told, LINES_MAX as usize - 1);
-        assert_eq!(log.should_log(504, quick, now + PERIOD), Some(81));
-        assert_eq!(log.should_log(504, quick, now + PERIOD), Some(0));
+        assert_eq!(log.sample(504, quick, now + PERIOD), Some(81));
+        assert_eq!(log.sample(504, quick, now + PERIOD), Some(0));
     }
 }

@@ -22,7 +22,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};
 
 use crate::api::Api;
-use crate::connections::{Connections, IdleTracker, Place, Work};
+use crate::connections::{Connections, IdleTracker, SlotGuard, Work};
 use crate::limits::TIDY_EVERY;
 use crate::proxy_protocol::read_client;
 use crate::wake::poll_when_woken;
@@ -30,9 +30,9 @@ use crate::wake::poll_when_woken;
 /// Most headers of a request, and most bytes of its head.
 const HEADERS_MAX: usize = 64;
 const HEAD_BYTES_MAX: usize = 32 * 1024;
-/// Answers up to this size are sent at once. While a longer answer or a stream is sent, its connection does not count as idle.
+/// Responses up to this size are sent at once. While a longer response or a stream is sent, its connection does not count as idle.
 const SHORT_BYTES_MAX: u64 = 64 * 1024;
-/// Most probes that are answered at the same time, and how long each may take.
+/// Most probes that are served at the same time, and how long each may take.
 const PROBES_MAX: usize = 64;
 const PROBE_TIME: Duration = Duration::from_secs(2);
 /// How long an idle connection may take to close.
@@ -61,7 +61,7 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
     loop {
         tokio::select! {
             () = &mut shutdown => break,
-            _ = tidy.tick() => api.state().limits.tidy(),
+            _ = tidy.tick() => api.state().limits.remove_idle(),
             accepted = listener.accept() => match accepted {
                 Ok((stream, from)) => if let Some(place) = connections.take() {
                     let (http, api, ended, connections) = (Arc::clone(&http), api.clone(), ended.clone(), Arc::clone(&connections));
@@ -89,7 +89,7 @@ struct Connection {
     /// True once the server shuts down. The server then waits until all receivers are dropped, so a connection keeps it to its end.
     ended: watch::Receiver<bool>,
     connections: Arc<Connections>,
-    place: Place,
+    place: SlotGuard,
 }
 
 impl Connection {
@@ -133,17 +133,21 @@ impl Connection {
             let has_body = !request.body().is_end_stream();
             let work = tracker.begin(has_body);
             let request =
-                request.map(|body| if has_body { Body::new(Arriving { body, tracker: Arc::clone(&tracker) }) } else { Body::empty() });
-            api.respond(request, from).map(|answer| {
-                let is_long = is_long(answer.body());
-                Ok::<_, Infallible>(if is_long { answer.map(|body| Body::new(Long { body, _work: work.sending() })) } else { answer })
+                request.map(|body| if has_body { Body::new(RequestBody { body, tracker: Arc::clone(&tracker) }) } else { Body::empty() });
+            api.respond(request, from).map(|response| {
+                let is_long = is_long(response.body());
+                Ok::<_, Infallible>(if is_long {
+                    response.map(|body| Body::new(LongBody { body, _work: work.sending() }))
+                } else {
+                    response
+                })
             })
         });
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
         let ended = pin!(async { self.ended.wait_for(|ended| *ended).await.is_ok() });
         let idle = pin!(self.place.tracker().idle(|| self.connections.idle_timeout(app.config.header_timeout)));
         let connection = pin!(connection);
-        // The client causes these errors: it disconnected, or did not send HTTP (hyper has answered 400 or 431).
+        // The client causes these errors: it disconnected, or did not send HTTP (hyper has responded with 400 or 431).
         if let Either::Right((ended, mut connection)) = select(connection, poll_when_woken(select(ended, idle))).await {
             connection.as_mut().graceful_shutdown();
             // An idle client may have sent an incomplete head. The server waits only briefly for the rest.
@@ -161,7 +165,7 @@ async fn unless_ended<T>(ended: &mut watch::Receiver<bool>, step: impl Future<Ou
     }
 }
 
-/// Serves only probes, on a separate port. Health checks get an answer even if the main port is overloaded.
+/// Serves only probes, on a separate port. Health checks get a response even if the main port is overloaded.
 pub fn serve_probes(listener: TcpListener, api: Api) -> BoxFuture<'static, ()> {
     Box::pin(accept_probes(listener, api))
 }
@@ -203,12 +207,12 @@ fn is_long(body: &Body) -> bool {
 }
 
 /// The body of a request. Its connection counts as idle until the whole body has arrived, so slow senders are disconnected first.
-struct Arriving {
+struct RequestBody {
     body: Incoming,
     tracker: Arc<IdleTracker>,
 }
 
-impl hyper::body::Body for Arriving {
+impl hyper::body::Body for RequestBody {
     type Data = Bytes;
     type Error = hyper::Error;
 
@@ -229,13 +233,13 @@ impl hyper::body::Body for Arriving {
     }
 }
 
-/// The body of a long answer. The connection counts as busy until it is sent.
-struct Long {
+/// The body of a long response. The connection counts as busy until it is sent.
+struct LongBody {
     body: Body,
     _work: Work,
 }
 
-impl hyper::body::Body for Long {
+impl hyper::body::Body for LongBody {
     type Data = Bytes;
     type Error = axum::Error;
 

@@ -1,5 +1,5 @@
 //! Refuses holds during an overload, before they are authenticated and parsed. Most requests are refused then, and what a refusal costs is
-//! missing for those that are accepted. This includes holds that would have had another answer without a log entry, such as 401 or 409.
+//! missing for those that are accepted. This includes holds that would have had another response without a log entry, such as 401 or 409.
 
 use std::net::IpAddr;
 
@@ -21,10 +21,10 @@ pub fn reason(app: &AppState, request: &Request) -> Option<Failure> {
     if request.method() != Method::POST || request.headers().contains_key(PASS) {
         return None;
     }
-    app.backend.can_take_hold(event.parse().ok()?).err()
+    app.backend.check_hold_capacity(event.parse().ok()?).err()
 }
 
-/// Answers with the refusal. It has the same limits per address, headers, metrics and logs as other requests.
+/// Responds with the refusal. It has the same limits per address, headers, metrics and logs as other requests.
 pub fn refuse(app: &App, request: Request, from: IpAddr, reason: Failure) -> impl Future<Output = Response<Body>> + use<> {
     let exchange = Exchange::begin(app, Verb::Post, Class::Normal, request.headers());
     let mut response = exchange.end(app, &request.uri().path(), app.limits.address(from).and(Err(reason.into())));

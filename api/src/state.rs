@@ -14,7 +14,7 @@ use crate::config::ApiConfig;
 use crate::cursor::Cursors;
 use crate::headers::short_value;
 use crate::idempotency::Requests;
-use crate::layout::Offers;
+use crate::layout::PriceLists;
 use crate::limits::Limits;
 use crate::live::Hub;
 use crate::metrics::Metrics;
@@ -43,9 +43,9 @@ pub struct AppState {
     pub limits: Limits,
     pub denials: Denials,
     /// Layouts and prices by event.
-    pub offers: Offers,
+    pub offers: PriceLists,
     pub cursors: Cursors,
-    /// Large answers in compressed form.
+    /// Large responses in compressed form.
     pub packed: Packed,
     /// Rendered pages of events.
     pub pages: PageCache,
@@ -80,7 +80,7 @@ impl AppState {
 
     /// Updates the signing keys to those that this node knows. Returns whether they changed.
     pub fn follow_keys(&self) -> bool {
-        self.tokens.follow(&self.backend.signing_epochs()).unwrap_or_else(|error| {
+        self.tokens.use_keys(&self.backend.signing_epochs()).unwrap_or_else(|error| {
             tracing::error!(%error, "failed to derive the signing keys");
             false
         })

@@ -161,7 +161,7 @@ async fn compare_replicas(nodes: &[(Client, NodeView)], group: u32) -> Result<Fi
         let Some((first, expected)) = others.next() else { break };
         for (node, digest) in others {
             let wrong = format!("group {group} at index {index}: node {first} has {expected}, node {node} has {digest}");
-            looked.look((digest != expected).then_some(wrong));
+            looked.record((digest != expected).then_some(wrong));
         }
         break;
     }

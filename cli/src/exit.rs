@@ -46,7 +46,7 @@ pub fn of(error: &anyhow::Error) -> ExitCode {
         ClientError::Refused { status, .. } => of_status(*status),
         ClientError::Unavailable(_) => 6,
         ClientError::Unknown => 7,
-        ClientError::Answer(_) => 1,
+        ClientError::Response(_) => 1,
     })
 }
 

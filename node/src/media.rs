@@ -17,7 +17,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Failure, MediaFile, Problem, StoredMedia};
+use boxoffice_api::backend::{BackendResult, Failure, MediaFile, Problem, StoredMedia};
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_ledger::ids::MediaHash;
@@ -102,7 +102,7 @@ impl Library {
 
     /// Stores an upload: durable here and at enough other nodes for a majority. If copying fails, the local file stays. It does no harm,
     /// and a retry of the upload uses it.
-    pub async fn add(&self, deadline: Instant, upload: Bytes) -> Answer<StoredMedia> {
+    pub async fn add(&self, deadline: Instant, upload: Bytes) -> BackendResult<StoredMedia> {
         let drawn = self.draw(deadline, move || picture::reencode(&upload)).await?.map_err(refused)?;
         let Picture { bytes, media_type, width, height } = drawn;
         let stored = StoredMedia { hash: hash_of(&bytes), media_type, width, height, bytes: bytes.len() };
@@ -113,7 +113,7 @@ impl Library {
     }
 
     /// Copies a local file to the other nodes. Fails when fewer than a majority have it.
-    async fn copy(&self, hash: MediaHash) -> Answer<()> {
+    async fn copy(&self, hash: MediaHash) -> BackendResult<()> {
         let Some(peers) = &self.peers else { return Ok(()) };
         let copies = join_all(peers.others().into_iter().map(|peer| peers.keep(peer, hash.0, COPY_TIMEOUT))).await;
         let kept = 1 + copies.into_iter().filter(|kept| *kept).count();
@@ -121,7 +121,7 @@ impl Library {
     }
 
     /// An image: the stored file, or a version that is at most `width` pixels wide.
-    pub async fn get(&self, deadline: Instant, hash: MediaHash, width: Option<u32>) -> Answer<MediaFile> {
+    pub async fn get(&self, deadline: Instant, hash: MediaHash, width: Option<u32>) -> BackendResult<MediaFile> {
         let bytes = async {
             match width {
                 None => self.stored_file(hash).await,
@@ -134,12 +134,12 @@ impl Library {
     }
 
     /// Whether the image is here. If not, tries to fetch it from another node.
-    pub async fn ensure(&self, hash: MediaHash) -> Answer<bool> {
+    pub async fn ensure(&self, hash: MediaHash) -> BackendResult<bool> {
         Ok(self.store.has(Name { hash, width: None }).await || self.stored_file(hash).await?.is_some())
     }
 
     /// The stored file of an image; `None` when there is none.
-    pub async fn stored_file(&self, hash: MediaHash) -> Answer<Option<Bytes>> {
+    pub async fn stored_file(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
         let name = Name { hash, width: None };
         if let Some(bytes) = self.cache.get(name) {
             return Ok(Some(bytes));
@@ -169,7 +169,7 @@ impl Library {
     }
 
     /// A version that is at most `width` pixels wide. It is scaled once, and stored.
-    async fn scaled_down(&self, deadline: Instant, hash: MediaHash, width: u32) -> Answer<Option<Bytes>> {
+    async fn scaled_down(&self, deadline: Instant, hash: MediaHash, width: u32) -> BackendResult<Option<Bytes>> {
         let name = Name { hash, width: Some(width) };
         if let Some(bytes) = self.cache.get(name) {
             return Ok(Some(bytes));
@@ -201,7 +201,7 @@ impl Library {
 
     /// Fetches a file from the first node that has it, and stores it. Returns `None` if a majority cannot have the file, which
     /// means that its upload was never acknowledged. Fails if too few nodes respond to tell.
-    async fn fetch_from_anyone(&self, hash: MediaHash) -> Answer<Option<Bytes>> {
+    async fn fetch_from_anyone(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
         let Some(peers) = &self.peers else { return Ok(None) };
         let others = peers.others();
         let mut lacking = 1;
@@ -244,7 +244,7 @@ impl Library {
     }
 
     /// Runs CPU-bound work on a blocking thread, as soon as the limit allows it.
-    async fn draw<T: Send + 'static>(&self, deadline: Instant, work: impl FnOnce() -> T + Send + 'static) -> Answer<T> {
+    async fn draw<T: Send + 'static>(&self, deadline: Instant, work: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
         let busy = || Failure::Overloaded(1_000);
         let _place = self.waiting.try_acquire().map_err(|_| busy())?;
         let room = tokio::time::timeout_at(deadline.into(), Arc::clone(&self.room).acquire_owned()).await;

@@ -172,7 +172,7 @@ async fn hold_during_an_overload(world: &World) {
     let (backend, rng) = (world.inspect(1, Node::backend).expect("the node runs"), Rng::new(1, "holds"));
     let write = |user, request| WriteContext { cx: context(&rng, Freshness::Local), caller: customer(user), request };
     world.inspect(1, |node| node.overload(world.event_group(event))).expect("the node runs");
-    let shed = backend.can_take_hold(event).expect_err("the node is overloaded");
+    let shed = backend.check_hold_capacity(event).expect_err("the node is overloaded");
     // Both accounts have a pass.
     let hold = async |user, request, seat| backend.hold(write(user, request), event, hold_of(seat..seat + 1)).await;
     let request = fresh_request(&rng);

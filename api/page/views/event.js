@@ -262,7 +262,7 @@ class EventView {
   }
 }
 
-/** The log index in a revision (`group:index` or `group:index:life`); 0 if there is none. @param {string | null} revision */
+/** The log index in a revision (`group:index` or `group:index:incarnation`); 0 if there is none. @param {string | null} revision */
 export const indexOf = (revision) => Number(revision?.split(":")[1]) || 0;
 
 /** The previous date of a postponed event. @param {any} event */

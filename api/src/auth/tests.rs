@@ -123,14 +123,14 @@ fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     let old = node.grant(&ada(), TTL, NOW_US).unwrap();
     let until = NOW_US + 900_000_000;
     let epochs = [KeyEpoch { number: 0, until: Some(Timestamp(until)) }, KeyEpoch { number: 1, until: None }];
-    assert!(node.follow(&epochs).unwrap() && !node.follow(&epochs).unwrap());
+    assert!(node.use_keys(&epochs).unwrap() && !node.use_keys(&epochs).unwrap());
     let new = node.grant(&ada(), TTL, NOW_US + 1).unwrap();
     assert_eq!((node.check(&old, until - 1_000_000), node.check(&old, until)), (Some(ada()), None));
     // A node that has not learned of the rotation already accepts the next key.
     assert_eq!(late.check(&new, NOW_US + 1), Some(ada()));
     // A node that starts after the old key has expired does not know it.
     let fresh = tokens();
-    fresh.follow(&epochs[1..]).unwrap();
+    fresh.use_keys(&epochs[1..]).unwrap();
     assert_eq!((fresh.check(&old, NOW_US), fresh.check(&new, NOW_US + 1)), (None, Some(ada())));
     // Tokens issued with the cluster's secret stay valid.
     assert_eq!(fresh.check(&tokens().issue(caller(), TTL, NOW_US).unwrap(), NOW_US), Some(ada()));
@@ -153,7 +153,7 @@ fn memory_is_bounded() {
     for number in 0..2 * SHARD_TOKENS_MAX as u128 {
         let mut hash = [0_u8; 16];
         hash[8..].copy_from_slice(&(number as u64).to_le_bytes());
-        shard.lock().insert(hash, Seen { grant: ada(), expires_s: u64::MAX });
+        shard.lock().insert(hash, VerifiedToken { grant: ada(), expires_s: u64::MAX });
         if shard.lock().len() >= SHARD_TOKENS_MAX {
             break;
         }

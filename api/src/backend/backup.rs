@@ -6,7 +6,7 @@ use boxoffice_ledger::ids::BackupId;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Answer, Context, Read, WriteContext, Written};
+use super::{BackendResult, Context, Read, WriteContext, Written};
 use crate::wire::{Rfc3339, Text, object};
 
 /// A full backup.
@@ -120,9 +120,9 @@ impl RecoveryView {
 #[async_trait]
 pub trait Backups: Send + Sync + 'static {
     /// Requests a full backup. If one is requested already, returns that one.
-    async fn ask_backup(&self, write: WriteContext) -> Answer<Written<BackupId>>;
+    async fn request_backup(&self, write: WriteContext) -> BackendResult<Written<BackupId>>;
     /// The state of the cluster's backups.
-    async fn backups(&self, cx: Context) -> Answer<Read<BackupStatus>>;
+    async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>>;
     /// The state of one backup. The cluster remembers only the latest ones.
-    async fn backup(&self, cx: Context, backup: BackupId) -> Answer<Read<BackupView>>;
+    async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>>;
 }

@@ -5,7 +5,7 @@ use boxoffice_ledger::command::Choice;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::outcome::HoldInfo;
 
-use super::{Answer, Caller, Context, HoldView, Payment, Read, SaleRound, WriteContext, Written};
+use super::{BackendResult, Caller, Context, HoldView, Payment, Read, SaleRound, WriteContext, Written};
 
 /// What a buyer wants to hold, and on which terms.
 #[derive(Clone, Debug)]
@@ -24,19 +24,19 @@ pub struct HoldInput {
 #[async_trait]
 pub trait Booking: Send + Sync + 'static {
     /// Holds seats.
-    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>>;
+    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>>;
     /// Fails if [`Booking::hold`] would shed a hold of this event now, for a caller who has not entered from a queue. The failure counts as
     /// a refused hold.
-    fn can_take_hold(&self, event: EventId) -> Answer<()>;
+    fn check_hold_capacity(&self, event: EventId) -> BackendResult<()>;
     /// A hold of the caller, with the state of its payment. Holds of others are not found.
-    async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> Answer<Read<HoldView>>;
-    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>>;
-    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>>;
+    async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<Read<HoldView>>;
+    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
+    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
 }
 
 /// Payment of holds.
 #[async_trait]
 pub trait Checkout: Send + Sync + 'static {
     /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is zero, and empty if the caller sent none.
-    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> Answer<Written<Payment>>;
+    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>>;
 }

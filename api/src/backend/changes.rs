@@ -7,7 +7,7 @@ use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
 use tokio::sync::watch;
 
-use super::{Answer, Caller, Context};
+use super::{BackendResult, Caller, Context};
 
 /// The position from which to read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,7 +60,7 @@ pub struct ChangePage {
 #[async_trait]
 pub trait ChangeFeed: Send + Sync + 'static {
     /// At most `limit` changes.
-    async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> Answer<ChangePage>;
+    async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage>;
     /// Signals that there may be new changes.
-    fn change_news(&self) -> watch::Receiver<u64>;
+    fn subscribe_changes(&self) -> watch::Receiver<u64>;
 }

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Answer, Measure, NodeView};
+use super::{BackendResult, Measure, NodeView};
 use crate::wire::object;
 
 /// The digest of a group's state.
@@ -25,7 +25,7 @@ impl Digest {
 
 pub trait Diagnostics: Send + Sync + 'static {
     /// The digest of this node's replica of a group at an index (`None` = the newest), if the node still has it.
-    fn digest(&self, group: u32, index: Option<u64>) -> Answer<Digest>;
+    fn digest(&self, group: u32, index: Option<u64>) -> BackendResult<Digest>;
     /// The state of this node, for operators.
     fn status(&self) -> NodeView;
     /// The measurements of this node.

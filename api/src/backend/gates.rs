@@ -5,16 +5,16 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::tickets::TicketState;
 
 use super::{
-    Answer, Caller, Context, EventTicket, GateInput, GateView, OfflineScan, Page, Read, ScanInput, ScanReport, ScanView, TicketKey,
+    BackendResult, Caller, Context, EventTicket, GateInput, GateView, OfflineScan, Page, Read, ScanInput, ScanReport, ScanView, TicketKey,
     Uploaded, WriteContext, Written,
 };
 
 #[async_trait]
 pub trait Gates: Send + Sync + 'static {
     /// Creates a gate of an event, changes who may scan there, or closes the gate.
-    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> Answer<Written<()>>;
+    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> BackendResult<Written<()>>;
     /// Scans a ticket at a gate.
-    async fn scan(&self, cx: Context, caller: Caller, scan: ScanInput) -> Answer<Written<ScanView>>;
+    async fn scan(&self, cx: Context, caller: Caller, scan: ScanInput) -> BackendResult<Written<ScanView>>;
     /// Records scans that a gate made while it was offline, in order. A repeated upload changes nothing.
     async fn upload_scans(
         &self,
@@ -23,11 +23,11 @@ pub trait Gates: Send + Sync + 'static {
         event: EventId,
         gate: String,
         scans: Vec<OfflineScan>,
-    ) -> Answer<Written<Vec<Uploaded>>>;
+    ) -> BackendResult<Written<Vec<Uploaded>>>;
     /// Everything that a gate needs to work offline.
-    async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<GateView>>;
+    async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<GateView>>;
     /// Statistics of an event's gates for its coordinator, with at most `limit` conflicts, from number `from` on.
-    async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> Answer<Read<ScanReport>>;
+    async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>>;
     /// The tickets of an event for its coordinator, ordered by id.
     async fn event_tickets(
         &self,
@@ -37,7 +37,7 @@ pub trait Gates: Send + Sync + 'static {
         state: Option<TicketState>,
         limit: usize,
         cursor: Option<&str>,
-    ) -> Answer<Read<Page<EventTicket>>>;
+    ) -> BackendResult<Read<Page<EventTicket>>>;
     /// The keys that sign ticket codes, oldest first.
     fn ticket_keys(&self) -> Vec<TicketKey>;
 }

@@ -5,13 +5,13 @@ use boxoffice_ledger::command::OrderRecord;
 use boxoffice_ledger::ids::TicketId;
 use bytes::Bytes;
 
-use super::{Answer, Caller, Context, Drawing, Page, Read, TicketFilter, TicketPage, TicketView, Transfer, WriteContext, Written};
+use super::{BackendResult, Caller, Context, Drawing, Page, Read, TicketFilter, TicketPage, TicketView, Transfer, WriteContext, Written};
 
 /// The caller's orders and tickets.
 #[async_trait]
 pub trait Tickets: Send + Sync + 'static {
     /// The caller's orders, newest first.
-    async fn orders(&self, cx: Context, caller: Caller, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<OrderRecord>>>;
+    async fn orders(&self, cx: Context, caller: Caller, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>>;
     /// The caller's tickets, newest first.
     async fn tickets(
         &self,
@@ -20,11 +20,11 @@ pub trait Tickets: Send + Sync + 'static {
         filter: TicketFilter,
         limit: usize,
         cursor: Option<&str>,
-    ) -> Answer<Read<TicketPage>>;
+    ) -> BackendResult<Read<TicketPage>>;
     /// One ticket of the caller, with its code while it is valid for entry.
-    async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> Answer<Read<TicketView>>;
+    async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> BackendResult<Read<TicketView>>;
     /// One ticket of the caller as a drawing. Refused unless it is valid for entry.
-    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: Drawing) -> Answer<Read<Bytes>>;
+    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>>;
 }
 
 /// Transfers of tickets.
@@ -32,13 +32,13 @@ pub trait Tickets: Send + Sync + 'static {
 pub trait Transfers: Send + Sync + 'static {
     /// Offers a ticket of the caller to an e-mail address. Its code stops working at once. `notify` = whether to send an e-mail to that
     /// address.
-    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> Answer<Written<Transfer>>;
+    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> BackendResult<Written<Transfer>>;
     /// Gives an unused ticket of the caller a new code, so that copies of the old one no longer admit.
-    async fn reissue_ticket(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>>;
+    async fn reissue_ticket(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>>;
     /// Withdraws an offer of the caller.
-    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>>;
+    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>>;
     /// Tickets that other users offer to the caller.
-    async fn offers(&self, cx: Context, caller: Caller) -> Answer<Read<TicketPage>>;
+    async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>>;
     /// Accepts a ticket that is offered to the caller.
-    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<TicketView>>;
+    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<TicketView>>;
 }

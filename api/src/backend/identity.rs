@@ -9,7 +9,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Account, Answer, Caller, Context, NewAccount, Read, WriteContext, Written};
+use super::{Account, BackendResult, Caller, Context, NewAccount, Read, WriteContext, Written};
 use crate::wire::{Named, Rfc3339, Text, object};
 
 /// The content of an access token.
@@ -24,7 +24,7 @@ pub struct Grant {
 
 /// Whether an access token may still be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum TokenStatus {
     /// This node knows nothing that forbids it.
     Good,
     /// This node does not know the session: it is too new, or has ended.
@@ -46,7 +46,7 @@ pub struct Visitor {
 
 /// A session that was opened or refreshed.
 #[derive(Clone, Debug)]
-pub struct Opened {
+pub struct OpenedSession {
     pub account: Account,
     pub session: SessionId,
     /// The refresh token to use next; a secret.
@@ -132,15 +132,15 @@ pub struct AuditPage {
 #[async_trait]
 pub trait Identity: Send + Sync + 'static {
     /// Creates an account with the role Customer.
-    async fn register(&self, cx: Context, request: Request, account: NewAccount) -> Answer<Written<Account>>;
-    async fn account(&self, cx: Context, user: UserId) -> Answer<Read<Account>>;
+    async fn register(&self, cx: Context, request: Request, account: NewAccount) -> BackendResult<Written<Account>>;
+    async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<Account>>;
     /// Changes an account's role. For admins.
-    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> Answer<Written<Account>>;
+    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>>;
 
     /// Checks the credentials and opens a session. Takes the same time whether or not the account exists.
-    async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> Answer<Opened>;
+    async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession>;
     /// Exchanges a refresh token for the next one. If a token is used a second time, its session ends.
-    async fn refresh(&self, cx: Context, token: &str) -> Answer<Opened>;
+    async fn refresh(&self, cx: Context, token: &str) -> BackendResult<OpenedSession>;
     /// The account that last logged in on the device with this credential. `None` if the credential is not valid. Cheap.
     fn owner_of_device(&self, text: &str) -> Option<UserId>;
     /// A new credential for a device on which the owner of this account has entered the password. `known` is the device's present
@@ -148,45 +148,58 @@ pub trait Identity: Send + Sync + 'static {
     fn new_device(&self, account: &Account, known: Option<&str>) -> String;
     /// The session of a refresh token that this cluster issued, even if the session has ended.
     fn session_of(&self, token: &str) -> Option<(UserId, SessionId)>;
-    async fn sessions(&self, cx: Context, user: UserId) -> Answer<Read<Vec<SessionView>>>;
-    async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> Answer<Written<()>>;
+    async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>>;
+    async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>>;
     /// Ends all sessions of the caller and revokes their access tokens. `device` is the credential of the caller's device. If the account
     /// had logged in there, returns a new one, because the present one is no longer valid.
-    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>>;
+    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>>;
     /// Whether a token may still be used, by what this node has applied. Cheap enough for every request.
-    fn standing(&self, grant: &Grant) -> Standing;
-    /// Like [`Identity::standing`], but confirmed by a quorum.
-    async fn confirmed_standing(&self, cx: Context, grant: &Grant) -> Answer<Standing>;
+    fn token_status(&self, grant: &Grant) -> TokenStatus;
+    /// Like [`Identity::token_status`], but confirmed by a quorum.
+    async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus>;
 
     /// Sets a new password, given the present one. All sessions but `keep` end.
-    async fn change_password(&self, write: WriteContext, keep: Option<SessionId>, old: String, new: String) -> Answer<Written<Account>>;
+    async fn change_password(
+        &self,
+        write: WriteContext,
+        keep: Option<SessionId>,
+        old: String,
+        new: String,
+    ) -> BackendResult<Written<Account>>;
     /// E-mails a link to set a new password, if the account exists. Returns at once, whether or not it does.
-    fn ask_password_reset(&self, email: String);
+    fn request_password_reset(&self, email: String);
     /// Sets a new password, given the token of a mailed link. Returns the new device credential.
-    async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> Answer<Written<String>>;
+    async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>>;
     /// E-mails a link to a new address, given the password.
-    async fn ask_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> Answer<()>;
+    async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()>;
     /// Changes the e-mail address, given the token of the mailed link.
-    async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> Answer<Account>;
+    async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<Account>;
 
     /// Creates an API key for the caller.
-    async fn create_key(&self, write: WriteContext, new: NewKey) -> Answer<Written<KeyView>>;
-    async fn keys(&self, cx: Context, user: UserId) -> Answer<Read<Vec<KeyView>>>;
+    async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>>;
+    async fn keys(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<KeyView>>>;
     /// Revokes an API key of the caller.
-    async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> Answer<Written<()>>;
+    async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> BackendResult<Written<()>>;
     /// The account that a key acts for, and the key's scopes, as this node knows them. `None` if the key is not valid.
-    async fn key_holder(&self, cx: Context, text: &str) -> Answer<Option<(Caller, Scopes)>>;
+    async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>>;
 
     /// The valid signing keys in ascending order. The last one signs. Cheap.
     fn signing_epochs(&self) -> Vec<KeyEpoch>;
     /// Starts signing with a new key. The present one stays valid for `overlap`. Returns the new epoch.
-    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> Answer<Written<u32>>;
+    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>>;
     /// Whether the first admin of the cluster has been created.
-    async fn claimed(&self, cx: Context) -> Answer<bool>;
+    async fn claimed(&self, cx: Context) -> BackendResult<bool>;
     /// Creates the first admin, given the token that the nodes print.
-    async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> Answer<Written<Account>>;
+    async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>>;
     /// Entries of an audit trail after a number. The default group is the one with the cluster's own trail.
-    async fn audit(&self, cx: Context, group: Option<u32>, trail: Trail, after: Option<u64>, limit: usize) -> Answer<Read<AuditPage>>;
+    async fn audit(
+        &self,
+        cx: Context,
+        group: Option<u32>,
+        trail: Trail,
+        after: Option<u64>,
+        limit: usize,
+    ) -> BackendResult<Read<AuditPage>>;
     /// Records denied requests of a caller in the audit trail. `times` is their number since the last record. Best effort: a lost record is
     /// logged.
     async fn note_denied(&self, cx: Context, caller: Caller, what: String, times: u32);

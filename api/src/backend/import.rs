@@ -7,7 +7,7 @@ use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Answer, Caller, Context, Problem, Written};
+use super::{BackendResult, Caller, Context, Problem, Written};
 
 /// The venue of an imported event. It is found by name and city, or created.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -73,5 +73,5 @@ pub struct ImportReport {
 #[async_trait]
 pub trait Imports: Send + Sync + 'static {
     /// Creates the events that do not exist, with their venues and performers. A repeated import creates nothing.
-    async fn import_events(&self, cx: Context, caller: Caller, items: Vec<ImportItem>) -> Answer<Written<ImportReport>>;
+    async fn import_events(&self, cx: Context, caller: Caller, items: Vec<ImportItem>) -> BackendResult<Written<ImportReport>>;
 }

@@ -5,7 +5,7 @@ use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Answer, Context};
+use super::{BackendResult, Context};
 use crate::wire::{Rfc3339, object};
 
 /// Most violations that are listed for one invariant. Further ones are only counted.
@@ -32,7 +32,7 @@ impl Finding {
     }
 
     /// Counts a checked object. `wrong` describes the violation, if there is one.
-    pub fn look(&mut self, wrong: Option<String>) {
+    pub fn record(&mut self, wrong: Option<String>) {
         self.checked += 1;
         if let Some(wrong) = wrong {
             self.violated += 1;
@@ -130,7 +130,7 @@ impl LogPage {
 #[async_trait]
 pub trait Inspection: Send + Sync + 'static {
     /// Checks a frozen copy of this node's replica of a group, while the node continues its other work.
-    async fn check_group(&self, cx: Context, group: u32) -> Answer<GroupCheck>;
+    async fn check_group(&self, cx: Context, group: u32) -> BackendResult<GroupCheck>;
     /// Applied entries of a group from `from` on, at most `limit`.
-    async fn log_page(&self, cx: Context, group: u32, from: u64, limit: usize) -> Answer<LogPage>;
+    async fn log_page(&self, cx: Context, group: u32, from: u64, limit: usize) -> BackendResult<LogPage>;
 }

@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::MediaHash;
 use bytes::Bytes;
 
-use super::{Answer, Caller, Context};
+use super::{BackendResult, Caller, Context};
 
 /// The widths in which an image is available besides its own, in pixels.
 pub const WIDTHS: [u32; 3] = [320, 640, 1280];
@@ -39,7 +39,7 @@ pub struct MediaFile {
 pub trait MediaLibrary: Send + Sync + 'static {
     /// Stores an image without its metadata, and returns when it is durable on a majority of nodes. Storing the same image again returns
     /// the same result.
-    async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> Answer<StoredMedia>;
+    async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> BackendResult<StoredMedia>;
     /// An image, in one of [`WIDTHS`] if that is requested and the image is wider. A node without the image gets it from another node.
-    async fn media(&self, cx: Context, hash: MediaHash, width: Option<u32>) -> Answer<MediaFile>;
+    async fn media(&self, cx: Context, hash: MediaHash, width: Option<u32>) -> BackendResult<MediaFile>;
 }

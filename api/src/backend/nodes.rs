@@ -8,7 +8,7 @@ use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Answer, Caller, Context, Read, WriteContext, Written};
+use super::{BackendResult, Caller, Context, Read, WriteContext, Written};
 use crate::wire::{Named, Rfc3339, object};
 
 /// The state of a node.
@@ -129,20 +129,20 @@ pub struct Address {
 #[async_trait]
 pub trait Membership: Send + Sync + 'static {
     /// All members, including removed ones.
-    async fn members(&self, cx: Context) -> Answer<Read<Vec<MemberView>>>;
+    async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>>;
     /// Assigns a number to a new node and creates its token.
-    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>>;
+    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>>;
     /// Lets a node join with its token. `level` is the newest feature level that its build knows. A wrong node number does not use up the
     /// token.
-    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> Answer<Written<Joined>>;
+    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>>;
     /// Stops a node from voting and leading, or lets it take part again.
-    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> Answer<Written<MemberView>>;
+    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>>;
     /// Removes a node permanently. Refused if a group would lose its quorum.
-    async fn remove_member(&self, write: WriteContext, node: u64) -> Answer<Written<MemberView>>;
+    async fn remove_member(&self, write: WriteContext, node: u64) -> BackendResult<Written<MemberView>>;
     /// Moves the leadership of a group to a node.
-    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> Answer<()>;
+    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()>;
     /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.
-    async fn rebalance(&self, cx: Context, caller: Caller) -> Answer<Vec<(u32, u64)>>;
+    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>>;
     /// Resets the time of every group that is ahead of the cluster's. Returns these groups, and how far they were ahead, in milliseconds.
-    async fn reset_time(&self, cx: Context, caller: Caller) -> Answer<Vec<(u32, u64)>>;
+    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>>;
 }

@@ -3,21 +3,21 @@
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, OrderId};
 
-use super::{Answer, Caller, Context, OrderView, Read, RefundInput, RefundView, SaleStatus, WriteContext, Written};
+use super::{BackendResult, Caller, Context, OrderView, Read, RefundInput, RefundView, SaleStatus, WriteContext, Written};
 
 #[async_trait]
 pub trait Orders: Send + Sync + 'static {
     /// Refunds an order or some of its tickets. The event's refund policy applies to the buyer, but not to staff of the event.
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> Answer<Written<RefundView>>;
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>>;
     /// The state of a sale, for the event's coordinator.
-    async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<SaleStatus>>;
+    async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>>;
     /// An order of the caller, or of an event of the caller.
-    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> Answer<Read<OrderView>>;
+    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>>;
 }
 
 /// Messages of the payment provider.
 #[async_trait]
 pub trait PaymentMessages: Send + Sync + 'static {
     /// Handles a message of the payment provider, given its raw body and its signature.
-    async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> Answer<()>;
+    async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> BackendResult<()>;
 }

@@ -7,7 +7,7 @@ use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::pricing::{Policy, PriceChange};
 use boxoffice_ledger::seats::PriceView;
 
-use super::{Answer, Context, Read, SaleStage, WriteContext, Written};
+use super::{BackendResult, Context, Read, SaleStage, WriteContext, Written};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PricesView {
@@ -34,7 +34,7 @@ pub struct PriceHistory {
 /// Prices and price policies. Everyone can read them, and the event's coordinator can change the policies.
 #[async_trait]
 pub trait Pricing: Send + Sync + 'static {
-    async fn prices(&self, cx: Context, event: EventId) -> Answer<Read<PricesView>>;
+    async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>>;
     /// The price changes of one level, or of all.
     async fn price_history(
         &self,
@@ -43,9 +43,9 @@ pub trait Pricing: Send + Sync + 'static {
         level: Option<LevelIndex>,
         after: Option<PricePosition>,
         limit: usize,
-    ) -> Answer<Read<PriceHistory>>;
+    ) -> BackendResult<Read<PriceHistory>>;
     /// Sets the price policy of a level, for an event of the caller. Returns the new prices.
-    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> Answer<Written<PricesView>>;
+    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>>;
 }
 
 /// A new price policy for a level.

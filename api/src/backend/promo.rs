@@ -8,7 +8,7 @@ use boxoffice_ledger::promos::{PromoAction, PromoTerms};
 use boxoffice_ledger::seats::{AllocationView, Tally};
 use boxoffice_ledger::time::Timestamp;
 
-use super::{Answer, Caller, Context, Page, Read, WriteContext, Written};
+use super::{BackendResult, Caller, Context, Page, Read, WriteContext, Written};
 
 /// A promo code as the event's coordinator sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub struct AllocationInput {
 #[async_trait]
 pub trait Promotions: Send + Sync + 'static {
     /// Creates, enables or disables a code. Returns its new state.
-    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> Answer<Written<PromoView>>;
+    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Written<PromoView>>;
     /// The codes, oldest first.
     async fn promos(
         &self,
@@ -47,11 +47,11 @@ pub trait Promotions: Send + Sync + 'static {
         event: EventId,
         limit: usize,
         cursor: Option<&str>,
-    ) -> Answer<Read<Page<PromoView>>>;
+    ) -> BackendResult<Read<Page<PromoView>>>;
     /// One code. `code` is in its normal form.
-    async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> Answer<Read<PromoView>>;
+    async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> BackendResult<Read<PromoView>>;
     /// Sets seats and places aside, or puts them back on sale. Returns the new state of the allocation.
-    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> Answer<Written<AllocationView>>;
+    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> BackendResult<Written<AllocationView>>;
     /// The allocations, oldest first.
-    async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<Vec<AllocationView>>>;
+    async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<AllocationView>>>;
 }

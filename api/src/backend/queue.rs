@@ -16,7 +16,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::sync::oneshot;
 
-use super::{Answer, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, WriteContext, Written};
+use super::{BackendResult, Caller, Context, Failure, Page, Read, SaleRound, SaleStage, WriteContext, Written};
 use crate::wire::{Text, object};
 
 /// What everyone may know about a queue at this moment.
@@ -43,9 +43,9 @@ pub struct QueueView {
     pub currency: Currency,
     /// The sale round for new holds; `None` until all nodes support sale rounds.
     pub round: Option<SaleRound>,
-    /// The life of the cluster in which people join now.
+    /// The incarnation of the cluster in which people join now.
     pub incarnation: u64,
-    /// The joins that the last restore kept. People with later numbers of earlier lives must join again.
+    /// The joins that the last restore kept. People with later numbers of earlier incarnations must join again.
     pub kept: u64,
     /// The root of the tree over the join list.
     pub root: Hash,
@@ -70,7 +70,7 @@ pub struct QueuePlace {
     pub number: u64,
     /// Whether they take part in the draw.
     pub early: bool,
-    /// The life of the cluster in which the number was given.
+    /// The incarnation of the cluster in which the number was given.
     pub incarnation: u64,
     /// Their position, once it is known.
     pub position: Option<u64>,
@@ -79,13 +79,13 @@ pub struct QueuePlace {
 /// A join in progress. It is a future of the person's place.
 pub enum Joining<'a> {
     /// The person waits for their batch, as nearly everyone does. A boxed future would cost each join an allocation and a cache miss.
-    InBatch(oneshot::Receiver<Answer<QueuePlace>>),
+    InBatch(oneshot::Receiver<BackendResult<QueuePlace>>),
     /// All other cases.
-    Other(BoxFuture<'a, Answer<QueuePlace>>),
+    Other(BoxFuture<'a, BackendResult<QueuePlace>>),
 }
 
 impl Future for Joining<'_> {
-    type Output = Answer<QueuePlace>;
+    type Output = BackendResult<QueuePlace>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut task::Context<'_>) -> Poll<Self::Output> {
         match self.get_mut() {
@@ -124,32 +124,33 @@ pub struct QueueStatus {
 #[async_trait]
 pub trait Queues: Send + Sync + 'static {
     /// Gives an event a queue.
-    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> Answer<Written<DrawView>>;
+    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>>;
     /// Pauses, resumes or drains a queue, or lets a person bypass it.
-    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> Answer<Written<()>>;
+    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>>;
     /// Performs the draw with the value of the public beacon.
-    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> Answer<Written<()>>;
-    async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<QueueStatus>>;
+    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> BackendResult<Written<()>>;
+    async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>>;
 
     /// The present state of a queue.
-    async fn queue(&self, cx: Context, event: EventId) -> Answer<Read<QueueView>>;
-    async fn queue_draw(&self, cx: Context, event: EventId) -> Answer<Read<DrawView>>;
+    async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>>;
+    async fn queue_draw(&self, cx: Context, event: EventId) -> BackendResult<Read<DrawView>>;
     /// The ids in a tile of the join list, 16 bytes each, and whether the tile is complete.
-    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> Answer<(Bytes, bool)>;
+    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<(Bytes, bool)>;
     /// The proof for a number in the join list. Once the list of people who joined early is closed, their proofs are about that one.
-    async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> Answer<QueueProof>;
+    async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> BackendResult<QueueProof>;
     /// Everyone who entered, in order.
-    async fn queue_entries(&self, cx: Context, event: EventId, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<QueueEntry>>>;
+    async fn queue_entries(&self, cx: Context, event: EventId, limit: usize, cursor: Option<&str>)
+    -> BackendResult<Read<Page<QueueEntry>>>;
 
     /// The e-mail address of the caller's account, if the account proves that they are one person: its address is confirmed, and it has had
     /// this address since before this time.
-    async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> Answer<String>;
+    async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> BackendResult<String>;
     /// Fails with [`Failure::Overloaded`](super::Failure::Overloaded) while too many e-mails are waiting to be sent.
-    fn can_mail_queue_code(&self) -> Answer<()>;
+    fn check_mail_capacity(&self) -> BackendResult<()>;
     /// Mails the code that proves access to a mailbox. Returns before it is sent.
-    fn mail_queue_code(&self, event: EventId, email: String, code: String) -> Answer<()>;
-    /// Adds a person to the join list, unless they have a place that is not used up. Either answer needs a quorum.
+    fn mail_queue_code(&self, event: EventId, email: String, code: String) -> BackendResult<()>;
+    /// Adds a person to the join list, unless they have a place that is not used up. Either response needs a quorum.
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_>;
     /// Lets a person in whose turn has come. The session may belong to another account of theirs, if that one holds seats.
-    async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession>;
+    async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> BackendResult<QueueSession>;
 }

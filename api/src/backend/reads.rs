@@ -3,11 +3,11 @@
 use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 
-use super::{Answer, Context, Read, Revision, SaleStage, SeatMap};
+use super::{BackendResult, Context, Read, Revision, SaleStage, SeatMap};
 
 /// The state that this node has reached, for the page of one event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reach {
+pub struct ReadPosition {
     pub catalog: Revision,
     /// Revision of the event's group.
     pub sale: Revision,
@@ -32,14 +32,14 @@ pub struct EventAvailability {
 #[async_trait]
 pub trait Reads: Send + Sync + 'static {
     /// The state that this node has reached, without waiting. Later reads contain everything that was published to the live hub up to it.
-    fn reach(&self, event: EventId) -> Reach;
-    /// Like [`Reads::reach`], but waits until this node is as fresh as the context requires.
-    async fn reached(&self, cx: Context, event: EventId) -> Answer<Reach>;
+    fn read_position(&self, event: EventId) -> ReadPosition;
+    /// Like [`Reads::read_position`], but waits until this node is as fresh as the context requires.
+    async fn fresh_read_position(&self, cx: Context, event: EventId) -> BackendResult<ReadPosition>;
     /// The seats of an event at a revision of its group. Waits briefly if this node has not reached the revision yet.
     ///
     /// # Errors
     /// [`Failure::ChangesGone`](super::Failure) if this node no longer has that state.
-    async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> Answer<Read<SeatMap>>;
+    async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> BackendResult<Read<SeatMap>>;
     /// The availability of these events, as this node knows it. Unknown events and those that are not public are left out.
-    async fn availability(&self, cx: Context, events: &[EventId]) -> Answer<Vec<EventAvailability>>;
+    async fn availability(&self, cx: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>>;
 }

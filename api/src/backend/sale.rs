@@ -59,7 +59,7 @@ impl From<SaleState> for SaleStage {
 /// A sale round of an event. Buyers name the one that they saw when they hold seats. Its text form is `<incarnation>.<number>`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SaleRound {
-    /// The life of the cluster. All rounds of earlier lives are over, because a restore can repeat their numbers.
+    /// The incarnation of the cluster. All rounds of earlier incarnations are over, because a restore can repeat their numbers.
     pub incarnation: u64,
     pub number: u64,
 }

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
-use super::{Answer, Bound, Context, EventView, Read};
+use super::{BackendResult, Bound, Context, EventView, Read};
 use crate::wire::{Named, object};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -90,7 +90,7 @@ pub struct FacetValue {
 
 /// The result of a search.
 #[derive(Clone, Debug, Default)]
-pub struct Found {
+pub struct SearchResults {
     /// A page of events, best first.
     pub items: Vec<FoundEvent>,
     /// Cursor of the next page, if there is one.
@@ -123,7 +123,13 @@ pub struct Suggestion {
 #[async_trait]
 pub trait Search: Send + Sync + 'static {
     /// Published events that match the words and filters, best first. The revision is that of the index.
-    async fn search_events(&self, cx: Context, query: &SearchQuery, limit: usize, cursor: Option<&str>) -> Answer<Read<Found>>;
+    async fn search_events(
+        &self,
+        cx: Context,
+        query: &SearchQuery,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<SearchResults>>;
     /// Names that complete the typed text, best first and without duplicates.
-    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> Answer<Read<Vec<Suggestion>>>;
+    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>>;
 }

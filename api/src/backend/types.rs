@@ -29,7 +29,7 @@ pub struct Caller {
 /// A position in a group's history. Its text form is `<group>:<index>`, or `<group>:<index>:<incarnation>` after a restore.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Revision {
-    /// The life of the cluster. Every restore increases it.
+    /// The incarnation of the cluster. Every restore increases it.
     pub incarnation: u64,
     pub group: u32,
     pub index: u64,
@@ -155,7 +155,7 @@ pub enum Failure {
     Forbidden(&'static str),
     /// The caller has not confirmed their e-mail address.
     EmailUnconfirmed,
-    /// Wrong e-mail or password. The answer does not reveal which one is wrong.
+    /// Wrong e-mail or password. The response does not reveal which one is wrong.
     BadCredentials,
     /// Too many wrong passwords were tried for this address. Unknown devices have to wait.
     Guessed {
@@ -182,7 +182,7 @@ pub enum Failure {
     Overloaded(u64),
     /// The signature of an external message is not valid, or too old.
     BadSignature(&'static str),
-    /// The requested revision belongs to an earlier life of the cluster.
+    /// The requested revision belongs to an earlier incarnation of the cluster.
     Gone,
     /// This node no longer has some of the requested changes. Contains the positions before the oldest ones that it has.
     ChangesGone(Vec<boxoffice_ledger::change::ChangeId>),
@@ -217,7 +217,7 @@ pub struct Problem {
 }
 
 /// The result of a call.
-pub type Answer<T> = Result<T, Failure>;
+pub type BackendResult<T> = Result<T, Failure>;
 
 /// An event with the objects that it refers to.
 #[derive(Clone, Debug)]
@@ -336,7 +336,7 @@ pub struct TicketView {
 pub struct TicketPage {
     /// Newest first. Pending tickets are at the start of the first page.
     pub page: Page<TicketView>,
-    /// Whether all event groups could be asked for undelivered tickets. If not, tickets may be missing, and the answer must say so.
+    /// Whether all event groups could be asked for undelivered tickets. If not, tickets may be missing, and the response must say so.
     pub complete: bool,
 }
 

@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::seats::WaitlistView;
 
-use super::{Answer, Caller, Context, Read, WriteContext, Written};
+use super::{BackendResult, Caller, Context, Read, WriteContext, Written};
 
 /// What a buyer waits for.
 #[derive(Clone, Copy, Debug)]
@@ -20,11 +20,11 @@ pub struct WaitlistInput {
 #[async_trait]
 pub trait Waitlists: Send + Sync + 'static {
     /// Puts the caller on an event's waiting list, or changes what they wait for.
-    async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> Answer<Written<WaitlistView>>;
+    async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> BackendResult<Written<WaitlistView>>;
     /// Takes the caller off an event's waiting list. Releases the seats that are held for them.
-    async fn leave_waitlist(&self, write: WriteContext, event: EventId) -> Answer<Written<()>>;
+    async fn leave_waitlist(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>>;
     /// The caller's entry in an event's waiting list.
-    async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<WaitlistView>>;
+    async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<WaitlistView>>;
     /// The caller's entries in the waiting lists of all events that can still sell.
-    async fn waitlists(&self, cx: Context, caller: Caller) -> Answer<Vec<(EventId, WaitlistView)>>;
+    async fn waitlists(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(EventId, WaitlistView)>>;
 }

@@ -10,7 +10,7 @@ use boxoffice_ledger::webhooks::{Webhook, WebhookDelivery};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Answer, Caller, Context, Read, WriteContext, Written};
+use super::{BackendResult, Caller, Context, Read, WriteContext, Written};
 use crate::wire::{Text, object};
 
 /// The input for a new webhook.
@@ -38,7 +38,7 @@ pub struct WebhookView {
     pub webhook: Arc<Webhook>,
     /// Since when its deliveries have been failing.
     pub failing_since: Option<Timestamp>,
-    /// Its secret, in the answers that may contain it.
+    /// Its secret, in the responses that may contain it.
     pub secret: Option<String>,
 }
 
@@ -95,18 +95,18 @@ impl Replayed {
 #[async_trait]
 pub trait WebhookAdmin: Send + Sync + 'static {
     /// Creates a webhook. That of an operator gets the changes of all events.
-    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> Answer<Written<WebhookView>>;
+    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> BackendResult<Written<WebhookView>>;
     /// All webhooks, oldest first.
-    async fn webhooks(&self, cx: Context, caller: Caller) -> Answer<Read<Vec<WebhookView>>>;
-    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<WebhookView>>;
-    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> Answer<Written<WebhookView>>;
+    async fn webhooks(&self, cx: Context, caller: Caller) -> BackendResult<Read<Vec<WebhookView>>>;
+    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<WebhookView>>;
+    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> BackendResult<Written<WebhookView>>;
     /// Creates a new secret for signatures. For one day, messages are also signed with the previous one.
-    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<WebhookView>>;
-    async fn delete_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<()>>;
+    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<WebhookView>>;
+    async fn delete_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<()>>;
     /// Sends a message without data and returns the result.
-    async fn test_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Replayed>;
+    async fn test_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Replayed>;
     /// Sends changes again.
-    async fn replay_webhook(&self, write: WriteContext, id: WebhookId, replay: Replay) -> Answer<Replayed>;
+    async fn replay_webhook(&self, write: WriteContext, id: WebhookId, replay: Replay) -> BackendResult<Replayed>;
     /// The latest deliveries, newest first.
-    async fn deliveries(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<Vec<DeliveryView>>>;
+    async fn deliveries(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>>;
 }

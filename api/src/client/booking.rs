@@ -168,15 +168,15 @@ impl Client {
     }
 
     /// The state of a node. For operators. The client should have only the endpoint of that node. A node that hangs accepts connections but
-    /// does not answer. It counts as unavailable after 5 s.
+    /// does not respond. It counts as unavailable after 5 s.
     pub async fn status(&self) -> Result<NodeView, ClientError> {
-        let answer = tokio::time::timeout(STATUS_MAX, self.get("/status")).await;
-        typed(answer.unwrap_or_else(|_| Err(ClientError::Unavailable("no response within 5 s".into())))?)
+        let response = tokio::time::timeout(STATUS_MAX, self.get("/status")).await;
+        typed(response.unwrap_or_else(|_| Err(ClientError::Unavailable("no response within 5 s".into())))?)
     }
 }
 
-pub(super) fn typed<T: DeserializeOwned>(answer: Value) -> Result<T, ClientError> {
-    serde_json::from_value(answer).map_err(|error| ClientError::Answer(error.to_string()))
+pub(super) fn typed<T: DeserializeOwned>(response: Value) -> Result<T, ClientError> {
+    serde_json::from_value(response).map_err(|error| ClientError::Response(error.to_string()))
 }
 
 /// Percent-encodes a path segment.

@@ -27,13 +27,13 @@ impl Client {
         if let Some(token) = &self.token {
             request = request.bearer_auth(token);
         }
-        let answer = request.send().await.map_err(|error| ClientError::Unavailable(error.to_string()))?;
-        if !answer.status().is_success() {
-            return Err(match read(answer).await {
+        let response = request.send().await.map_err(|error| ClientError::Unavailable(error.to_string()))?;
+        if !response.status().is_success() {
+            return Err(match read(response).await {
                 Err(error) => error,
-                Ok(_) => ClientError::Answer("neither metrics nor an error".into()),
+                Ok(_) => ClientError::Response("neither metrics nor an error".into()),
             });
         }
-        answer.text().await.map_err(|error| ClientError::Unavailable(error.to_string()))
+        response.text().await.map_err(|error| ClientError::Unavailable(error.to_string()))
     }
 }

@@ -8,7 +8,7 @@ use super::{Client, ClientError, List};
 use crate::backend::{Joined, MemberView};
 
 impl Client {
-    /// The nodes of the cluster, as the answering node knows them.
+    /// The nodes of the cluster, as the responding node knows them.
     pub async fn members(&self) -> Result<Vec<MemberView>, ClientError> {
         let list: List<MemberView> = typed(self.get("/cluster/member").await?)?;
         Ok(list.data)

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::booking::typed;
 use super::{Client, ClientError};
-use crate::check::{Check, moment};
+use crate::check::{Check, timestamp};
 use crate::route::price_policy::PricePolicyBody;
 
 /// Price changes in a page.
@@ -76,7 +76,7 @@ impl Client {
     /// for each level with a wrong one.
     ///
     /// # Errors
-    /// If the cluster cannot be reached or its answers are not understood.
+    /// If the cluster cannot be reached or its responses are not understood.
     pub async fn verify_prices(&self, event: &str) -> Result<(usize, Vec<String>), ClientError> {
         let (prices, changes) = (self.prices(event).await?, self.price_changes(event).await?);
         let (mut count, mut wrong) = (0, Vec::new());
@@ -170,7 +170,7 @@ impl Client {
         let path = format!("/changes?event={event}&type={types}&limit=1000");
         let (mut all, mut next) = (Vec::new(), path.clone());
         loop {
-            let Value::Array(lines) = self.get(&next).await? else { return Err(ClientError::Answer("expected JSON lines".into())) };
+            let Value::Array(lines) = self.get(&next).await? else { return Err(ClientError::Response("expected JSON lines".into())) };
             let Some(last) = lines.last().and_then(|line| line["id"].as_str()) else { return Ok(all) };
             next = format!("{path}&after={last}");
             all.extend(lines);
@@ -183,13 +183,13 @@ impl Client {
 /// # Errors
 /// A description of the invalid fields.
 pub fn read_policy(text: &[u8]) -> Result<Policy, ClientError> {
-    let body = serde_json::from_slice(text).map_err(|error| ClientError::Answer(format!("invalid price policy: {error}")))?;
+    let body = serde_json::from_slice(text).map_err(|error| ClientError::Response(format!("invalid price policy: {error}")))?;
     policy(&body)
 }
 
 /// Parses an RFC 3339 time.
-pub fn read_moment(text: &str) -> Option<Timestamp> {
-    moment(text)
+pub fn parse_time(text: &str) -> Option<Timestamp> {
+    timestamp(text)
 }
 
 fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
@@ -199,14 +199,14 @@ fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
         Ok(()) => Ok(policy),
         Err(problems) => {
             let texts: Vec<String> = problems.iter().map(|problem| format!("{}: {}", problem.pointer, problem.detail)).collect();
-            Err(ClientError::Answer(format!("invalid price policy: {}", texts.join("; "))))
+            Err(ClientError::Response(format!("invalid price policy: {}", texts.join("; "))))
         }
     }
 }
 
 fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
-    let lacks = |what: &str| ClientError::Answer(format!("a price change has no {what}"));
-    let at = |text: &str| moment(text).ok_or_else(|| ClientError::Answer(format!("{text} is not an RFC 3339 time")));
+    let lacks = |what: &str| ClientError::Response(format!("a price change has no {what}"));
+    let at = |text: &str| timestamp(text).ok_or_else(|| ClientError::Response(format!("{text} is not an RFC 3339 time")));
     let taken = change.taken.ok_or_else(|| lacks("taken"));
     let tier = change.tier.ok_or_else(|| lacks("tier"));
     let cause = match change.cause.as_str() {
@@ -228,7 +228,7 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
             taken: taken?,
             reason: change.reason.unwrap_or_default(),
         },
-        other => return Err(ClientError::Answer(format!("unknown cause of a price change: {other}"))),
+        other => return Err(ClientError::Response(format!("unknown cause of a price change: {other}"))),
     };
     let noted = PriceChange { version: change.version, at: at(&change.at)?, from: change.from, to: change.to, cause };
     Ok((change.level, noted))

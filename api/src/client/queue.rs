@@ -175,7 +175,7 @@ impl Client {
     /// The first `count` people of the join list.
     async fn join_list(&self, path: &str, count: u64, progress: impl Fn(u64, u64)) -> Result<Vec<PersonId>, ClientError> {
         let mut people: Vec<PersonId> = Vec::new();
-        let too_long = |_| ClientError::Answer(format!("a join list with {count} people, which does not fit into memory"));
+        let too_long = |_| ClientError::Response(format!("a join list with {count} people, which does not fit into memory"));
         people.try_reserve_exact(count as usize).map_err(too_long)?;
         let tiles = (0..count.div_ceil(TILE)).map(|tile| self.tile(path, tile, TILE.min(count - tile * TILE)));
         let mut tiles = stream::iter(tiles).buffered(TILES);
@@ -196,7 +196,7 @@ impl Client {
                 return Ok(people);
             }
             if begun.elapsed() > TIMEOUT {
-                return Err(ClientError::Answer(format!("tile {tile} has {} people instead of {count}", people.len())));
+                return Err(ClientError::Response(format!("tile {tile} has {} people instead of {count}", people.len())));
             }
             // The node is behind the one that sent the state.
             sleep(PAUSE).await;
@@ -216,7 +216,7 @@ impl Client {
 }
 
 fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ClientError> {
-    serde_json::from_slice(bytes).map_err(|error| ClientError::Answer(error.to_string()))
+    serde_json::from_slice(bytes).map_err(|error| ClientError::Response(error.to_string()))
 }
 
 /// A value in its text form.

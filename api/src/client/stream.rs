@@ -6,7 +6,7 @@ use super::{Client, ClientError, read};
 
 /// A stream of events. It ends when the node or the client closes it.
 pub struct Events {
-    answer: reqwest::Response,
+    response: reqwest::Response,
     received: Vec<u8>,
 }
 
@@ -26,10 +26,10 @@ impl Client {
                 request = request.bearer_auth(token);
             }
             match request.send().await {
-                Ok(answer) if answer.status().is_success() => return Ok(Events { answer, received: Vec::new() }),
-                Ok(answer) => match read(answer).await {
+                Ok(response) if response.status().is_success() => return Ok(Events { response, received: Vec::new() }),
+                Ok(response) => match read(response).await {
                     Err(error) => return Err(error),
-                    Ok(_) => last = ClientError::Answer("neither events nor an error".into()),
+                    Ok(_) => last = ClientError::Response("neither events nor an error".into()),
                 },
                 Err(error) => last = ClientError::Unavailable(error.to_string()),
             }
@@ -47,10 +47,10 @@ impl Events {
                 let text = String::from_utf8_lossy(&event);
                 let data: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix("data:")).map(str::trim_start).collect();
                 if !data.is_empty() {
-                    return serde_json::from_str(&data.join("\n")).map(Some).map_err(|error| ClientError::Answer(error.to_string()));
+                    return serde_json::from_str(&data.join("\n")).map(Some).map_err(|error| ClientError::Response(error.to_string()));
                 }
             }
-            match self.answer.chunk().await {
+            match self.response.chunk().await {
                 Ok(Some(chunk)) => self.received.extend_from_slice(&chunk),
                 Ok(None) => return Ok(None),
                 Err(error) => return Err(ClientError::Unavailable(error.to_string())),

@@ -1,4 +1,4 @@
-//! The answers that the client reads. It ignores fields that it does not know, as the API requires.
+//! The responses that the client reads. It ignores fields that it does not know, as the API requires.
 
 use serde::Deserialize;
 

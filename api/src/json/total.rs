@@ -23,7 +23,7 @@ impl<'de> Deserialize<'de> for TotalBody {
         struct Whole {
             amount: u64,
             currency: String,
-            // Part of the money objects in answers. Ignored here.
+            // Part of the money objects in responses. Ignored here.
             #[serde(rename = "decimals")]
             _decimals: Option<u32>,
         }

@@ -20,7 +20,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
 use super::map::{Counts, Difference, Map, Repriced};
-use crate::backend::{Answer, Revision, SeatMap};
+use crate::backend::{BackendResult, Revision, SeatMap};
 
 /// Most changes that wait for the next tick. If there are more, the map is loaded again.
 pub const QUEUE_MAX: usize = 100_000;
@@ -190,7 +190,7 @@ impl Feed {
     }
 
     /// Makes sure that there is a map. The first caller loads it for all.
-    pub async fn loaded<F: Future<Output = Answer<Loaded>>>(&self, load: impl FnOnce() -> F) -> Answer<()> {
+    pub async fn loaded<F: Future<Output = BackendResult<Loaded>>>(&self, load: impl FnOnce() -> F) -> BackendResult<()> {
         if self.group().is_some() {
             return Ok(());
         }
@@ -259,7 +259,7 @@ impl Feed {
     }
 
     /// Replaces the map with a loaded one and sends the difference. If loading failed, requests another refresh.
-    pub fn end_refresh(&self, loaded: Answer<Loaded>) {
+    pub fn end_refresh(&self, loaded: BackendResult<Loaded>) {
         match loaded {
             Ok((revision, map)) => self.refresh(revision, &map),
             Err(_) => self.queue.lock().stale = true,

@@ -27,7 +27,7 @@ const OVERLAP_MORE_MS: u64 = 60_000;
 
 pub fn routes(routes: &mut Routes) {
     routes
-        .get("/admin/claim", PUBLIC, NO_SCOPE, is_claimed)
+        .get("/admin/claim", PUBLIC, NO_SCOPE, claim_status)
         .summary("getClaim", "Check whether the first admin exists")
         .local()
         .response(200, "Whether the first admin has been created.");
@@ -61,7 +61,7 @@ pub fn routes(routes: &mut Routes) {
         .response(200, "A JWK set.");
 }
 
-async fn is_claimed(State(app): State<App>, cx: Context) -> JsonResult<ClaimOut> {
+async fn claim_status(State(app): State<App>, cx: Context) -> JsonResult<ClaimOut> {
     Ok(JsonResponse::new(ClaimOut::new(app.backend.claimed(cx).await?)))
 }
 

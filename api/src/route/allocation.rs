@@ -17,7 +17,7 @@ use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::{SeatUnavailable, WrongState};
 use crate::extract::{Json, Linearizable, Path};
 use crate::json::{ListOut, PlacesBody, SeatRef};
-use crate::layout::Offer;
+use crate::layout::PriceList;
 use crate::refusal::from_failure;
 use crate::response::{JsonResponse, JsonResult};
 use crate::state::App;
@@ -51,17 +51,17 @@ async fn allocate(
         "add" => false,
         "remove" => true,
         _ => {
-            check.wrong("/action", "invalid", "must be add or remove");
+            check.add_problem("/action", "invalid", "must be add or remove");
             false
         }
     };
     let name = check.line("/name", &body.name, ALLOCATION_BYTES_MAX);
     let (seats, areas) = (body.seats.as_deref().unwrap_or_default(), body.areas.as_deref().unwrap_or_default());
     if (seats.is_empty() && areas.is_empty()) || seats.len() > BLOCK_SEATS_MAX {
-        check.wrong("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats, unless areas is set"));
+        check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats, unless areas is set"));
     }
     for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
-        check.wrong(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
+        check.add_problem(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
     }
     check.done()?;
     let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
@@ -119,7 +119,7 @@ struct KeptOut<'a> {
 
 impl<'a> AllocationOut<'a> {
     /// An allocation with the names of its seats and areas.
-    fn new(allocation: &'a AllocationView, offer: &'a Offer) -> Self {
+    fn new(allocation: &'a AllocationView, offer: &'a PriceList) -> Self {
         let layout = &*offer.layout;
         let area = |index: u16| layout.plan().areas.get(usize::from(index)).map(|area| area.name.as_str());
         Self {

@@ -38,7 +38,7 @@ pub fn routes(routes: &mut Routes) {
 }
 
 async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {
-    let done = app.backend.ask_backup(write).await?;
+    let done = app.backend.request_backup(write).await?;
     let response = JsonResponse::written(&done, BackupView::asked(done.value));
     Ok(response.status(StatusCode::ACCEPTED).location(format!("/backup/{}", done.value)))
 }

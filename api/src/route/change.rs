@@ -16,7 +16,7 @@ use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::watch;
 
-use crate::authenticate::still_is;
+use crate::authenticate::is_still_valid;
 use crate::backend::{After, Caller, ChangeFilter, ChangePage, Context, Freshness};
 use crate::change_message::{ChangeOut, message};
 use crate::changes::{KINDS, kind};
@@ -102,7 +102,7 @@ async fn follow(
         Some("true") => true,
         Some(_) => return Err(HttpProblem::field("?follow", "invalid", "must be true or false")),
     };
-    let news = app.backend.change_news();
+    let news = app.backend.subscribe_changes();
     let page = app.backend.changes(cx, caller, &filter, &after, limit).await?;
     if !is_stream {
         let mut response = with_media_type(form.media(), form.write(&page));
@@ -242,7 +242,7 @@ impl Reader {
             request: RequestTag::NONE,
             grant: None,
         };
-        if !still_is(&self.app, self.caller, &self.headers, cx).await {
+        if !is_still_valid(&self.app, self.caller, &self.headers, cx).await {
             return None;
         }
         self.app.backend.changes(cx, self.caller, &self.filter, &self.after, self.limit).await.ok()

@@ -113,14 +113,14 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<Ev
         venue: venue.unwrap_or(VenueId(0)),
         performers,
         starts_at,
-        ends_at: body.ends_at.as_deref().map(|text| check.moment("/ends_at", text)),
+        ends_at: body.ends_at.as_deref().map(|text| check.timestamp("/ends_at", text)),
         sales_end,
         terms: terms(&mut check, &body, currency, starts_at, app.config.hold_ttl_min_s),
         status: if body.draft == Some(true) { EventStatus::Draft } else { EventStatus::Published },
         images: images(&mut check, body.images.as_deref().unwrap_or_default()),
     };
     if event.terms.opens_at.is_some_and(|opens_at| opens_at >= sales_end.unwrap_or(starts_at)) {
-        check.wrong("/on_sale_at", "too_late", "must be before the end of the sale");
+        check.add_problem("/on_sale_at", "too_late", "must be before the end of the sale");
     }
     check.done()?;
     let found = app.backend.venue(Context { freshness: Freshness::Linearizable, ..write.cx }, event.venue).await;
@@ -155,8 +155,8 @@ async fn change(
         description: body.description.as_deref().map(|text| check.lines("/description", text, DESCRIPTION_BYTES_MAX)),
         category: body.category.as_deref().map(|text| check.optional_line("/category", text, LABEL_BYTES_MAX)),
         starts_at: body.starts_at.as_deref().map(|text| check.future("/starts_at", text, now)),
-        ends_at: body.ends_at.as_deref().map(|text| check.moment("/ends_at", text)),
-        sales_end: body.sales_end_at.as_deref().map(|text| check.moment("/sales_end_at", text)),
+        ends_at: body.ends_at.as_deref().map(|text| check.timestamp("/ends_at", text)),
+        sales_end: body.sales_end_at.as_deref().map(|text| check.timestamp("/sales_end_at", text)),
         performers: body.performers.as_deref().map(|texts| performers(&mut check, texts)),
         pricing: None,
         images: body.images.as_deref().map(|texts| images(&mut check, texts)),
@@ -201,7 +201,7 @@ fn written<T>(done: &Written<T>, view: &EventView) -> JsonResponse<EventOut<'sta
 fn terms(check: &mut Check, body: &EventBody, currency: Option<Currency>, starts_at: Timestamp, hold_ttl_min_s: u64) -> SaleTerms {
     let hold_ttl_s = body.hold_ttl_s.unwrap_or(HOLD_TTL_S);
     if body.open_sale == Some(false) && body.on_sale_at.is_some() {
-        check.wrong("/open_sale", "conflict", "must not be false if on_sale_at is set");
+        check.add_problem("/open_sale", "conflict", "must not be false if on_sale_at is set");
     }
     check.range("/hold_ttl_s", hold_ttl_s, hold_ttl_min_s, HOLD_TTL_S_MAX);
     check.range("/per_user_limit", u64::from(body.per_user_limit.unwrap_or(0)), 0, PER_USER_MAX.into());
@@ -213,7 +213,7 @@ fn terms(check: &mut Check, body: &EventBody, currency: Option<Currency>, starts
         lapses_max: body.lapses_max.unwrap_or(LAPSES),
         hold_ttl: Millis::from_secs(hold_ttl_s),
         orphan_rule: body.orphan_rule.unwrap_or(false),
-        opens_at: body.on_sale_at.as_deref().map(|text| check.moment("/on_sale_at", text)),
+        opens_at: body.on_sale_at.as_deref().map(|text| check.timestamp("/on_sale_at", text)),
         opens_by_hand: body.open_sale == Some(false),
         refunds: body.refunds.as_ref().map_or_else(RefundPolicy::default, |policy| refunds(check, policy, starts_at)),
         entry: body.entry.as_ref().map(|entry| entry.terms(check)).unwrap_or_default(),
@@ -224,18 +224,18 @@ fn terms(check: &mut Check, body: &EventBody, currency: Option<Currency>, starts
 /// `until_hours_before` counts from the start in this request. The deadline does not move when the event is postponed.
 fn refunds(check: &mut Check, body: &PolicyBody, starts_at: Timestamp) -> RefundPolicy {
     let who = body.who.parse().unwrap_or_else(|_| {
-        check.wrong("/refunds/who", "invalid", "must be staff, buyer or nobody");
+        check.add_problem("/refunds/who", "invalid", "must be staff, buyer or nobody");
         RefundWho::Staff
     });
     if body.until.is_some() && body.until_hours_before.is_some() {
-        check.wrong("/refunds/until", "conflict", "must not be combined with until_hours_before");
+        check.add_problem("/refunds/until", "conflict", "must not be combined with until_hours_before");
     }
     let hours = body.until_hours_before.unwrap_or(0);
     check.range("/refunds/until_hours_before", hours, 0, HOURS_BEFORE_MAX);
     check.range("/refunds/keep_bps", u64::from(body.keep_bps.unwrap_or(0)), 0, 10_000);
     check.range("/refunds/keep_fixed", body.keep_fixed.unwrap_or(0), 0, PRICE_MAX);
     let before = body.until_hours_before.map(|_| Timestamp(starts_at.0.saturating_sub(hours.min(HOURS_BEFORE_MAX) * 3_600_000_000)));
-    let until = body.until.as_deref().map(|text| check.moment("/refunds/until", text)).or(before);
+    let until = body.until.as_deref().map(|text| check.timestamp("/refunds/until", text)).or(before);
     RefundPolicy { who, until, keep_bps: body.keep_bps.unwrap_or(0), keep_fixed: body.keep_fixed.unwrap_or(0) }
 }
 
@@ -244,13 +244,17 @@ fn prices(body: &PricesBody, plan: &Plan) -> HttpResult<Vec<u64>> {
     let prices = match body {
         PricesBody::ByIndex(prices) => {
             if prices.len() != plan.levels.len() {
-                check.wrong("/prices", "wrong_length", format!("must have one price for each of the plan's {} levels", plan.levels.len()));
+                check.add_problem(
+                    "/prices",
+                    "wrong_length",
+                    format!("must have one price for each of the plan's {} levels", plan.levels.len()),
+                );
             }
             prices.clone()
         }
         PricesBody::ByName(prices) => {
             for name in prices.keys().filter(|name| !plan.levels.iter().any(|level| level.name == **name)) {
-                check.wrong(
+                check.add_problem(
                     format!("/prices/{}", name.replace('~', "~0").replace('/', "~1")),
                     "no_such_level",
                     "the plan has no such price level",
@@ -258,13 +262,13 @@ fn prices(body: &PricesBody, plan: &Plan) -> HttpResult<Vec<u64>> {
             }
             let price = |level: &boxoffice_ledger::plan::Level| prices.get(&level.name).copied();
             for level in plan.levels.iter().filter(|level| price(level).is_none()) {
-                check.wrong("/prices", "missing", format!("has no price for the level {:?}", level.name));
+                check.add_problem("/prices", "missing", format!("has no price for the level {:?}", level.name));
             }
             plan.levels.iter().map(|level| price(level).unwrap_or(0)).collect()
         }
     };
     if prices.iter().any(|&price| price > PRICE_MAX) {
-        check.wrong("/prices", "out_of_range", format!("each price must be at most {PRICE_MAX} minor units"));
+        check.add_problem("/prices", "out_of_range", format!("each price must be at most {PRICE_MAX} minor units"));
     }
     check.done()?;
     Ok(prices)
@@ -281,12 +285,12 @@ fn images(check: &mut Check, texts: &[String]) -> Vec<MediaHash> {
 /// Parses a list of ids. A duplicate is an error.
 fn distinct<T: FromStr<Err: Display> + PartialEq>(check: &mut Check, pointer: &str, texts: &[String], most: usize) -> Vec<T> {
     if texts.len() > most {
-        check.wrong(pointer, "too_many", format!("must have at most {most} items"));
+        check.add_problem(pointer, "too_many", format!("must have at most {most} items"));
     }
     let mut found: Vec<T> = Vec::with_capacity(texts.len().min(most));
     for (at, text) in texts.iter().take(most).enumerate() {
         match check.id(&format!("{pointer}/{at}"), text) {
-            Some(id) if found.contains(&id) => check.wrong(format!("{pointer}/{at}"), "duplicate", "is listed twice"),
+            Some(id) if found.contains(&id) => check.add_problem(format!("{pointer}/{at}"), "duplicate", "is listed twice"),
             Some(id) => found.push(id),
             None => {}
         }
@@ -327,11 +331,11 @@ impl EntryBody {
             (Some("out_then_in"), None) => Reentry::OutThenIn,
             (Some("times"), _) if times > 0 => Reentry::Times(times),
             (Some("times"), _) => {
-                check.wrong("/entry/times", "out_of_range", "must be at least 1");
+                check.add_problem("/entry/times", "out_of_range", "must be at least 1");
                 Reentry::None
             }
             _ => {
-                check.wrong("/entry/reentry", "invalid", "must be none, out_then_in, or times together with the field times");
+                check.add_problem("/entry/reentry", "invalid", "must be none, out_then_in, or times together with the field times");
                 Reentry::None
             }
         };
@@ -341,7 +345,7 @@ impl EntryBody {
         };
         let doors_before = doors("/entry/doors_before_s", self.doors_before_s, usual.doors_before);
         let doors_after = doors("/entry/doors_after_s", self.doors_after_s, usual.doors_after);
-        let transfer_until = self.transfer_until.as_deref().map(|text| check.moment("/entry/transfer_until", text));
+        let transfer_until = self.transfer_until.as_deref().map(|text| check.timestamp("/entry/transfer_until", text));
         EntryTerms { reentry, doors_before, doors_after, transfer: self.transfer.unwrap_or(usual.transfer), transfer_until }
     }
 }

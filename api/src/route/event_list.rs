@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::event::EventOut;
 use crate::backend::{Context, EventAvailability, EventFilter, SaleStage, Sort};
-use crate::check::{Check, moment_or_day};
+use crate::check::{Check, timestamp_or_day};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::extract::{Json, Paging, Query, number};
 use crate::json::{self, Expand, ListOut, MoneyOut, Named, Text, money};
@@ -121,16 +121,16 @@ impl FilterQuery {
         let mut check = Check::default();
         let mut filter = EventFilter::default();
         for (pointer, text, bound) in [("?from", &self.from, &mut filter.from), ("?to", &self.to, &mut filter.to)] {
-            *bound = text.as_deref().and_then(moment_or_day);
+            *bound = text.as_deref().and_then(timestamp_or_day);
             if text.is_some() && bound.is_none() {
-                check.wrong(pointer, "invalid_time", "must be an RFC 3339 time with an offset, or a date such as 2026-07-19");
+                check.add_problem(pointer, "invalid_time", "must be an RFC 3339 time with an offset, or a date such as 2026-07-19");
             }
         }
         for (pointer, text, label) in [("?city", &self.city, &mut filter.city), ("?category", &self.category, &mut filter.category)] {
             let Some(text) = text else { continue };
             // Surrounding spaces count, so that the limit is the `maxLength` in the OpenAPI document.
             if text.len() > LABEL_BYTES_MAX && text.trim().len() <= LABEL_BYTES_MAX {
-                check.wrong(pointer, "too_long", format!("must have at most {LABEL_BYTES_MAX} bytes"));
+                check.add_problem(pointer, "too_long", format!("must have at most {LABEL_BYTES_MAX} bytes"));
             }
             *label = Some(check.line(pointer, text, LABEL_BYTES_MAX));
         }
@@ -139,20 +139,20 @@ impl FilterQuery {
         [filter.min_price, filter.max_price] = [("?min_price", &self.min_price), ("?max_price", &self.max_price)].map(|(pointer, text)| {
             let price = number::<u64>(text.as_deref()?).filter(|price| *price <= PRICE_MAX);
             if price.is_none() {
-                check.wrong(pointer, "out_of_range", format!("must be from 0 to {PRICE_MAX}, in minor units"));
+                check.add_problem(pointer, "out_of_range", format!("must be from 0 to {PRICE_MAX}, in minor units"));
             }
             price
         });
         filter.currency = self.currency.as_deref().and_then(|code| check.currency("?currency", code));
         // Only zero is the same amount in every currency.
         if filter.min_price.max(filter.max_price) > Some(0) && self.currency.is_none() {
-            check.wrong("?currency", "missing", "must be set with min_price or max_price, such as EUR");
+            check.add_problem("?currency", "missing", "must be set with min_price or max_price, such as EUR");
         }
         filter.available = check.flag("?available", self.available.as_deref());
         filter.on_sale = check.flag("?on_sale", self.on_sale.as_deref());
         match SORTS.into_iter().find(|(name, _)| sort.is_none_or(|sort| sort == *name)) {
             Some((_, sort)) => filter.sort = sort,
-            None => check.wrong("?sort", "invalid", "must be popular, start or name"),
+            None => check.add_problem("?sort", "invalid", "must be popular, start or name"),
         }
         check.done()?;
         Ok(filter)
@@ -162,7 +162,7 @@ impl FilterQuery {
 async fn availability(State(app): State<App>, cx: Context, Json(body): Json<AvailabilityBody>) -> JsonResult<ListOut<AvailabilityOut>> {
     let mut check = Check::default();
     if body.events.is_empty() || body.events.len() > AVAILABILITY_MAX {
-        check.wrong("/events", "out_of_range", format!("must contain 1 to {AVAILABILITY_MAX} events"));
+        check.add_problem("/events", "out_of_range", format!("must contain 1 to {AVAILABILITY_MAX} events"));
     }
     let ids = body.events.iter().take(AVAILABILITY_MAX).enumerate();
     let events: Vec<EventId> = ids.filter_map(|(at, text)| check.id(&format!("/events/{at}"), text)).collect();

@@ -57,7 +57,7 @@ async fn set(State(app): State<App>, write: WriteContext, Path(event): Path<Even
     let mut check = Check::default();
     let users = body.users.unwrap_or_default();
     if users.len() > GATE_USERS_MAX {
-        check.wrong("/users", "too_many", format!("must contain at most {GATE_USERS_MAX} accounts"));
+        check.add_problem("/users", "too_many", format!("must contain at most {GATE_USERS_MAX} accounts"));
     }
     let ids = users.iter().take(GATE_USERS_MAX).enumerate();
     let users = ids.filter_map(|(at, text)| check.id::<UserId>(&format!("/users/{at}"), text)).collect();

@@ -26,7 +26,7 @@ use crate::error::Code::{
 use crate::error::HttpProblem;
 use crate::extract::{ClientAddress, Json, Linearizable, Path};
 use crate::json::{AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, TotalBody, money};
-use crate::layout::{Layout, Offer};
+use crate::layout::{Layout, PriceList};
 use crate::pass::Pass;
 use crate::refusal::{from_failure, promo_refused};
 use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -163,22 +163,22 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
     let shape = match &body.best {
         Some(best) => {
             if body.seats.is_some() || body.areas.is_some() {
-                check.wrong("/best", "conflict", "must not be combined with seats or areas");
+                check.add_problem("/best", "conflict", "must not be combined with seats or areas");
             }
             check.range("/best/quantity", u64::from(best.quantity), 1, most);
             Shape::Best(best)
         }
         None => {
             if seats + areas.len() as u64 == 0 {
-                check.wrong("/seats", "empty", "must contain at least one seat, unless areas or best is set");
+                check.add_problem("/seats", "empty", "must contain at least one seat, unless areas or best is set");
             }
             if seats > most {
-                check.wrong("/seats", "too_many", format!("a hold can have at most {most} seats"));
+                check.add_problem("/seats", "too_many", format!("a hold can have at most {most} seats"));
             } else if seats + places > most {
-                check.wrong("/areas", "too_many", format!("a hold can have at most {most} seats and places"));
+                check.add_problem("/areas", "too_many", format!("a hold can have at most {most} seats and places"));
             }
             for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
-                check.wrong(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
+                check.add_problem(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
             }
             Shape::Chosen
         }
@@ -187,7 +187,7 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
     Ok(shape)
 }
 
-fn choice(body: &HoldBody, shape: Shape<'_>, offer: &Offer) -> HttpResult<(Choice, Option<u64>)> {
+fn choice(body: &HoldBody, shape: Shape<'_>, offer: &PriceList) -> HttpResult<(Choice, Option<u64>)> {
     let mut check = Check::default();
     let layout = &*offer.layout;
     let choice = match shape {
@@ -206,7 +206,7 @@ fn choice(body: &HoldBody, shape: Shape<'_>, offer: &Offer) -> HttpResult<(Choic
     if let Some(currency) = body.expect_total.as_ref().and_then(|total| total.currency.as_deref())
         && currency != offer.currency.code()
     {
-        check.wrong("/expect_total/currency", "mixed_currency", format!("must be {}, the event's currency", offer.currency.code()));
+        check.add_problem("/expect_total/currency", "mixed_currency", format!("must be {}, the event's currency", offer.currency.code()));
     }
     check.done()?;
     Ok((choice, body.expect_total.as_ref().map(|total| total.amount)))
@@ -222,8 +222,10 @@ pub fn resolve_seats(check: &mut Check, layout: &Layout, seats: &[SeatRef]) -> V
             SeatRef::Label(label) => layout.seat_by_label(label),
         };
         match index {
-            None => check.wrong(format!("/seats/{at}"), "no_such_seat", "this event has no such seat; GET /layout/{hash} lists its seats"),
-            Some(index) if !seen.insert(index) => check.wrong(format!("/seats/{at}"), "duplicate", "is listed twice"),
+            None => {
+                check.add_problem(format!("/seats/{at}"), "no_such_seat", "this event has no such seat; GET /layout/{hash} lists its seats")
+            }
+            Some(index) if !seen.insert(index) => check.add_problem(format!("/seats/{at}"), "duplicate", "is listed twice"),
             Some(index) => found.push(index),
         }
     }
@@ -236,7 +238,7 @@ fn resolve_section(check: &mut Check, layout: &Layout, section: &AreaRef) -> Opt
         AreaRef::Name(name) => layout.section_by_name(name),
     };
     if found.is_none() {
-        check.wrong("/best/section", "no_such_section", "this event has no such section");
+        check.add_problem("/best/section", "no_such_section", "this event has no such section");
     }
     found
 }
@@ -250,9 +252,9 @@ pub fn resolve_areas(check: &mut Check, layout: &Layout, areas: &[PlacesBody]) -
             AreaRef::Name(name) => layout.area_by_name(name),
         };
         match index {
-            None => check.wrong(format!("/areas/{at}/area"), "no_such_area", "this event has no such area"),
+            None => check.add_problem(format!("/areas/{at}/area"), "no_such_area", "this event has no such area"),
             Some(index) if found.iter().any(|&(other, _)| other == index) => {
-                check.wrong(format!("/areas/{at}/area"), "duplicate", "is listed twice");
+                check.add_problem(format!("/areas/{at}/area"), "duplicate", "is listed twice");
             }
             Some(index) => found.push((index, places.quantity)),
         }
@@ -327,7 +329,7 @@ pub struct HoldOut<'a> {
 
 impl<'a> HoldOut<'a> {
     /// A hold with the names of its seats.
-    pub fn new(hold: &HoldInfo, offer: Option<&'a Offer>, event: Option<EventId>) -> Self {
+    pub fn new(hold: &HoldInfo, offer: Option<&'a PriceList>, event: Option<EventId>) -> Self {
         let layout = offer.map(|offer| &*offer.layout);
         let areas = hold.areas.iter().map(|&(area, quantity)| AreaOut {
             index: area.0,

@@ -71,14 +71,14 @@ async fn import(State(app): State<App>, cx: Context, caller: Caller, Json(body):
 fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportItem, Vec<Problem>> {
     let mut check = Check::default();
     if repeated {
-        check.wrong("/key", "duplicate", "another event in this request has the same key");
+        check.add_problem("/key", "duplicate", "another event in this request has the same key");
     }
     let currency = check.currency("/currency", &body.currency);
     check.range("/price", body.price, 0, PRICE_MAX);
     check.range("/per_user_limit", u64::from(body.per_user_limit.unwrap_or(0)), 0, PER_USER_MAX.into());
     let performers = body.performers.unwrap_or_default();
     if performers.len() > PERFORMERS_MAX {
-        check.wrong("/performers", "too_many", format!("must contain at most {PERFORMERS_MAX} performers"));
+        check.add_problem("/performers", "too_many", format!("must contain at most {PERFORMERS_MAX} performers"));
     }
     let mut named = Vec::new();
     for (at, performer) in performers.iter().take(PERFORMERS_MAX).enumerate() {
@@ -109,10 +109,10 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
 fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
     let country = venue.country.clone().unwrap_or_default();
     if !(country.is_empty() || (country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))) {
-        check.wrong("/venue/country", "invalid", "must be an ISO 3166 alpha-2 code such as DE");
+        check.add_problem("/venue/country", "invalid", "must be an ISO 3166 alpha-2 code such as DE");
     }
     if jiff::tz::TimeZone::get(&venue.time_zone).is_err() {
-        check.wrong("/venue/time_zone", "unknown_time_zone", "must be an IANA time zone such as America/New_York");
+        check.add_problem("/venue/time_zone", "unknown_time_zone", "must be an IANA time zone such as America/New_York");
     }
     check.range("/venue/capacity", venue.capacity.into(), 1, CAPACITY_MAX);
     ImportPlace {

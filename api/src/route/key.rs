@@ -51,15 +51,15 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<Ke
     for (place, text) in body.scopes.iter().enumerate() {
         match text.parse::<Scope>() {
             Ok(scope) => scopes.push(scope),
-            Err(_) => check.wrong(format!("/scopes/{place}"), "invalid", format!("must be one of {}", Scope::VARIANTS.join(", "))),
+            Err(_) => check.add_problem(format!("/scopes/{place}"), "invalid", format!("must be one of {}", Scope::VARIANTS.join(", "))),
         }
     }
     if body.scopes.is_empty() {
-        check.wrong("/scopes", "empty", "must contain at least one scope");
+        check.add_problem("/scopes", "empty", "must contain at least one scope");
     }
-    let expires_at = body.expires_at.as_ref().map(|text| check.moment("/expires_at", text));
+    let expires_at = body.expires_at.as_ref().map(|text| check.timestamp("/expires_at", text));
     if expires_at.is_some_and(|at| at != Timestamp(0) && at.0 <= app.config.now_us()) {
-        check.wrong("/expires_at", "out_of_range", "must be in the future");
+        check.add_problem("/expires_at", "out_of_range", "must be in the future");
     }
     check.done()?;
     let new = NewKey { name, scopes: scopes.into_iter().collect::<Scopes>(), expires_at };

@@ -126,15 +126,15 @@ async fn invite(State(app): State<App>, write: WriteContext, Json(body): Json<In
     let peer = check.line("/peer", &body.peer, ADDRESS_BYTES_MAX);
     let has_port = |address: &str| address.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok());
     if !has_port(&peer) || !is_plain(&peer) {
-        check.wrong("/peer", "invalid", "must be an address such as host:7580");
+        check.add_problem("/peer", "invalid", "must be an address such as host:7580");
     }
     let http = check.line("/http", &body.http, ADDRESS_BYTES_MAX);
     if !(http.starts_with("http://") || http.starts_with("https://")) || !is_plain(&http) {
-        check.wrong("/http", "invalid", "must be a URL such as http://host:7480");
+        check.add_problem("/http", "invalid", "must be a URL such as http://host:7480");
     }
     let ttl_s = body.ttl_s.unwrap_or(TTL_DEFAULT_S);
     if !(1..=TTL_MAX_S).contains(&ttl_s) {
-        check.wrong("/ttl_s", "out_of_range", format!("must be from 1 to {TTL_MAX_S}"));
+        check.add_problem("/ttl_s", "out_of_range", format!("must be from 1 to {TTL_MAX_S}"));
     }
     check.done()?;
     let done = app.backend.invite_member(write, peer, http, Millis::from_secs(ttl_s)).await?;

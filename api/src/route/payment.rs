@@ -23,7 +23,7 @@ use crate::error::Code::{
 use crate::error::{Code, HttpProblem};
 use crate::extract::{Json, Path, RawBody};
 use crate::json::Named;
-use crate::layout::Offer;
+use crate::layout::PriceList;
 use crate::refusal::from_failure;
 use crate::response::{HttpResult, JsonResponse, NoContent, OneOf};
 use crate::state::App;
@@ -89,7 +89,7 @@ async fn pay(
     let mut check = Check::default();
     check.optional_line("/payment_method", &method, PAYMENT_METHOD_BYTES_MAX);
     check.done()?;
-    let offer = app.offers.known(event);
+    let offer = app.offers.cached(event);
     let done = app.backend.pay(write, event, hold, method).await.map_err(|failure| not_paid(failure, offer.as_deref()))?;
     match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
         (_, Some(order)) => Ok(OneOf::First(JsonResponse::written(&done, order))),
@@ -103,7 +103,7 @@ async fn pay(
 }
 
 /// The problem for a failed payment. A declined one shows the hold, which can be paid in another way.
-fn not_paid(failure: Failure, offer: Option<&Offer>) -> HttpProblem {
+fn not_paid(failure: Failure, offer: Option<&PriceList>) -> HttpProblem {
     let problem = from_failure(failure.clone(), offer);
     let Failure::Declined { hold, .. } = failure.first() else { return problem };
     problem.with("hold", json!(HoldOut::new(&hold, offer, None)))

@@ -84,7 +84,7 @@ fn written(done: &Written<Arc<Performer>>) -> JsonResponse<PerformerOut<'static>
 fn input(body: &PerformerBody, is_new: bool) -> HttpResult<PerformerInput> {
     let mut check = Check::default();
     if is_new && body.name.is_none() {
-        check.wrong("/name", "missing", "is required for a new performer");
+        check.add_problem("/name", "missing", "is required for a new performer");
     }
     let input = PerformerInput {
         name: body.name.as_deref().map(|text| check.line("/name", text, NAME_BYTES_MAX)),

@@ -95,13 +95,13 @@ async fn preview(
 
 fn course(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
     if body.course.is_empty() || body.course.len() > COURSE_MAX {
-        check.wrong("/course", "wrong_length", format!("must contain 1 to {COURSE_MAX} points"));
+        check.add_problem("/course", "wrong_length", format!("must contain 1 to {COURSE_MAX} points"));
     }
     let mut course: Vec<SalePoint> = Vec::new();
     for (place, point) in body.course.iter().take(COURSE_MAX).enumerate() {
-        let at = check.moment(&format!("/course/{place}/at"), &point.at);
+        let at = check.timestamp(&format!("/course/{place}/at"), &point.at);
         if course.last().is_some_and(|last| last.at >= at) {
-            check.wrong(format!("/course/{place}/at"), "invalid", "must be later than the previous point");
+            check.add_problem(format!("/course/{place}/at"), "invalid", "must be later than the previous point");
         }
         course.push(SalePoint { at, sold: point.sold, held: point.held.unwrap_or(0) });
     }
@@ -125,7 +125,11 @@ pub fn policies(bodies: Option<&[PricePolicyBody]>, prices: &[u64]) -> HttpResul
     let bodies = bodies.unwrap_or_default();
     let mut check = Check::default();
     if bodies.len() > prices.len() {
-        check.wrong("/pricing", "wrong_length", format!("must contain at most one policy for each of the plan's {} levels", prices.len()));
+        check.add_problem(
+            "/pricing",
+            "wrong_length",
+            format!("must contain at most one policy for each of the plan's {} levels", prices.len()),
+        );
     }
     let listed = bodies.iter().zip(prices).enumerate();
     let mut policies: Vec<Policy> =
@@ -227,17 +231,17 @@ impl PricePolicyBody {
             "tiers" => Policy::Tiers(self.tiers.iter().flatten().map(|tier| self.tier(tier)).collect()),
             "demand" => Policy::Demand(self.demand(check, pointer)),
             _ => {
-                check.wrong(format!("{pointer}/type"), "invalid", "must be fixed, tiers or demand");
+                check.add_problem(format!("{pointer}/type"), "invalid", "must be fixed, tiers or demand");
                 return Policy::Fixed;
             }
         };
         let (tiers, demand) = (self.tiers.is_some(), self.has_demand());
         if tiers && policy.into_str() != "tiers" {
-            check.wrong(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
+            check.add_problem(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
         } else if demand && policy.into_str() != "demand" {
-            check.wrong(pointer, "conflict", "curve, bounds and steps are allowed only for the type demand");
+            check.add_problem(pointer, "conflict", "curve, bounds and steps are allowed only for the type demand");
         } else if let Some((below, detail)) = policy.invalid_field(price) {
-            check.wrong(format!("{pointer}{below}"), "invalid", detail);
+            check.add_problem(format!("{pointer}{below}"), "invalid", detail);
         }
         policy
     }
@@ -255,7 +259,7 @@ impl PricePolicyBody {
         let ceiling = self.ceiling.unwrap_or(0);
         let points = self.curve.iter().flatten().take(CURVE_POINTS_MAX + 1).enumerate();
         let curve = points.map(|(place, point)| CurvePoint {
-            at: check.moment(&format!("{pointer}/curve/{place}/at"), &point.at),
+            at: check.timestamp(&format!("{pointer}/curve/{place}/at"), &point.at),
             sold_bps: point.sold_bps,
         });
         Demand {

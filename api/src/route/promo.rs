@@ -14,7 +14,7 @@ use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::WrongState;
 use crate::extract::{Json, Linearizable, Paging, Path, PathParam};
 use crate::json::{ListOut, MoneyOut, Rfc3339, TotalBody, money};
-use crate::layout::Offer;
+use crate::layout::PriceList;
 use crate::response::{HttpResult, JsonResponse, JsonResult};
 use crate::state::App;
 
@@ -117,12 +117,12 @@ async fn change(
 fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
     let mut check = Check::default();
     let code = normalize(&body.code).unwrap_or_else(|| {
-        check.wrong("/code", "invalid", "must have 3 to 40 letters, digits, hyphens or underscores");
+        check.add_problem("/code", "invalid", "must have 3 to 40 letters, digits, hyphens or underscores");
         String::new()
     });
     let discount = match (body.percent_bps, &body.amount) {
         (Some(_), Some(_)) => {
-            check.wrong("/amount", "conflict", "must not be combined with percent_bps");
+            check.add_problem("/amount", "conflict", "must not be combined with percent_bps");
             Discount::None
         }
         (Some(bps), None) => {
@@ -135,7 +135,7 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
         }
         (None, None) => {
             if body.allocation.is_none() {
-                check.wrong("/percent_bps", "missing", "one of percent_bps, amount and allocation is required");
+                check.add_problem("/percent_bps", "missing", "one of percent_bps, amount and allocation is required");
             }
             Discount::None
         }
@@ -152,18 +152,22 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
         uses_max: body.uses_max,
         per_user_max: body.per_user_max,
         budget: body.budget.as_ref().map(|budget| budget.amount),
-        from: body.from.as_deref().map(|text| check.moment("/from", text)),
-        until: body.until.as_deref().map(|text| check.moment("/until", text)),
+        from: body.from.as_deref().map(|text| check.timestamp("/from", text)),
+        until: body.until.as_deref().map(|text| check.timestamp("/until", text)),
     };
     check.done()?;
     Ok((code, terms))
 }
 
 /// Whether there is an amount; its currency must be the event's.
-fn currency(check: &mut Check, offer: &Offer, pointer: &str, amount: &Option<TotalBody>) -> bool {
+fn currency(check: &mut Check, offer: &PriceList, pointer: &str, amount: &Option<TotalBody>) -> bool {
     let given = amount.as_ref().and_then(|amount| amount.currency.as_deref());
     if given.is_some_and(|given| given != offer.currency.code()) {
-        check.wrong(format!("{pointer}/currency"), "mixed_currency", format!("must be {}, the event's currency", offer.currency.code()));
+        check.add_problem(
+            format!("{pointer}/currency"),
+            "mixed_currency",
+            format!("must be {}, the event's currency", offer.currency.code()),
+        );
     }
     amount.is_some()
 }

@@ -101,18 +101,18 @@ async fn create(
 
 fn terms(body: &QueueBody) -> HttpResult<QueueTerms> {
     let mut check = Check::default();
-    let closes_at = check.moment("/closes_at", &body.closes_at);
-    let opened_before = body.opened_before.as_ref().map(|text| check.moment("/opened_before", text));
+    let closes_at = check.timestamp("/closes_at", &body.closes_at);
+    let opened_before = body.opened_before.as_ref().map(|text| check.timestamp("/opened_before", text));
     let mut identities = BTreeSet::new();
     for (at, name) in body.identities.iter().flatten().enumerate() {
         match name.parse() {
             Ok(identity) => drop(identities.insert(identity)),
-            Err(_) => check.wrong(format!("/identities/{at}"), "invalid", "must be account, mail, work or partner"),
+            Err(_) => check.add_problem(format!("/identities/{at}"), "invalid", "must be account, mail, work or partner"),
         }
     }
     match &body.identities {
         None => identities.extend([Identity::Account, Identity::Mail]),
-        Some(names) if names.is_empty() => check.wrong("/identities", "empty", "must contain at least one"),
+        Some(names) if names.is_empty() => check.add_problem("/identities", "empty", "must contain at least one"),
         Some(_) => {}
     }
     check.range("/active_max", body.active_max.into(), 1, u32::MAX.into());

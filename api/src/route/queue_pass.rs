@@ -101,7 +101,7 @@ fn proof_of(body: &QueuePassBody) -> HttpResult<Identity> {
     }
 }
 
-fn must_accept(draw: &DrawView, identity: Identity, pointer: &'static str) -> HttpResult<()> {
+fn check_accepted(draw: &DrawView, identity: Identity, pointer: &'static str) -> HttpResult<()> {
     if draw.terms.identities.contains(&identity) {
         return Ok(());
     }
@@ -124,9 +124,9 @@ fn prove_by_mail(app: &AppState, from: IpAddr, event: EventId, draw: &DrawView, 
             Err(HttpProblem::field("/code", "wrong_code", "must be the code from the e-mail"))
         };
     }
-    must_accept(draw, Identity::Mail, "/email")?;
+    check_accepted(draw, Identity::Mail, "/email")?;
     // Requests that are refused during a backlog must not use up the limits.
-    app.backend.can_mail_queue_code()?;
+    app.backend.check_mail_capacity()?;
     app.limits.guest(from)?;
     app.limits.mail_for("queue", &email, from)?;
     // If others have just requested codes for this address, the code in those e-mails is the same.
@@ -139,7 +139,7 @@ fn prove_by_mail(app: &AppState, from: IpAddr, event: EventId, draw: &DrawView, 
 
 /// The owner of the caller's account.
 async fn prove_by_account(app: &AppState, cx: Context, caller: Option<Caller>, event: EventId, draw: &DrawView) -> HttpResult<PersonId> {
-    must_accept(draw, Identity::Account, "")?;
+    check_accepted(draw, Identity::Account, "")?;
     let caller = caller.filter(|caller| caller.role >= Role::Customer);
     let caller = caller.ok_or_else(|| HttpProblem::field("/email", "missing", "must be set, unless you are logged in"))?;
     let email = app.backend.queue_email(cx, caller, draw.terms.opened_before).await?;
@@ -147,21 +147,25 @@ async fn prove_by_account(app: &AppState, cx: Context, caller: Option<Caller>, e
 }
 
 fn prove_by_work(app: &AppState, event: EventId, draw: &DrawView, body: &QueuePassBody) -> HttpResult<PersonId> {
-    must_accept(draw, Identity::Work, "/work")?;
+    check_accepted(draw, Identity::Work, "/work")?;
     let work = body.work.as_ref().map(|work| Work { hour: work.hour, nonce: work.nonce });
-    let done = work.filter(|work| work.is_done(event, app.config.now_us() / HOUR_US));
+    let done = work.filter(|work| work.is_valid_for(event, app.config.now_us() / HOUR_US));
     let done = done.ok_or_else(|| HttpProblem::field("/work", "not_solved", "must be a solution for this event and the present hour"))?;
     Ok(app.passes.person(event, Subject::Work(done)))
 }
 
 fn prove_by_partner(app: &AppState, event: EventId, draw: &DrawView, body: &QueuePassBody) -> HttpResult<PersonId> {
-    must_accept(draw, Identity::Partner, "/partner")?;
+    check_accepted(draw, Identity::Partner, "/partner")?;
     let Some(partner) = &body.partner else { return Err(invalid_pass()) };
     let mut check = Check::default();
     check.line("/partner/name", &partner.name, PARTNER_NAME_BYTES_MAX);
     let is_signed = partner.signature.parse::<Hash>().is_ok_and(|signature| app.passes.is_signed(event, &partner.name, &signature));
     if !is_signed {
-        check.wrong("/partner/signature", "wrong_signature", "must be the HMAC-SHA-256 of the name with the partner's key for this event");
+        check.add_problem(
+            "/partner/signature",
+            "wrong_signature",
+            "must be the HMAC-SHA-256 of the name with the partner's key for this event",
+        );
     }
     check.done()?;
     Ok(app.passes.person(event, Subject::Partner(&partner.name)))

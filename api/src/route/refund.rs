@@ -61,19 +61,21 @@ async fn refund_order(
     let mut check = Check::default();
     let named = body.tickets.unwrap_or_default();
     if named.len() > REFUND_TICKETS_MAX {
-        check.wrong("/tickets", "too_many", format!("must contain at most {REFUND_TICKETS_MAX} tickets"));
+        check.add_problem("/tickets", "too_many", format!("must contain at most {REFUND_TICKETS_MAX} tickets"));
     }
     let mut tickets: Vec<TicketId> = Vec::with_capacity(named.len().min(REFUND_TICKETS_MAX));
     for (at, text) in named.iter().take(REFUND_TICKETS_MAX).enumerate() {
         match check.id::<TicketId>(&format!("/tickets/{at}"), text) {
-            Some(ticket) if order_of(ticket).0 != order => check.wrong(format!("/tickets/{at}"), "wrong_order", "belongs to another order"),
-            Some(ticket) if tickets.contains(&ticket) => check.wrong(format!("/tickets/{at}"), "duplicate", "is listed twice"),
+            Some(ticket) if order_of(ticket).0 != order => {
+                check.add_problem(format!("/tickets/{at}"), "wrong_order", "belongs to another order")
+            }
+            Some(ticket) if tickets.contains(&ticket) => check.add_problem(format!("/tickets/{at}"), "duplicate", "is listed twice"),
             Some(ticket) => tickets.push(ticket),
             None => {}
         }
     }
     if body.amount == Some(0) {
-        check.wrong("/amount", "out_of_range", "must be at least 1 minor unit");
+        check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
     }
     let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_BYTES_MAX);
     check.done()?;

@@ -82,12 +82,12 @@ async fn block(
 ) -> JsonResult<BlockOut> {
     let mut check = Check::default();
     let action = body.action.parse().unwrap_or_else(|_| {
-        check.wrong("/action", "invalid", "must be block, unblock or kill");
+        check.add_problem("/action", "invalid", "must be block, unblock or kill");
         BlockAction::Block
     });
     let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
     if body.seats.is_empty() || body.seats.len() > BLOCK_SEATS_MAX {
-        check.wrong("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats"));
+        check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats"));
     }
     check.done()?;
     let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;

@@ -81,7 +81,7 @@ async fn scan(State(app): State<App>, cx: Context, caller: Caller, Json(body): J
 
 fn direction(check: &mut Check, pointer: &str, name: Option<&str>) -> Direction {
     name.map_or(Ok(Direction::In), str::parse).unwrap_or_else(|_| {
-        check.wrong(pointer, "invalid", "must be in or out");
+        check.add_problem(pointer, "invalid", "must be in or out");
         Direction::In
     })
 }
@@ -96,13 +96,13 @@ async fn upload(
     let mut check = Check::default();
     let gate = check.line("/gate", &body.gate, GATE_BYTES_MAX);
     if body.scans.is_empty() || body.scans.len() > SCANS_MAX {
-        check.wrong("/scans", "out_of_range", format!("must contain 1 to {SCANS_MAX} scans"));
+        check.add_problem("/scans", "out_of_range", format!("must contain 1 to {SCANS_MAX} scans"));
     }
     let mut scans = Vec::with_capacity(body.scans.len().min(SCANS_MAX));
     for (at, scan) in body.scans.into_iter().take(SCANS_MAX).enumerate() {
         scans.push(OfflineScan {
             nonce: check.line(&format!("/scans/{at}/nonce"), &scan.nonce, NONCE_BYTES_MAX),
-            at: check.moment(&format!("/scans/{at}/at"), &scan.at),
+            at: check.timestamp(&format!("/scans/{at}/at"), &scan.at),
             direction: direction(&mut check, &format!("/scans/{at}/direction"), scan.direction.as_deref()),
             code: scan.code,
         });

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::event::EventOut;
 use super::event_list::FilterQuery;
-use crate::backend::{Availability, Bound, Context, EventFilter, Facet, FacetCounts, Found, FoundEvent, SearchQuery, Suggestion};
+use crate::backend::{Availability, Bound, Context, EventFilter, Facet, FacetCounts, FoundEvent, SearchQuery, SearchResults, Suggestion};
 use crate::check::written_day;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::error::HttpProblem;
@@ -21,7 +21,7 @@ use crate::state::App;
 const DAY: Millis = Millis::from_mins(24 * 60);
 /// Default number of suggestions.
 const SUGGESTIONS: usize = 8;
-/// Most suggestions in one answer.
+/// Most suggestions in one response.
 const SUGGESTIONS_MAX: usize = 20;
 /// Longest search query, in characters.
 const SEARCH_CHARS_MAX: usize = 256;
@@ -183,7 +183,7 @@ struct FoundOut<'a> {
 
 impl<'a> SearchOut<'a> {
     /// The result of a search. `expand` selects the references that are included as whole objects.
-    fn new(found: &'a Found, expand: Expand) -> Self {
+    fn new(found: &'a SearchResults, expand: Expand) -> Self {
         let event = |hit: &'a FoundEvent| FoundOut { event: EventOut::new(&hit.view, expand), availability: Named(hit.availability) };
         Self {
             object: "list",

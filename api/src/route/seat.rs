@@ -20,7 +20,7 @@ use crate::error::Code::ChangesGone;
 use crate::error::HttpProblem;
 use crate::extract::{Number, Paging, Path, PathParam, Query, number};
 use crate::json::{self, ListOut, MoneyOut, Named, PublicSeatState, Text};
-use crate::layout::{Layout, Place};
+use crate::layout::{Layout, LocatedSeat};
 use crate::page_cache::{PageKind, Rendered};
 use crate::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::state::{App, AppState};
@@ -327,7 +327,7 @@ impl Serialize for Label<'_> {
 
 impl<'a> SeatOut<'a> {
     /// A seat with its names.
-    pub fn named(index: SeatIndex, place: Option<Place<'a>>) -> Self {
+    pub fn named(index: SeatIndex, place: Option<LocatedSeat<'a>>) -> Self {
         let mut seat =
             Self { index: index.0, seat: None, section: None, row: None, name: None, level: None, kind: None, state: None, price: None };
         if let Some(place) = place {
@@ -350,7 +350,7 @@ impl<'a> SeatOut<'a> {
     }
 
     /// A seat for the map, with its state and price.
-    pub fn on_map(index: SeatIndex, place: Place<'a>, state: &'static str, price: Option<MoneyOut>) -> Self {
+    pub fn on_map(index: SeatIndex, place: LocatedSeat<'a>, state: &'static str, price: Option<MoneyOut>) -> Self {
         let mut seat = Self::named(index, Some(place));
         seat.level = Some(place.seat.level.0);
         seat.kind = (place.seat.kind != SeatKind::Standard).then(|| place.seat.kind.into_str());

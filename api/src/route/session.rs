@@ -13,7 +13,7 @@ use serde_json::json;
 
 use super::user::AccountOut;
 use crate::authenticate::{DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cross_site, known_device, same_origin};
-use crate::backend::{Account, Caller, Context, Failure, Grant, Opened, SessionView, Visitor, WriteContext};
+use crate::backend::{Account, Caller, Context, Failure, Grant, OpenedSession, SessionView, Visitor, WriteContext};
 use crate::check::{Check, email};
 use crate::endpoint::{GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
 use crate::error::Code::{BadCredentials, CrossSite, NotFound};
@@ -26,7 +26,7 @@ use crate::state::{App, AppState};
 use crate::{headers, password};
 
 /// Lifetime of the device cookie, in seconds: the longest that browsers allow.
-const DEVICE_LIFE_S: u64 = 400 * 24 * 60 * 60;
+const DEVICE_TTL_S: u64 = 400 * 24 * 60 * 60;
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -164,7 +164,7 @@ pub fn token_response(
     app: &AppState,
     account: &Account,
     session: Option<SessionId>,
-    refresh: Option<&Opened>,
+    refresh: Option<&OpenedSession>,
 ) -> JsonResult<SessionOut<'static>> {
     let caller = Caller { user: account.user, role: account.role };
     let ttl = app.config.token_ttl;
@@ -181,7 +181,7 @@ pub fn token_response(
 }
 
 /// The response with a session's tokens. The refresh token is in the body or in a cookie.
-pub fn session_response(app: &AppState, opened: &Opened, in_body: bool) -> JsonResult<SessionOut<'static>> {
+pub fn session_response(app: &AppState, opened: &OpenedSession, in_body: bool) -> JsonResult<SessionOut<'static>> {
     let mut response = token_response(app, &opened.account, Some(opened.session), in_body.then_some(opened))?;
     if !in_body {
         set_cookie(app, response.headers_mut(), REFRESH_COOKIE, "/session", &opened.refresh_token, SESSION_TTL.0 / 1000);
@@ -194,7 +194,7 @@ pub fn session_response(app: &AppState, opened: &Opened, in_body: bool) -> JsonR
 
 /// Sets the cookie of a known device, so that other people's failed log-ins do not delay this browser.
 pub fn set_device(app: &AppState, response: &mut HeaderMap, device: &str) {
-    set_cookie(app, response, DEVICE_COOKIE, "/", device, DEVICE_LIFE_S);
+    set_cookie(app, response, DEVICE_COOKIE, "/", device, DEVICE_TTL_S);
 }
 
 pub fn set_cookie(app: &AppState, response: &mut HeaderMap, name: &str, path: &str, value: &str, max_age_s: u64) {
@@ -257,7 +257,7 @@ impl<'a> SessionOut<'a> {
     }
 
     /// Adds the refresh token, for clients that store it themselves.
-    pub fn with_refresh(mut self, opened: &'a Opened) -> Self {
+    pub fn with_refresh(mut self, opened: &'a OpenedSession) -> Self {
         self.refresh_token = Some(&opened.refresh_token);
         self
     }

@@ -91,7 +91,7 @@ fn filter(query: &TicketQuery) -> HttpResult<TicketFilter> {
         Some("upcoming") => Some(When::Upcoming),
         Some("past") => Some(When::Past),
         Some(_) => {
-            check.wrong("?when", "invalid", "must be upcoming or past");
+            check.add_problem("?when", "invalid", "must be upcoming or past");
             None
         }
     };

@@ -173,7 +173,7 @@ async fn request_reset(
     app.limits.mail_for("reset", &email, from)?;
     // If others have just requested links for this address, the link in those e-mails is still valid.
     if app.limits.mail(&email).is_ok() {
-        app.backend.ask_password_reset(email);
+        app.backend.request_password_reset(email);
     }
     Ok(JsonResponse::new(PasswordResetOut::default()).status(StatusCode::ACCEPTED))
 }
@@ -208,7 +208,7 @@ async fn request_email_change(
     let Some(password) = body.password else { return Err(HttpProblem::field("/password", "missing", "missing field `password`")) };
     // Counted apart from password reset links, so that these requests cannot block those for the same address.
     app.limits.mail_for("confirm", &email, from)?;
-    app.backend.ask_email_change(cx, caller, password, email.clone()).await?;
+    app.backend.request_email_change(cx, caller, password, email.clone()).await?;
     Ok(OneOf::Second(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED)))
 }
 
@@ -242,7 +242,7 @@ pub fn check_new_password(text: &str) -> HttpResult<()> {
 /// An e-mail address in its normal form.
 pub fn email_field(check: &mut Check, text: &str) -> String {
     email(text).unwrap_or_else(|| {
-        check.wrong("/email", "invalid", "must be an e-mail address of at most 254 bytes");
+        check.add_problem("/email", "invalid", "must be an e-mail address of at most 254 bytes");
         String::new()
     })
 }

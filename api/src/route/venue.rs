@@ -122,7 +122,7 @@ async fn propose_correction(
     let mut check = Check::default();
     let text = check.lines("/text", &body.text, CORRECTION_BYTES_MAX);
     if text.is_empty() {
-        check.wrong("/text", "empty", "must describe the error and the correct value");
+        check.add_problem("/text", "empty", "must describe the error and the correct value");
     }
     check.done()?;
     app.limits.mail_for("correction", &venue.to_string(), from)?;
@@ -183,7 +183,7 @@ fn input(body: &VenueBody, new: bool) -> HttpResult<VenueInput> {
     if new {
         for (pointer, field) in [("/name", &body.name), ("/city", &body.city), ("/time_zone", &body.time_zone)] {
             if field.is_none() {
-                check.wrong(pointer, "missing", "is required for a new venue");
+                check.add_problem(pointer, "missing", "is required for a new venue");
             }
         }
     }
@@ -197,10 +197,10 @@ fn input(body: &VenueBody, new: bool) -> HttpResult<VenueInput> {
         && !country.is_empty()
         && !(country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))
     {
-        check.wrong("/country", "invalid", "must be an ISO 3166 alpha-2 code such as DE");
+        check.add_problem("/country", "invalid", "must be an ISO 3166 alpha-2 code such as DE");
     }
     if input.time_zone.as_deref().is_some_and(|zone| !is_time_zone(zone)) {
-        check.wrong("/time_zone", "invalid", "must be an IANA time zone such as Europe/Berlin");
+        check.add_problem("/time_zone", "invalid", "must be an IANA time zone such as Europe/Berlin");
     }
     check.done()?;
     Ok(input)

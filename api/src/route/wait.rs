@@ -39,7 +39,7 @@ const CACHED: HeaderValue = HeaderValue::from_static("public, max-age=300, stale
 /// the event's waiting page only.
 const COOKIE: &str = "boxoffice_queue";
 
-const COOKIE_LIFE_S: u64 = 90 * 24 * 60 * 60;
+const COOKIE_TTL_S: u64 = 90 * 24 * 60 * 60;
 /// The range of the time after which the page without scripts reloads itself, in seconds.
 const RELOAD_S: (u64, u64) = (5, 120);
 
@@ -148,7 +148,7 @@ async fn show(_: Path<EventId>, coding: Coding) -> Response {
 
 /// The place of a person, as the cookie has it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Place {
+struct CookiePlace {
     pass: Pass,
     person: PersonId,
     number: u64,
@@ -164,7 +164,7 @@ async fn show_plain(State(app): State<App>, cx: Context, Path(event): Path<Event
     let known = cookie(&request, COOKIE).and_then(|text| place_in(&app, event, text));
     let mut place = known.filter(|_| uri.query() != Some("join"));
     let shown = look(&app, cx, event, place.as_mut()).await;
-    let mut response = answer(&app, cx, event, shown).await?;
+    let mut response = page_response(&app, cx, event, shown).await?;
     if let Some(place) = place.filter(|place| Some(*place) != known) {
         set_cookie(&app, &mut response, event, place);
     }
@@ -194,7 +194,7 @@ async fn join(
     let shown = match add(&app, cx, from, event, &proof).await {
         Ok(Some(mut place)) => {
             let shown = look(&app, cx, event, Some(&mut place)).await;
-            let mut response = answer(&app, cx, event, shown).await?;
+            let mut response = page_response(&app, cx, event, shown).await?;
             set_cookie(&app, &mut response, event, place);
             return Ok(response);
         }
@@ -205,7 +205,7 @@ async fn join(
             (format!("<p class=\"error\">{}</p>{form}", escaped(problem.detail.trim_start_matches('/'))), None)
         }
     };
-    answer(&app, cx, event, Ok(shown)).await
+    page_response(&app, cx, event, Ok(shown)).await
 }
 
 /// The fields of the page's forms.
@@ -217,33 +217,39 @@ struct Form {
 }
 
 /// The place of a person who proves who they are; `None` if a code was mailed.
-async fn add(app: &AppState, cx: Context, from: IpAddr, event: EventId, proof: &QueuePassBody) -> HttpResult<Option<Place>> {
+async fn add(app: &AppState, cx: Context, from: IpAddr, event: EventId, proof: &QueuePassBody) -> HttpResult<Option<CookiePlace>> {
     let Some((person, pass)) = prove(app, cx, None, from, event, proof).await? else { return Ok(None) };
     let incarnation = app.backend.queue(cx, event).await?.value.incarnation;
     find_place(app, cx, event, (person, pass), incarnation).await.map(Some)
 }
 
 /// Adds a person to the queue, or finds their place. `incarnation` is the present one of the cluster.
-async fn find_place(app: &AppState, cx: Context, event: EventId, (person, pass): (PersonId, Pass), incarnation: u64) -> HttpResult<Place> {
+async fn find_place(
+    app: &AppState,
+    cx: Context,
+    event: EventId,
+    (person, pass): (PersonId, Pass),
+    incarnation: u64,
+) -> HttpResult<CookiePlace> {
     let QueuePlace { number, position, .. } = app.backend.join_queue(cx, event, person).await?;
-    Ok(Place { pass, person, number, incarnation, is_bypass: position == Some(0) })
+    Ok(CookiePlace { pass, person, number, incarnation, is_bypass: position == Some(0) })
 }
 
-fn set_cookie(app: &AppState, response: &mut Response, event: EventId, place: Place) {
+fn set_cookie(app: &AppState, response: &mut Response, event: EventId, place: CookiePlace) {
     let position = if place.is_bypass { ".0" } else { "" };
     let text = format!("{}.{}.{}{position}", app.passes.issue(event, place.pass), place.number, place.incarnation);
-    session::set_cookie(app, response.headers_mut(), COOKIE, &format!("/event/{event}/wait"), &text, COOKIE_LIFE_S);
+    session::set_cookie(app, response.headers_mut(), COOKIE, &format!("/event/{event}/wait"), &text, COOKIE_TTL_S);
 }
 
-fn place_in(app: &AppState, event: EventId, text: &str) -> Option<Place> {
+fn place_in(app: &AppState, event: EventId, text: &str) -> Option<CookiePlace> {
     let mut parts = text.split('.');
     let pass = app.passes.read(event, parts.next()?)?;
     let (number, incarnation) = (number(parts.next()?)?, number(parts.next()?)?);
-    Some(Place { pass, person: pass.person()?, number, incarnation, is_bypass: parts.next() == Some("0") })
+    Some(CookiePlace { pass, person: pass.person()?, number, incarnation, is_bypass: parts.next() == Some("0") })
 }
 
 /// The page around its content.
-async fn answer(app: &AppState, cx: Context, event: EventId, shown: Result<Shown, HttpProblem>) -> HttpResult {
+async fn page_response(app: &AppState, cx: Context, event: EventId, shown: Result<Shown, HttpProblem>) -> HttpResult {
     let (content, reload_s) = match shown {
         // A browser does not repeat a failed request by itself, but it reloads a page.
         Err(problem) if problem.code != Code::NotFound => (format!("<p>{}</p>", escaped(&problem.detail)), Some(RELOAD_S.0)),
@@ -260,7 +266,7 @@ async fn answer(app: &AppState, cx: Context, event: EventId, shown: Result<Shown
 }
 
 /// What a person sees who has this place, or none. After a restore, it updates the place.
-async fn look(app: &AppState, cx: Context, event: EventId, place: Option<&mut Place>) -> HttpResult<Shown> {
+async fn look(app: &AppState, cx: Context, event: EventId, place: Option<&mut CookiePlace>) -> HttpResult<Shown> {
     let queue = app.backend.queue(cx, event).await?.value;
     let Some(place) = place else {
         let text = "<h2>Join the queue</h2><p>Without JavaScript, you can join with your e-mail address and keep your place.</p>";
@@ -271,7 +277,7 @@ async fn look(app: &AppState, cx: Context, event: EventId, place: Option<&mut Pl
         *place = find_place(app, cx, event, (place.person, place.pass), queue.incarnation).await?;
     }
     let draw = app.backend.queue_draw(cx, event).await?.value;
-    let (text, wait_s) = told(&queue, position(&draw, *place));
+    let (text, wait_s) = status_text(&queue, position(&draw, *place));
     // People who joined at the same time do not reload at the same time.
     let jitter = (place.person.0 % 8) as u64;
     let text = if is_over(&queue) { text } else { text + JOIN_AGAIN };
@@ -279,7 +285,7 @@ async fn look(app: &AppState, cx: Context, event: EventId, place: Option<&mut Pl
 }
 
 /// The position of a place, once it is known.
-fn position(draw: &DrawView, place: Place) -> Option<u64> {
+fn position(draw: &DrawView, place: CookiePlace) -> Option<u64> {
     if place.is_bypass {
         return Some(0);
     }
@@ -295,7 +301,7 @@ fn is_over(queue: &QueueView) -> bool {
 }
 
 /// What the page says, as HTML, and how many seconds the person has to wait; `None` once the sale is over.
-fn told(queue: &QueueView, position: Option<u64>) -> Shown {
+fn status_text(queue: &QueueView, position: Option<u64>) -> Shown {
     if is_over(queue) {
         return ("<h2>Sales have ended</h2>".into(), None);
     }
@@ -373,19 +379,19 @@ mod tests {
             root: Hash::default(),
             as_of: Timestamp(0),
         };
-        let (text, wait_s) = told(&queue, Some(0x296d_6c4b_671b_9615));
+        let (text, wait_s) = status_text(&queue, Some(0x296d_6c4b_671b_9615));
         assert!(text.contains("You are number 3,204,112") && text.contains("Numbers above 60,000 rarely get one."), "{text}");
         assert_eq!(wait_s, Some(3_204_111 * 60 / 1800));
-        assert!(told(&queue, Some(5)).0.contains("It is your turn"));
+        assert!(status_text(&queue, Some(5)).0.contains("It is your turn"));
         for position in [5, 6] {
-            assert!(!told(&queue, Some(position)).0.contains(NONE_FREE));
-            assert!(told(&QueueView { free: 0, ..queue.clone() }, Some(position)).0.contains(NONE_FREE));
+            assert!(!status_text(&queue, Some(position)).0.contains(NONE_FREE));
+            assert!(status_text(&QueueView { free: 0, ..queue.clone() }, Some(position)).0.contains(NONE_FREE));
         }
         let paused = QueueView { state: QueueState::Paused, ..queue.clone() };
-        assert_eq!(told(&paused, Some(5)).0, PAUSED);
-        assert!(told(&paused, Some(6)).0.contains("You are number 1<"));
-        assert_eq!(told(&QueueView { threshold: u64::MAX, ..paused }, None).0, PAUSED);
-        assert!(told(&QueueView { state: QueueState::Drawing, ..queue.clone() }, None).0.contains("You are in the queue"));
-        assert_eq!(told(&QueueView { sale: SaleStage::Closed, ..queue }, Some(5)).1, None);
+        assert_eq!(status_text(&paused, Some(5)).0, PAUSED);
+        assert!(status_text(&paused, Some(6)).0.contains("You are number 1<"));
+        assert_eq!(status_text(&QueueView { threshold: u64::MAX, ..paused }, None).0, PAUSED);
+        assert!(status_text(&QueueView { state: QueueState::Drawing, ..queue.clone() }, None).0.contains("You are in the queue"));
+        assert_eq!(status_text(&QueueView { sale: SaleStage::Closed, ..queue }, Some(5)).1, None);
     }
 }

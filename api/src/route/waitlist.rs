@@ -15,7 +15,7 @@ use crate::endpoint::{BOOK, Routes, USER};
 use crate::error::Code::{AdmissionRequired, LimitReached, PaymentInProgress, Restoring, SaleNotOn, WrongState};
 use crate::extract::{Json, Linearizable, Path};
 use crate::json::{self, ListOut, Text};
-use crate::layout::Offer;
+use crate::layout::PriceList;
 use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::state::App;
 
@@ -124,7 +124,7 @@ struct WaitlistEntryOut<'a> {
 
 impl<'a> WaitlistEntryOut<'a> {
     /// An entry with the names of the seats that are held.
-    fn new(event: EventId, entry: &WaitlistView, names: Option<&'a Offer>) -> Self {
+    fn new(event: EventId, entry: &WaitlistView, names: Option<&'a PriceList>) -> Self {
         let WaitlistView { quantity, max_price, position, offer } = entry;
         let offer = offer.as_ref().map(|hold| HoldOut::new(hold, names, Some(event)));
         Self { object: "waitlist_entry", event: Text(event), quantity: *quantity, max_price: *max_price, position: *position, offer }

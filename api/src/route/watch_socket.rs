@@ -96,7 +96,7 @@ enum End {
 impl Reader {
     async fn run(mut self, mut drained: Drained) {
         let end = tokio::select! {
-            Err(end) = self.converse() => end,
+            Err(end) = self.serve() => end,
             () = drained.wait() => {
                 self.send(Message::Text(Utf8Bytes::from_static(BYE))).await.err().unwrap_or(End::Close(GOING_AWAY, "draining"))
             }
@@ -107,8 +107,8 @@ impl Reader {
         }
     }
 
-    async fn converse(&mut self) -> Result<std::convert::Infallible, End> {
-        let since = match timeout(TIMEOUT, self.asked()).await {
+    async fn serve(&mut self) -> Result<std::convert::Infallible, End> {
+        let since = match timeout(TIMEOUT, self.wait_for_subscribe()).await {
             Ok(asked) => asked?,
             Err(_) => return Err(End::Close(SLOW, "no subscribe message")),
         };
@@ -126,7 +126,7 @@ impl Reader {
                 frame = subscription.next() => self.send(Message::Text(frame.text)).await?,
                 message = self.socket.recv() => {
                     heard = Instant::now();
-                    if let Some(since) = self.understand(message)? {
+                    if let Some(since) = self.parse_message(message)? {
                         count(&mut asked)?;
                         subscription.restart(since).await;
                     }
@@ -142,10 +142,10 @@ impl Reader {
     }
 
     /// Waits for a subscribe message and returns its `since`.
-    async fn asked(&mut self) -> Result<Option<u64>, End> {
+    async fn wait_for_subscribe(&mut self) -> Result<Option<u64>, End> {
         loop {
             let message = self.socket.recv().await;
-            if let Some(since) = self.understand(message)? {
+            if let Some(since) = self.parse_message(message)? {
                 return Ok(since);
             }
         }
@@ -153,7 +153,7 @@ impl Reader {
 
     /// Parses a message: `Some` with its `since` for a subscribe message, `None` for a ping or pong.
     #[allow(clippy::option_option)] // The outer option says whether it was a subscribe message.
-    fn understand(&self, message: Option<Result<Message, axum::Error>>) -> Result<Option<Option<u64>>, End> {
+    fn parse_message(&self, message: Option<Result<Message, axum::Error>>) -> Result<Option<Option<u64>>, End> {
         let text = match message {
             Some(Ok(Message::Text(text))) => text,
             Some(Ok(Message::Ping(_) | Message::Pong(_))) => return Ok(None),

@@ -79,7 +79,7 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<We
     let event = body.event.as_deref().and_then(|text| {
         let event = text.parse::<EventId>().ok();
         if event.is_none() {
-            check.wrong("/event", "invalid", "must be the id of an event");
+            check.add_problem("/event", "invalid", "must be the id of an event");
         }
         event
     });
@@ -95,11 +95,11 @@ fn url(check: &mut Check, text: &str) -> String {
 
 fn types(check: &mut Check, names: Vec<String>) -> Vec<String> {
     if names.len() > TYPES_MAX {
-        check.wrong("/types", "out_of_range", format!("must contain at most {TYPES_MAX} types; an empty list selects all types"));
+        check.add_problem("/types", "out_of_range", format!("must contain at most {TYPES_MAX} types; an empty list selects all types"));
     }
     for (place, name) in names.iter().enumerate() {
         if !KINDS.contains(&name.as_str()) {
-            check.wrong(format!("/types/{place}"), "invalid", "must be a change type such as order.confirmed");
+            check.add_problem(format!("/types/{place}"), "invalid", "must be a change type such as order.confirmed");
         }
     }
     names

@@ -67,7 +67,7 @@ pub struct Inner {
     /// Valid signing keys; none = the first one.
     pub epochs: Vec<boxoffice_ledger::accounts::KeyEpoch>,
     /// The standing of every token; `None` = good.
-    pub standing: Option<Standing>,
+    pub standing: Option<TokenStatus>,
     /// Freshness of the last read.
     pub freshness: Option<Freshness>,
     /// Whether seats of a created event cannot be held yet.
@@ -180,7 +180,7 @@ impl Fake {
         }
     }
 
-    fn enter(&self, call: &str) -> Answer<()> {
+    fn enter(&self, call: &str) -> BackendResult<()> {
         let mut inner = self.inner.lock();
         inner.calls.push(call.into());
         match &inner.failure {
@@ -193,7 +193,7 @@ impl Fake {
         Revision { incarnation: 0, group: GROUP, index: self.inner.lock().index }
     }
 
-    fn read<T>(&self, cx: Context, value: T) -> Answer<Read<T>> {
+    fn read<T>(&self, cx: Context, value: T) -> BackendResult<Read<T>> {
         let mut inner = self.inner.lock();
         inner.freshness = Some(cx.freshness);
         inner.index += u64::from(inner.busy);
@@ -201,12 +201,12 @@ impl Fake {
         Ok(Read { value, revision: self.revision(), age_ms: 12 })
     }
 
-    fn written<T>(&self, value: T) -> Answer<Written<T>> {
+    fn written<T>(&self, value: T) -> BackendResult<Written<T>> {
         self.inner.lock().index += 1;
         Ok(Written { value, revision: self.revision(), replayed: false })
     }
 
-    fn known(&self, event: EventId) -> Answer<()> {
+    fn known(&self, event: EventId) -> BackendResult<()> {
         if event == event_id() { Ok(()) } else { Err(Failure::NotFound("event")) }
     }
 
@@ -326,7 +326,7 @@ impl Fake {
         vec![TicketView { ticket: record, event: Some(self.view(None)), pending: true, state: TicketState::Issued, code: None }]
     }
 
-    fn the_hold(&self, caller: Caller, hold: HoldId) -> Answer<HoldInfo> {
+    fn the_hold(&self, caller: Caller, hold: HoldId) -> BackendResult<HoldInfo> {
         let found = self.inner.lock().holds.get(&hold).cloned();
         found.filter(|hold| hold.user == caller.user).ok_or(Failure::NotFound("hold"))
     }

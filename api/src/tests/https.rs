@@ -18,9 +18,9 @@ const SOON: Duration = Duration::from_secs(30);
 async fn say(address: &str, bytes: &[u8]) -> Vec<u8> {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.write_all(bytes).await.unwrap();
-    let mut answer = Vec::new();
-    let _ = tokio::time::timeout(SOON, stream.read_to_end(&mut answer)).await.expect("it hangs up");
-    answer
+    let mut response = Vec::new();
+    let _ = tokio::time::timeout(SOON, stream.read_to_end(&mut response)).await.expect("it hangs up");
+    response
 }
 
 #[tokio::test]
@@ -43,15 +43,15 @@ async fn connections_without_a_tls_handshake_are_closed() {
     assert!(say(&address, b"\x16\x03\x01\x02").await.len() < 20, "who begins and goes no further");
     let root = reqwest::Certificate::from_pem(&std::fs::read(folder.ca().certificate).unwrap()).unwrap();
     let client = crate::client::http().no_proxy().tls_certs_only([root]).build().unwrap();
-    let mut answered = false;
+    let mut responded = false;
     for _ in 0..100 {
-        answered = client.get(format!("{url}/healthz")).send().await.is_ok_and(|answer| answer.status() == 200);
-        if answered {
+        responded = client.get(format!("{url}/healthz")).send().await.is_ok_and(|response| response.status() == 200);
+        if responded {
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert!(answered, "the place was given back");
+    assert!(responded, "the place was given back");
     let metrics = server.app.api.state().metrics.text(Vec::new()).unwrap();
     assert!(metrics.contains("boxoffice_http_bad_handshakes_total 3"), "{metrics}");
 }

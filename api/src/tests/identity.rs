@@ -7,7 +7,7 @@ use serde_json::json;
 use super::fake::event_id;
 use super::fake::identity::{KEY, SESSION};
 use super::harness::{Reply, TestApp, config};
-use crate::backend::Standing;
+use crate::backend::TokenStatus;
 use crate::config::{ApiConfig, Network, Rate};
 
 const RIGHT: &str = r#"{"email":"ada@example.org","password":"correct horse"}"#;
@@ -80,12 +80,12 @@ async fn logging_out_ends_the_session_on_the_server() {
 async fn a_token_from_before_a_change_neither_writes_nor_reads() {
     let app = TestApp::new();
     let hold = format!("/event/{}/hold", event_id());
-    app.fake.inner.lock().standing = Some(Standing::Over);
+    app.fake.inner.lock().standing = Some(TokenStatus::Over);
     let refused = app.user("POST", &hold, r#"{"seats":[1]}"#).await;
     assert_eq!((refused.status.as_u16(), refused.code()), (401, "unauthenticated"));
     assert_eq!(app.user("GET", "/user", "").await.status, 401);
     assert_eq!(app.user("GET", "/event", "").await.status, 200, "what everybody may read");
-    app.fake.inner.lock().standing = Some(Standing::Unsure);
+    app.fake.inner.lock().standing = Some(TokenStatus::Unsure);
     assert_eq!(app.user("POST", &hold, r#"{"seats":[1]}"#).await.status, 201);
     assert!(app.fake.writes().contains(&"confirmed_standing".to_owned()), "a quorum was asked");
 }
@@ -96,7 +96,7 @@ async fn a_revoked_token_gives_no_rights_where_no_account_is_required() {
     let app = TestApp::new();
     {
         let mut inner = app.fake.inner.lock();
-        (inner.standing, inner.draft) = (Some(Standing::Over), true);
+        (inner.standing, inner.draft) = (Some(TokenStatus::Over), true);
     }
     let all = app.user("DELETE", "/session?all=true", "").await;
     assert_eq!((all.status.as_u16(), all.code()), (401, "unauthenticated"));
@@ -166,12 +166,12 @@ async fn passwords_and_addresses_change_with_the_old_password_or_a_link() {
     let weak = app.user("POST", "/user/password", r#"{"old_password":"correct horse","password":"password123"}"#).await;
     assert_eq!((weak.status.as_u16(), &weak.json["errors"][0]["code"]), (422, &json!("too_common")));
 
-    let mut answers = Vec::new();
+    let mut responses = Vec::new();
     for email in ["ada@example.org", "nobody@example.org"] {
         let asked = app.send("POST", "/user/password/reset", &[], &json!({"email": email}).to_string()).await;
-        answers.push((asked.status.as_u16(), asked.text));
+        responses.push((asked.status.as_u16(), asked.text));
     }
-    assert_eq!((answers[0].0, &answers[0]), (202, &answers[1]), "the same answer for everybody");
+    assert_eq!((responses[0].0, &responses[0]), (202, &responses[1]), "the same response for everybody");
     let confirm = |token: &str| json!({"token": token, "password": "battery staple"}).to_string();
     let key = "idempotency-key: k";
     assert_eq!(app.send("POST", "/user/password/reset/confirm", &[key], &confirm("link")).await.status, 204);

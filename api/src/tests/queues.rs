@@ -261,7 +261,7 @@ async fn a_browser_without_scripts_remembers_a_bypass() {
 
 /// A query sends a request to its route instead of the fast path.
 #[tokio::test]
-async fn the_fast_path_answers_like_the_routes() {
+async fn the_fast_path_responds_like_the_routes() {
     let app = TestApp::with(ApiConfig { clock: Arc::new(|| EXPIRES.0), allowed_origins: vec!["https://shop.example".into()], ..config() });
     let passes = &app.api.state().passes;
     let pass = passes.issue(event_id(), Pass::Other(passes.person(event_id(), Subject::Partner("ada"))));

@@ -84,7 +84,7 @@ async fn every_route_admits_the_expected_roles_only() {
         let required = if let Access::Role(role) = route.access { Some(role) } else { None };
         assert_eq!(required, least, "{} {}", route.method.name(), route.path);
         let anyone = app.send(route.method.name(), &path(route), &["idempotency-key: k"], "").await;
-        // These answer 401 for credentials in their bodies and cookies.
+        // These return 401 for credentials in their bodies and cookies.
         let login = matches!(route.path, "/session" | "/session/refresh" | "/user/password") && route.method == Verb::Post;
         assert!(login || (anyone.status == 401) == least.is_some(), "{} {}: {}", route.method.name(), route.path, anyone.status);
         if least.is_some() {

@@ -35,10 +35,10 @@ async fn the_server_waits_for_a_request_in_progress() {
     let mut server = start().await;
     let mut request = begin_request(&server).await;
     server.stop.take().unwrap().send(()).unwrap();
-    assert!(timeout(MOMENT, &mut server.done).await.is_err(), "the request has no answer yet");
+    assert!(timeout(MOMENT, &mut server.done).await.is_err(), "the request has no response yet");
     request.write_all(b"{}").await.unwrap();
-    let answer = read_until(&mut request, "").await;
-    assert!(answer.starts_with("HTTP/1.1 4"), "{answer}");
+    let response = read_until(&mut request, "").await;
+    assert!(response.starts_with("HTTP/1.1 4"), "{response}");
     timeout(SOON, server.done).await.unwrap().unwrap();
 }
 
@@ -69,7 +69,7 @@ async fn the_server_waits_for_a_socket_that_opens_during_the_shutdown() {
     let mut request = begin_request(&server).await;
     server.stop.take().unwrap().send(()).unwrap();
     timeout(SOON, server.app.api.state().hub.drained().wait()).await.unwrap();
-    assert!(timeout(MOMENT, &mut server.done).await.is_err(), "the request has no answer yet");
+    assert!(timeout(MOMENT, &mut server.done).await.is_err(), "the request has no response yet");
     let late_socket = server.app.api.state().hub.drained();
     request.write_all(b"{}").await.unwrap();
     read_until(&mut request, "").await;

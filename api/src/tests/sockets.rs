@@ -363,7 +363,7 @@ async fn slow_and_huge_requests_are_ended() {
 #[tokio::test]
 async fn a_connection_survives_a_refusal_or_announces_its_end() {
     let server = Server::start(config()).await;
-    // Refused by its head, while most of the body is still on its way. The next request on the connection is answered.
+    // Refused by its head, while most of the body is still on its way. The next request on the connection is served.
     let mut stream = TcpStream::connect(server.address).await.unwrap();
     let body = "x".repeat(1_000_000);
     let (path, length) = (format!("/event/{}/hold", event_id()), body.len());
@@ -378,8 +378,8 @@ async fn a_connection_survives_a_refusal_or_announces_its_end() {
     assert!(server.raw(head.as_bytes(), "instance").await.contains("connection: close"));
     // A client that waits for `100 Continue` is refused before it sends the body.
     let head = format!("POST {path} HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\ncontent-length: 1000\r\n\r\n");
-    let answer = server.raw(head.as_bytes(), "instance").await;
-    assert!(answer.starts_with("HTTP/1.1 401") && answer.contains("connection: close"), "{answer}");
+    let response = server.raw(head.as_bytes(), "instance").await;
+    assert!(response.starts_with("HTTP/1.1 401") && response.contains("connection: close"), "{response}");
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use boxoffice_api::bare_handler::{self, FixedAnswer};
+use boxoffice_api::bare_handler::{self, FixedResponse};
 use boxoffice_ledger::command::Role;
 use bytes::Bytes;
 use clap::Args;
@@ -168,13 +168,13 @@ async fn repeat_all(callers: &mut Vec<Caller>, until: Instant) -> anyhow::Result
     local.run_until(finish).await
 }
 
-async fn fetch(address: &str, request: &str) -> anyhow::Result<FixedAnswer> {
+async fn fetch(address: &str, request: &str) -> anyhow::Result<FixedResponse> {
     let mut connection = Connection::new(address.to_owned());
     let body = connection.send(request.as_bytes(), 200, TIMEOUT, Bytes::copy_from_slice).await?;
     let mut headers = connection.headers();
     // The HTTP library writes these.
     headers.retain(|line| !line.starts_with("date:") && !line.starts_with("content-length:"));
-    Ok(FixedAnswer { headers, body })
+    Ok(FixedResponse { headers, body })
 }
 
 /// A connection and the request that it repeats.

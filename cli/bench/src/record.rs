@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, bail};
-use boxoffice_api::client::{Client, read_moment};
+use boxoffice_api::client::{Client, parse_time};
 use boxoffice_ledger::pricing::SalePoint;
 use boxoffice_ledger::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -98,7 +98,7 @@ impl Record {
         for (number, line) in lines {
             let number = number + 1;
             let line: Line = serde_json::from_str(line).with_context(|| format!("line {number}"))?;
-            let at = read_moment(&line.at).with_context(|| format!("line {number}: {} is not a valid time", line.at))?;
+            let at = parse_time(&line.at).with_context(|| format!("line {number}: {} is not a valid time", line.at))?;
             let course = courses.get_mut(line.level).with_context(|| format!("line {number}: there is no price level {}", line.level))?;
             if course.last().is_some_and(|last| last.at > at) {
                 bail!("line {number}: its time is before that of the previous line");
@@ -145,7 +145,7 @@ impl Counter {
     fn count(mut self, changes: &[Value]) -> anyhow::Result<Vec<Vec<SalePoint>>> {
         let mut courses: Vec<Vec<SalePoint>> = vec![Vec::new(); self.counts.len()];
         for change in changes {
-            let at = change["created_at"].as_str().and_then(read_moment).context("a change has no time")?;
+            let at = change["created_at"].as_str().and_then(parse_time).context("a change has no time")?;
             let before = self.counts.clone();
             self.apply(change);
             for (level, course) in courses.iter_mut().enumerate() {

@@ -47,7 +47,7 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     let key = args.attempt.key();
     let body = json!({"peer": args.peer, "http": args.http, "ttl_s": args.hours * 3600});
     let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;
-    let number = invited["node"].as_u64().ok_or_else(|| ClientError::Answer("it has no node number".into()))?;
+    let number = invited["node"].as_u64().ok_or_else(|| ClientError::Response("it has no node number".into()))?;
     match args.output {
         Output::Table => {
             println!("node   {number}");

@@ -23,7 +23,7 @@ use super::machines::Machines;
 /// The ledger's own check of its records, including a recomputed digest.
 pub fn records<M: Machine>(machine: &M) -> Finding {
     let mut finding = Finding::new("records", "all records are consistent, and their digest matches");
-    finding.look(machine.check_invariants().err());
+    finding.record(machine.check_invariants().err());
     finding
 }
 
@@ -34,7 +34,7 @@ pub fn tickets(ledger: &SeatLedger) -> Finding {
         let mut taken = BTreeMap::new();
         for ticket in issued(sale).filter(|ticket| !ticket.void) {
             let other = ticket.seat.and_then(|seat| taken.insert(seat, ticket.id));
-            finding.look(other.map(|other| format!("{} and {other} of {} are for the same seat", ticket.id, sale.id())));
+            finding.record(other.map(|other| format!("{} and {other} of {} are for the same seat", ticket.id, sale.id())));
         }
     }
     finding
@@ -54,7 +54,7 @@ pub fn money(ledger: &SeatLedger) -> Finding {
                 () if captured > 1 => Some(format!("captured {captured} times")),
                 () => None,
             };
-            finding.look(wrong.map(|wrong| format!("{} of {}: {wrong}", order.id, sale.id())));
+            finding.record(wrong.map(|wrong| format!("{} of {}: {wrong}", order.id, sale.id())));
         }
     }
     finding
@@ -70,14 +70,14 @@ pub fn check_delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Opt
             let Some(ledger) = accounts(ticket.user) else { continue };
             let shown = ledger.ticket(ticket.user, ticket.id).is_some_and(|shown| shown.epoch >= ticket.epoch);
             let waits = || waiting.tickets.contains(&(ticket.user, ticket.id, ticket.epoch));
-            finding.look((!shown && !waits()).then(|| format!("{} of {} is not visible to {}", ticket.id, sale.id(), ticket.user)));
+            finding.record((!shown && !waits()).then(|| format!("{} of {} is not visible to {}", ticket.id, sale.id(), ticket.user)));
         }
         for order in orders(sale) {
             let Some(order) = sale.order(order).map(|view| view.order) else { continue };
             let Some(ledger) = accounts(order.user) else { continue };
             let shown = ledger.order(order.user, order.id).is_some_and(|shown| shown.revision >= order.revision);
             let waits = || waiting.orders.contains(&(order.user, order.id, order.revision));
-            finding.look((!shown && !waits()).then(|| format!("{} of {} is not visible to {}", order.id, sale.id(), order.user)));
+            finding.record((!shown && !waits()).then(|| format!("{} of {} is not visible to {}", order.id, sale.id(), order.user)));
         }
     }
     finding
@@ -111,11 +111,11 @@ pub fn check_issued<'a>(ledger: &AccountLedger, seats: impl Fn(EventId) -> Optio
     let mut finding = Finding::new("delivery", "every ticket and order that a user sees was issued to that user");
     for ticket in ledger.tickets() {
         let Some(seats) = seats(ticket.event) else { continue };
-        finding.look(not_issued(ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
+        finding.record(not_issued(ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
     }
     for order in ledger.orders() {
         let Some(seats) = seats(order.event) else { continue };
-        finding.look(not_sold(order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
+        finding.record(not_sold(order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
     }
     finding
 }
@@ -143,7 +143,7 @@ pub fn check_provisioned<'a>(catalog: &CatalogLedger, seats: impl Fn(EventId) ->
     let mut finding = Finding::new("provisioned", "every event marked as provisioned exists in its group");
     for event in catalog.events().filter(|event| event.provisioned) {
         let Some(seats) = seats(event.id) else { continue };
-        finding.look(seats.event(event.id).is_none().then(|| format!("{} is not in its group", event.id)));
+        finding.record(seats.event(event.id).is_none().then(|| format!("{} is not in its group", event.id)));
     }
     finding
 }

@@ -1,6 +1,6 @@
 //! Accounts: registration, look-up by address, passwords and roles.
 
-use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, Freshness, NewAccount, Read, WriteContext, Written};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, WriteContext, Written};
 use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
@@ -25,12 +25,12 @@ pub fn account_view(account: &Account) -> backend::Account {
 
 impl Service {
     /// Writes a command to the group of an account.
-    pub async fn write_account(&self, cx: Context, user: UserId, command: &AccountCommand) -> Answer<Applied<AccountOutcome>> {
+    pub async fn write_account(&self, cx: Context, user: UserId, command: &AccountCommand) -> BackendResult<Applied<AccountOutcome>> {
         self.write::<AccountLedger>(cx, self.user_group(user), command).await
     }
 
     /// Registers a customer.
-    pub async fn register(&self, cx: Context, request: Request, new: NewAccount) -> Answer<Written<backend::Account>> {
+    pub async fn register(&self, cx: Context, request: Request, new: NewAccount) -> BackendResult<Written<backend::Account>> {
         let slot = new_id::slot_of_email(&new.email);
         let user = UserId::new(new_id::now_ms(), slot, new_id::entropy());
         // Hash the password even if the address is taken, so that the response time does not reveal it.
@@ -55,7 +55,7 @@ impl Service {
 
     /// The account that has an address now, confirmed by a quorum. Its group is that of the address, or another one if it changed to the
     /// address later.
-    pub async fn account_at(&self, cx: Context, email: &str) -> Answer<Option<Account>> {
+    pub async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
         self.barrier(cx, group).await?;
         let pointer = {
@@ -71,7 +71,7 @@ impl Service {
     }
 
     /// An account, confirmed by a quorum.
-    pub async fn account_now(&self, cx: Context, user: UserId) -> Answer<Option<Account>> {
+    pub async fn account_now(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
         let group = self.user_group(user);
         self.barrier(cx, group).await?;
         Ok(self.accounts(group)?.read().user(user).cloned())
@@ -79,7 +79,7 @@ impl Service {
 
     /// The caller's own account, if the password is right. An attacker with a stolen session may be guessing. Wrong passwords are counted
     /// per session and apart from log-ins, so that they never lock the owner out.
-    pub async fn own_account(&self, cx: Context, caller: Caller, password: String) -> Answer<Account> {
+    pub async fn own_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Account> {
         let account = self.account_now(cx, caller.user).await?;
         let name = match cx.grant.and_then(|grant| grant.session) {
             Some(session) => format!("{session}@session"),
@@ -89,20 +89,20 @@ impl Service {
     }
 
     /// The account, if the password is right. Without an account, the refusal takes as long.
-    pub async fn with_password(&self, account: Option<Account>, password: String) -> Answer<Account> {
+    pub async fn with_password(&self, account: Option<Account>, password: String) -> BackendResult<Account> {
         let hash = account.as_ref().map(|account| account.password_hash.clone());
         let fits = self.passwords.verify(password, hash).await?;
         account.filter(|_| fits).ok_or(Failure::BadCredentials)
     }
 
-    pub async fn account(&self, cx: Context, user: UserId) -> Answer<Read<backend::Account>> {
+    pub async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<backend::Account>> {
         let group = self.user_group(user);
         let accounts = self.accounts(group)?;
         self.find(cx, accounts, |ledger| ledger.user(user).map(account_view)).await?.ok_or(Failure::NotFound("user"))
     }
 
     /// Sets the role of an account.
-    pub async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> Answer<Written<backend::Account>> {
+    pub async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<backend::Account>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         if role == Role::Admin && !self.claimed(cx).await? {
@@ -122,7 +122,7 @@ impl Service {
 
     /// Releases an address that points to an account with another address, which a very late command may leave behind. Returns whether it
     /// makes sense to try the address again.
-    pub async fn free_if_stale(&self, cx: Context, email: &str) -> Answer<bool> {
+    pub async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
         self.barrier(cx, group).await?;
         let Some(pointer) = self.accounts(group)?.read().pointer(email) else { return Ok(false) };

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, BackupStatus, BackupView, Backups, Context, Failure, Measure, Read, RecoveryView, Sample, WriteContext, Written,
+    BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Measure, Read, RecoveryView, Sample, WriteContext, Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_cluster_config::backup::Backup;
@@ -58,7 +58,7 @@ impl BackupJobs {
 
 #[async_trait]
 impl Backups for Service {
-    async fn ask_backup(&self, write: WriteContext) -> Answer<Written<BackupId>> {
+    async fn request_backup(&self, write: WriteContext) -> BackendResult<Written<BackupId>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Operator)?;
         let command = CatalogCommand::BackupStatus(BackupCommand::Ask { request, backup: self.next_backup_id() });
@@ -74,7 +74,7 @@ impl Backups for Service {
         }
     }
 
-    async fn backups(&self, cx: Context) -> Answer<Read<BackupStatus>> {
+    async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>> {
         let Read { value: backup_status, revision, age_ms } =
             self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
         let (config, now) = (&self.backups.config, self.backups.standing.now());
@@ -100,7 +100,7 @@ impl Backups for Service {
         Ok(Read { value, revision, age_ms })
     }
 
-    async fn backup(&self, cx: Context, backup: BackupId) -> Answer<Read<BackupView>> {
+    async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>> {
         let Read { value: backup_status, revision, age_ms } =
             self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
         let running = self.backups.standing.now().running.filter(|running| running.backup == backup).map(run_of);

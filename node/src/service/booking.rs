@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision, SaleRound, SaleStage, WriteContext, Written,
+    BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision, SaleRound, SaleStage, WriteContext, Written,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -31,7 +31,7 @@ const SHED: Failure = Failure::Overloaded(1_000);
 
 #[async_trait]
 impl Booking for Service {
-    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
+    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
         let sale_round = self.round_number(cx, event, input.sale_round).await?;
@@ -46,12 +46,12 @@ impl Booking for Service {
         hold_of(applied)
     }
 
-    fn can_take_hold(&self, event: EventId) -> Answer<()> {
+    fn check_hold_capacity(&self, event: EventId) -> BackendResult<()> {
         let is_refused = self.hold_limiters.get(&self.event_group(event)).is_some_and(|limiter| limiter.shed(Arrival::now()));
         if is_refused { Err(SHED) } else { Ok(()) }
     }
 
-    async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> Answer<Read<HoldView>> {
+    async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<Read<HoldView>> {
         let look = |ledger: &SeatLedger| {
             let hold = ledger.hold(event, hold)?;
             let payment = hold.order.and_then(|order| ledger.order(event, order)).and_then(|view| progress(&view.order));
@@ -61,7 +61,7 @@ impl Booking for Service {
         found.filter(|found| found.value.hold.user == caller.user).ok_or(Failure::NotFound("hold"))
     }
 
-    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         if self.sale_view(event).is_some_and(|sale| sale.stage == SaleStage::Closed) {
@@ -73,7 +73,7 @@ impl Booking for Service {
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 
-    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.cancel_authentication(write, event, hold, None).await?;
@@ -84,7 +84,7 @@ impl Booking for Service {
 
 impl Service {
     /// The number by which the ledger knows a sale round. Rounds of earlier incarnations of the cluster are over, like round 0.
-    async fn round_number(&self, cx: Context, event: EventId, round: Option<SaleRound>) -> Answer<Option<u64>> {
+    async fn round_number(&self, cx: Context, event: EventId, round: Option<SaleRound>) -> BackendResult<Option<u64>> {
         let Some(round) = round else { return Ok(None) };
         let group = self.event_group(event);
         // A new node does not know the incarnation of the cluster before it has data.
@@ -96,7 +96,7 @@ impl Service {
 
     /// Refuses a hold if its group is overloaded, and otherwise counts it as in flight. `None` for people with a queue session: they have
     /// waited already, and admission limits their number.
-    fn shed_if_overloaded(&self, caller: Caller, event: EventId, input: &HoldInput) -> Answer<Option<HoldPermit<'_>>> {
+    fn shed_if_overloaded(&self, caller: Caller, event: EventId, input: &HoldInput) -> BackendResult<Option<HoldPermit<'_>>> {
         let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
         // The pass is not enough, because it outlives the session.
         if input.has_entered && self.has_queue_session(event, caller.user) {
@@ -106,7 +106,13 @@ impl Service {
     }
 
     /// The command for a hold, with a new id and this caller's limits.
-    async fn hold_command(&self, write: WriteContext, event: EventId, input: HoldInput, sale_round: Option<u64>) -> Answer<SeatCommand> {
+    async fn hold_command(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: HoldInput,
+        sale_round: Option<u64>,
+    ) -> BackendResult<SeatCommand> {
         let WriteContext { cx, caller, request } = write;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
@@ -115,7 +121,7 @@ impl Service {
     }
 
     /// Reports a committed hold to the limiter. During an overload, the group then sends fewer, larger batches.
-    fn pace_batches(&self, event: EventId, in_flight: Option<HoldPermit<'_>>) -> Answer<()> {
+    fn pace_batches(&self, event: EventId, in_flight: Option<HoldPermit<'_>>) -> BackendResult<()> {
         if let Some(Pace { interval, until }) = in_flight.and_then(|in_flight| in_flight.record_commit(Instant::now())) {
             self.group(self.event_group(event))?.pace(interval, until.into());
         }
@@ -142,7 +148,7 @@ impl Service {
         event: EventId,
         input: &HoldInput,
         sale_round: Option<u64>,
-    ) -> Answer<Option<Applied<SeatOutcome>>> {
+    ) -> BackendResult<Option<Applied<SeatOutcome>>> {
         let (group, replica) = (self.event_group(event), self.seats(event)?);
         let (now, incarnation) = (self.times(group), self.group(group)?.incarnation());
         let ledger = replica.read();
@@ -158,7 +164,7 @@ impl Service {
     ///
     /// # Errors
     /// 503 if there is no permit left.
-    pub(super) fn acquire_sold_out_permit(&self, event: EventId) -> Answer<Option<SemaphorePermit<'_>>> {
+    pub(super) fn acquire_sold_out_permit(&self, event: EventId) -> BackendResult<Option<SemaphorePermit<'_>>> {
         let group = self.event_group(event);
         let now = self.times(group);
         if self.seats(event)?.read().event(event).is_none_or(|sale| !sale.is_sold_out(now)) {
@@ -175,7 +181,7 @@ impl Service {
     }
 
     /// Limits on this caller's hold that do not follow from the event's terms.
-    pub(super) async fn hold_bounds(&self, cx: Context, caller: Caller, event: EventId) -> Answer<HoldBounds> {
+    pub(super) async fn hold_bounds(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<HoldBounds> {
         let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| (event.sales_end(), event.terms.currency));
         let (end, currency) = self.find(cx, &self.catalog, look).await?.ok_or(Failure::NotFound("event"))?.value;
         let is_confirmed = self.is_confirmed(caller);
@@ -192,11 +198,11 @@ impl Service {
 }
 
 /// Refuses a hold of another event without a log entry, if its slot differs from the event's.
-pub(super) fn check_same_slot(event: EventId, hold: HoldId) -> Answer<()> {
+pub(super) fn check_same_slot(event: EventId, hold: HoldId) -> BackendResult<()> {
     if hold.slot() == event.slot() { Ok(()) } else { Err(invalid("/hold", "wrong_event", "the hold belongs to another event")) }
 }
 
-fn hold_of(applied: Applied<SeatOutcome>) -> Answer<Written<HoldInfo>> {
+fn hold_of(applied: Applied<SeatOutcome>) -> BackendResult<Written<HoldInfo>> {
     match applied.outcome {
         SeatOutcome::Hold(info) => Ok(Written { value: info, revision: applied.revision, replayed: applied.replayed }),
         SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleStage, SeatMap, SectionCount, VenueInput,
+    BackendResult, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleStage, SeatMap, SectionCount, VenueInput,
     WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
@@ -28,18 +28,18 @@ const CATALOG_SLOT: Slot = Slot::new(0);
 
 #[async_trait]
 impl Catalog for Service {
-    async fn seat_map(&self, cx: Context, id: EventId) -> Answer<Read<SeatMap>> {
+    async fn seat_map(&self, cx: Context, id: EventId) -> BackendResult<Read<SeatMap>> {
         let end = self.catalog.read().event(id).map_or(Timestamp(u64::MAX), Event::sales_end);
         let found = self.find(cx, self.seats(id)?, |ledger| self.seat_map_in(ledger, id, end)).await?;
         found.ok_or(Failure::NotFound("event"))
     }
 
-    async fn layout(&self, cx: Context, hash: PlanHash) -> Answer<Arc<Plan>> {
+    async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
         let found = self.find(cx, &self.catalog, |catalog| catalog.plan(hash).map(|index| Arc::clone(index.plan()))).await?;
         found.map(|found| found.value).ok_or(Failure::NotFound("layout"))
     }
 
-    async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<Arc<Venue>>>> {
+    async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>> {
         let after = cursor.map(|text| VenueId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let rest = |catalog: &CatalogLedger| {
             let rest = catalog.venues().skip_while(|venue| after.is_some_and(|after| venue.id <= after));
@@ -49,12 +49,17 @@ impl Catalog for Service {
         Ok(venues.map(|venues| page_of(venues, limit, |venue| venue.id.to_string())))
     }
 
-    async fn venue(&self, cx: Context, id: VenueId) -> Answer<Read<Arc<Venue>>> {
+    async fn venue(&self, cx: Context, id: VenueId) -> BackendResult<Read<Arc<Venue>>> {
         let found = self.find(cx, &self.catalog, |catalog| catalog.venue(id).cloned().map(Arc::new)).await?;
         found.ok_or(Failure::NotFound("venue"))
     }
 
-    async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput) -> Answer<Written<Arc<Venue>>> {
+    async fn put_venue(
+        &self,
+        write: WriteContext,
+        target: Option<(VenueId, u64)>,
+        input: VenueInput,
+    ) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
         let mut venue = match target {
@@ -85,7 +90,7 @@ impl Catalog for Service {
         self.put_venue_entry(write, venue).await
     }
 
-    async fn propose_correction(&self, cx: Context, caller: Caller, id: VenueId, text: String) -> Answer<()> {
+    async fn propose_correction(&self, cx: Context, caller: Caller, id: VenueId, text: String) -> BackendResult<()> {
         let venue = self.venue(cx, id).await?.value;
         let Some(owner) = venue.owner else {
             return Err(Failure::Forbidden("only operators can change this venue: ask them"));
@@ -98,7 +103,7 @@ impl Catalog for Service {
     }
 
     /// Writes the chunks of the plan first, then the venue with the plan's hash.
-    async fn put_plan(&self, write: WriteContext, id: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>> {
+    async fn put_plan(&self, write: WriteContext, id: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
         let venue = self.own_venue(cx, caller, id).await?;
@@ -119,7 +124,7 @@ impl Catalog for Service {
         self.put_venue_entry(write, Venue { plan: Some(hash), capacity, ..venue }).await
     }
 
-    async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<Arc<Performer>>>> {
+    async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>> {
         let after = cursor.map(|text| PerformerId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let rest = |catalog: &CatalogLedger| {
             let rest = catalog.performers().skip_while(|one| after.is_some_and(|after| one.id <= after));
@@ -129,7 +134,7 @@ impl Catalog for Service {
         Ok(performers.map(|performers| page_of(performers, limit, |performer| performer.id.to_string())))
     }
 
-    async fn performer(&self, cx: Context, id: PerformerId) -> Answer<Read<Arc<Performer>>> {
+    async fn performer(&self, cx: Context, id: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
         let found = self.find(cx, &self.catalog, |catalog| catalog.performer(id).cloned().map(Arc::new)).await?;
         found.ok_or(Failure::NotFound("performer"))
     }
@@ -139,7 +144,7 @@ impl Catalog for Service {
         write: WriteContext,
         target: Option<(PerformerId, u64)>,
         input: PerformerInput,
-    ) -> Answer<Written<Arc<Performer>>> {
+    ) -> BackendResult<Written<Arc<Performer>>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Coordinator)?;
         let mut performer = match target {
@@ -172,14 +177,14 @@ impl Catalog for Service {
 
 impl Service {
     /// A venue that the caller may change.
-    async fn own_venue(&self, cx: Context, caller: Caller, id: VenueId) -> Answer<Venue> {
+    async fn own_venue(&self, cx: Context, caller: Caller, id: VenueId) -> BackendResult<Venue> {
         let venue = Venue::clone(&self.venue(cx, id).await?.value);
         check_owner(caller, venue.owner, "this venue belongs to another organiser: suggest a correction with POST /venue/{id}/correction")?;
         Ok(venue)
     }
 
     /// Refuses a change that is visible on the public pages of other coordinators' events. Operators can make it.
-    fn check_not_shown_elsewhere(&self, caller: Caller, shows: impl Fn(&Event) -> bool) -> Answer<()> {
+    fn check_not_shown_elsewhere(&self, caller: Caller, shows: impl Fn(&Event) -> bool) -> BackendResult<()> {
         let now = self.clock();
         let is_others = |event: &Event| event.owner != caller.user && event.status == EventStatus::Published && event.over_at() > now;
         if caller.role < Role::Operator && self.catalog.read().events().any(|event| shows(event) && is_others(event)) {
@@ -188,7 +193,7 @@ impl Service {
         Ok(())
     }
 
-    async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> Answer<Written<Arc<Venue>>> {
+    async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, request } = write;
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutVenue { request, venue }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
@@ -198,7 +203,7 @@ impl Service {
     }
 
     /// The id of a stored object, once this node has applied the write.
-    async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> Answer<u128> {
+    async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> BackendResult<u128> {
         match &applied.outcome {
             CatalogOutcome::Stored { id, .. } => {
                 self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
@@ -246,7 +251,7 @@ pub(super) fn owner_of_new(caller: Caller) -> Option<UserId> {
     (caller.role < Role::Operator).then_some(caller.user)
 }
 
-fn check_owner(caller: Caller, owner: Option<UserId>, detail: &'static str) -> Answer<()> {
+fn check_owner(caller: Caller, owner: Option<UserId>, detail: &'static str) -> BackendResult<()> {
     if caller.role >= Role::Operator || owner == Some(caller.user) { Ok(()) } else { Err(Failure::Forbidden(detail)) }
 }
 

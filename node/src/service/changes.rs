@@ -2,7 +2,7 @@
 //! journal, and the owners of events from the catalog.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{After, Answer, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context, Failure};
+use boxoffice_api::backend::{After, BackendResult, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context, Failure};
 use boxoffice_api::changes::{event as event_of, kind, wants};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
@@ -44,7 +44,7 @@ pub struct ChangeBatch {
 
 #[async_trait]
 impl ChangeFeed for Service {
-    async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> Answer<ChangePage> {
+    async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
         check_role(caller, Role::Coordinator)?;
         if let Some(event) = filter.event {
             self.own_event(cx, caller, event).await?;
@@ -72,7 +72,7 @@ impl ChangeFeed for Service {
         if gone { Err(self.changes_gone(page.start.iter().map(|place| GroupId(place.group)))) } else { Ok(page) }
     }
 
-    fn change_news(&self) -> watch::Receiver<u64> {
+    fn subscribe_changes(&self) -> watch::Receiver<u64> {
         self.feed.journal().subscribe()
     }
 }
@@ -102,7 +102,7 @@ impl Service {
     }
 
     /// The start position of each group that the filter includes.
-    fn begin(&self, filter: &ChangeFilter, after: &After) -> Answer<Vec<ChangeId>> {
+    fn begin(&self, filter: &ChangeFilter, after: &After) -> BackendResult<Vec<ChangeId>> {
         let wanted = |group: &GroupId| {
             filter.group.is_none_or(|only| only == group.0)
                 && filter.event.is_none_or(|event| *group == CATALOG || *group == self.event_group(event))
@@ -124,7 +124,13 @@ impl Service {
     }
 
     /// Reads a group's changes after a position, until `limit` of them match or there are no more.
-    pub async fn read_batch(&self, cx: Context, after: ChangeId, scope: &Scope<'_>, limit: usize) -> Answer<Result<ChangeBatch, Gone>> {
+    pub async fn read_batch(
+        &self,
+        cx: Context,
+        after: ChangeId,
+        scope: &Scope<'_>,
+        limit: usize,
+    ) -> BackendResult<Result<ChangeBatch, Gone>> {
         let mut stretch = ChangeBatch { items: Vec::new(), next: after, is_end: false };
         for _ in 0..READS_MAX {
             let (place, applied, feed) = (stretch.next, self.applied(GroupId(after.group)), self.feed.clone());
@@ -159,7 +165,7 @@ impl Service {
         limit: usize,
         group: u32,
         items: &mut Vec<ChangeView>,
-    ) -> Answer<u32> {
+    ) -> BackendResult<u32> {
         for (number, change) in &row.changes {
             if items.len() >= limit {
                 return Ok(number.saturating_sub(1));
@@ -182,7 +188,7 @@ impl Service {
     }
 
     /// Whether the reader may see an event's changes. An event that this node's catalog does not have yet is confirmed by a quorum.
-    async fn is_owned(&self, cx: Context, scope: &Scope<'_>, event: EventId) -> Answer<bool> {
+    async fn is_owned(&self, cx: Context, scope: &Scope<'_>, event: EventId) -> BackendResult<bool> {
         let Some(owner) = scope.owner else { return Ok(true) };
         let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| event.owner);
         if let Some(known) = look(&self.catalog.read()) {

@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, CreatedEvent, EventFilter, EventPatch, EventView, Events, Failure, Freshness, NewEvent, Page, Problem, Read,
-    SaleStage, SaleView, WriteContext, Written,
+    BackendResult, Caller, Context, CreatedEvent, EventFilter, EventPatch, EventView, Events, Failure, Freshness, NewEvent, Page, Problem,
+    Read, SaleStage, SaleView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -31,7 +31,13 @@ use crate::replica::Replica;
 impl Events for Service {
     /// The cursor is the rank of the last event on the page. New events do not shift the next page. An event whose own rank changes in
     /// between may appear twice or not at all.
-    async fn list_events(&self, cx: Context, filter: &EventFilter, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<EventView>>> {
+    async fn list_events(
+        &self,
+        cx: Context,
+        filter: &EventFilter,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<EventView>>> {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         let after = cursor.map(parse_rank).transpose()?;
         self.popular.update(&self.catalog, || self.feed.take_unranked());
@@ -45,13 +51,13 @@ impl Events for Service {
         Ok(Read { value: Page { items, next }, revision, age_ms })
     }
 
-    async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> Answer<Read<EventView>> {
+    async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> BackendResult<Read<EventView>> {
         let found = self.find(cx, &self.catalog, |catalog| self.listing(catalog, id)).await?;
         let visible = found.filter(|found| may_see(&found.value.event, caller)).ok_or(Failure::NotFound("event"))?;
         Ok(visible.map(|view| self.with_sale(view)))
     }
 
-    async fn create_event(&self, write: WriteContext, new: NewEvent) -> Answer<Written<CreatedEvent>> {
+    async fn create_event(&self, write: WriteContext, new: NewEvent) -> BackendResult<Written<CreatedEvent>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Coordinator)?;
         let venue = self.find(cx, &self.catalog, |catalog| catalog.venue(new.venue).map(|venue| venue.plan)).await?;
@@ -99,7 +105,7 @@ impl Events for Service {
         Ok(applied.written(CreatedEvent { view, ready }))
     }
 
-    async fn update_event(&self, write: WriteContext, id: EventId, version: u64, patch: EventPatch) -> Answer<Written<EventView>> {
+    async fn update_event(&self, write: WriteContext, id: EventId, version: u64, patch: EventPatch) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         event.version = version;
@@ -133,7 +139,7 @@ impl Events for Service {
         self.put_event(write, event).await
     }
 
-    async fn publish_event(&self, write: WriteContext, id: EventId, open: Option<bool>) -> Answer<Written<EventView>> {
+    async fn publish_event(&self, write: WriteContext, id: EventId, open: Option<bool>) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         if event.starts_at <= self.clock() {
@@ -153,7 +159,7 @@ impl Events for Service {
         Ok(written)
     }
 
-    async fn postpone_event(&self, write: WriteContext, id: EventId, starts_at: Timestamp) -> Answer<Written<EventView>> {
+    async fn postpone_event(&self, write: WriteContext, id: EventId, starts_at: Timestamp) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         let before = event.starts_at;
@@ -165,7 +171,7 @@ impl Events for Service {
         self.put_event(write, event).await
     }
 
-    async fn move_sale(&self, write: WriteContext, id: EventId, action: SaleAction) -> Answer<Written<SaleState>> {
+    async fn move_sale(&self, write: WriteContext, id: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
         if matches!(action, SaleAction::Open | SaleAction::Resume) && event.sales_end() <= self.clock() {
@@ -198,7 +204,7 @@ impl Events for Service {
         seats: Vec<SeatIndex>,
         action: BlockAction,
         reason: String,
-    ) -> Answer<Written<Vec<HoldId>>> {
+    ) -> BackendResult<Written<Vec<HoldId>>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let command = SeatCommand::Block { request, event, seats, action, reason };
@@ -288,14 +294,14 @@ impl Service {
         requests: fn(&M) -> &Requests,
         request: Request,
         refusal: Failure,
-    ) -> Answer<()> {
+    ) -> BackendResult<()> {
         self.barrier(cx, replica.group()).await?;
         let is_new = requests(&replica.read()).check(request) == Lookup::New;
         if is_new { Err(refusal) } else { Ok(()) }
     }
 
     /// Refuses a new start that leaves no time for sales. The end of the sale moves with the start.
-    fn check_sellable(&self, event: &Event) -> Answer<()> {
+    fn check_sellable(&self, event: &Event) -> BackendResult<()> {
         let end = event.sales_end();
         if event.status != EventStatus::Cancelled && end <= self.clock() {
             return Err(invalid("/sales_end_at", "in_the_past", "the sale would end in the past: change sales_end_at, too"));
@@ -304,13 +310,13 @@ impl Service {
     }
 
     /// An event that the caller may manage: one of their own, or any event for operators.
-    pub(super) async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> Answer<Event> {
+    pub(super) async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
         check_role(caller, Role::Coordinator)?;
         let event = self.find(cx, &self.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
         if may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
     }
 
-    async fn put_event(&self, write: WriteContext, event: Event) -> Answer<Written<EventView>> {
+    async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let id = event.id;
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
@@ -325,7 +331,7 @@ impl Service {
 }
 
 /// Refuses a sale that ends before it opens, or goes on when tickets no longer admit. `changed` points to the field that was set.
-fn check_sale_times(event: &Event, changed: &str) -> Answer<()> {
+fn check_sale_times(event: &Event, changed: &str) -> BackendResult<()> {
     let end = event.sales_end();
     if event.terms.opens_at.is_some_and(|opens_at| opens_at >= end) {
         return Err(invalid(changed, "too_early", "the sale would end before it opens"));
@@ -359,7 +365,7 @@ fn move_start(event: &mut Event, starts_at: Timestamp) {
 }
 
 /// How long an event with this start and end lasts.
-fn duration(starts_at: Timestamp, ends_at: Timestamp) -> Answer<Millis> {
+fn duration(starts_at: Timestamp, ends_at: Timestamp) -> BackendResult<Millis> {
     let duration = ends_at.since(starts_at);
     if duration == Millis(0) || duration > EVENT_DURATION_MAX {
         return Err(invalid("/ends_at", "out_of_range", "must be after the start, by at most 366 days"));
@@ -373,7 +379,7 @@ fn may_see(event: &Event, caller: Option<Caller>) -> bool {
 }
 
 /// Refuses a caller below `role`.
-pub fn check_role(caller: Caller, role: Role) -> Answer<()> {
+pub fn check_role(caller: Caller, role: Role) -> BackendResult<()> {
     if caller.role >= role {
         return Ok(());
     }
@@ -394,7 +400,7 @@ pub fn bad_cursor() -> Failure {
     invalid("/cursor", "bad_cursor", "use the next_cursor of the previous page, unchanged")
 }
 
-fn parse_rank(text: &str) -> Answer<Rank> {
+fn parse_rank(text: &str) -> BackendResult<Rank> {
     let mut parts = text.splitn(4, '.');
     let mut number = || parts.next().and_then(|part| part.parse::<u64>().ok());
     let (first, second) = (number(), number());

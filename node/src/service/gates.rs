@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, EventTicket, Failure, GateInput, GateView, Gates, OfflineScan, Page, Read, Revision, ScanInput, ScanReport,
-    ScanView, TicketKey, Uploaded, WriteContext, Written,
+    BackendResult, Caller, Context, EventTicket, Failure, GateInput, GateView, Gates, OfflineScan, Page, Read, Revision, ScanInput,
+    ScanReport, ScanView, TicketKey, Uploaded, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Text};
 use boxoffice_ledger::command::{Event, SeatCommand};
@@ -23,7 +23,7 @@ use crate::tickets::keys::from_keyboard_input;
 
 #[async_trait]
 impl Gates for Service {
-    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> Answer<Written<()>> {
+    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let action = TicketAction::SetGate { gate: gate.name, users: gate.users, is_closed: gate.is_closed };
@@ -35,7 +35,7 @@ impl Gates for Service {
         }
     }
 
-    async fn scan(&self, cx: Context, caller: Caller, input: ScanInput) -> Answer<Written<ScanView>> {
+    async fn scan(&self, cx: Context, caller: Caller, input: ScanInput) -> BackendResult<Written<ScanView>> {
         let named = match input.event {
             Some(event) => Some(self.door_event(cx, caller, event, Gate::allows_scanner).await?),
             None => None,
@@ -70,7 +70,7 @@ impl Gates for Service {
         event: EventId,
         gate: String,
         scans: Vec<OfflineScan>,
-    ) -> Answer<Written<Vec<Uploaded>>> {
+    ) -> BackendResult<Written<Vec<Uploaded>>> {
         let (event, by) = self.door_event(cx, caller, event, Gate::accepts_offline_scans).await?;
         let claims: Vec<Option<Claim>> = scans.iter().map(|scan| self.claim(&scan.code)).collect();
         let mut uploaded = Vec::with_capacity(scans.len());
@@ -98,13 +98,13 @@ impl Gates for Service {
         Ok(Written { value: uploaded, revision, replayed })
     }
 
-    async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<GateView>> {
+    async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<GateView>> {
         let (event, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
         let dead = self.frozen_sale(cx, event.id).await?.map(|sale| sale.dead_codes());
         Ok(dead.map(|dead| GateView { doors: doors(&event), event: Arc::new(event), dead }))
     }
 
-    async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> Answer<Read<ScanReport>> {
+    async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>> {
         self.own_event(cx, caller, event).await?;
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let (inside, admitted) = sale.attendance();
@@ -130,7 +130,7 @@ impl Gates for Service {
         state: Option<TicketState>,
         limit: usize,
         cursor: Option<&str>,
-    ) -> Answer<Read<Page<EventTicket>>> {
+    ) -> BackendResult<Read<Page<EventTicket>>> {
         let after = cursor.map(|text| TicketId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         self.own_event(cx, caller, event).await?;
         let (Read { value: sale, revision, age_ms }, now) = (self.frozen_sale(cx, event).await?, self.clock());
@@ -160,7 +160,7 @@ impl Service {
         caller: Caller,
         event: EventId,
         lets: fn(&Gate, Option<UserId>) -> bool,
-    ) -> Answer<(Event, Option<UserId>)> {
+    ) -> BackendResult<(Event, Option<UserId>)> {
         let found = self.find(cx, &self.catalog, |catalog| catalog.event(event).cloned()).await?;
         let event = found.ok_or(Failure::NotFound("event"))?.value;
         if may_manage(caller, &event) {

@@ -3,7 +3,7 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, Failure, Freshness, Grant, Guests, Opened, Transfers, Visitor, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Freshness, Grant, Guests, OpenedSession, Transfers, Visitor, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
@@ -34,14 +34,20 @@ const TICKETS_MAX: usize = 1000;
 
 #[async_trait]
 impl Guests for Service {
-    async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> Answer<Opened> {
+    async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         let user = UserId::new(new_id::now_ms(), new_id::slot_of_email(email), new_id::entropy());
         self.guest_write(cx, user, GuestCommand::Open { email: email.into(), name: name.clone() }).await?;
         let account = boxoffice_api::backend::Account { user, email: email.into(), name, role: Role::Guest, version: 0 };
         self.guest_session(cx, account, visitor).await
     }
 
-    async fn correct_guest(&self, cx: Context, caller: Caller, session: SessionId, email: &str) -> Answer<boxoffice_api::backend::Account> {
+    async fn correct_guest(
+        &self,
+        cx: Context,
+        caller: Caller,
+        session: SessionId,
+        email: &str,
+    ) -> BackendResult<boxoffice_api::backend::Account> {
         let command = GuestCommand::Correct { email: email.into(), session };
         match self.guest_write(cx, caller.user, command).await.map_err(Failure::first) {
             Err(Failure::Rejected(Rejection::NotFound { .. }, revision)) => {
@@ -60,7 +66,7 @@ impl Guests for Service {
         Ok(account_view(&account))
     }
 
-    async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> Answer<Opened> {
+    async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> BackendResult<OpenedSession> {
         let account = self.guest_of_link(cx, token).await?;
         if account.heir.is_some() {
             return Err(Failure::LinkOver);
@@ -68,7 +74,7 @@ impl Guests for Service {
         self.guest_session(cx, account_view(&account), visitor).await
     }
 
-    async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> Answer<Written<()>> {
+    async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
         let hash = self.passwords.hash(password).await?;
         self.barrier(cx, self.user_group(user)).await?;
@@ -84,7 +90,7 @@ impl Guests for Service {
         done_by_link(self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?)
     }
 
-    async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str) -> Answer<u32> {
+    async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<u32> {
         let guest = self.guest_of_link(cx, token).await?;
         let own = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         if own.email != guest.email || own.role == Role::Guest {
@@ -109,12 +115,12 @@ impl Service {
     }
 
     /// Records how many orders a guest has been e-mailed about. `change` is the number of address corrections when the e-mail was sent.
-    pub async fn mark_mailed(&self, cx: Context, user: UserId, orders: u32, change: u32) -> Answer<()> {
+    pub async fn mark_mailed(&self, cx: Context, user: UserId, orders: u32, change: u32) -> BackendResult<()> {
         self.guest_write(cx, user, GuestCommand::Invited { orders, change }).await
     }
 
     /// The e-mails to the guests with this address, with the links to their tickets.
-    pub(super) async fn guest_emails(&self, cx: Context, email: &str) -> Answer<Vec<Email>> {
+    pub(super) async fn guest_emails(&self, cx: Context, email: &str) -> BackendResult<Vec<Email>> {
         let mut guests: Vec<Account> = Vec::new();
         for accounts in self.users.values() {
             guests.extend(accounts.read().guests_at(email).take(GUESTS_MAX).cloned());
@@ -128,13 +134,13 @@ impl Service {
     }
 
     /// The e-mail to a guest with the link to their tickets, and all orders except the first `after`.
-    pub(super) async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> Answer<Email> {
+    pub(super) async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
         Ok(templates::guest_tickets(guest.email.to_string(), reason, &link, &self.orders_after(guest, after)?))
     }
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all access.
-    pub(super) async fn guest_link(&self, cx: Context, guest: &Account) -> Answer<String> {
+    pub(super) async fn guest_link(&self, cx: Context, guest: &Account) -> BackendResult<String> {
         let token = self.credentials.stable(Kind::Guest, Named { user: guest.id, object: guest.version.into() });
         let hash = self.credentials.hash(&token);
         let at = self.accounts(self.user_group(guest.id))?.read().at();
@@ -145,7 +151,7 @@ impl Service {
     }
 
     /// The text about all orders of a guest except the first `after`, for an e-mail.
-    fn orders_after(&self, guest: &Account, after: u32) -> Answer<String> {
+    fn orders_after(&self, guest: &Account, after: u32) -> BackendResult<String> {
         let group = self.user_group(guest.id);
         let orders: Vec<_> = {
             let accounts = self.accounts(group)?.read();
@@ -161,7 +167,7 @@ impl Service {
     }
 
     /// Reserves the corrected address of a guest who becomes a customer. Its slot may be in another group.
-    async fn reserve_corrected(&self, cx: Context, guest: &Account) -> Answer<()> {
+    async fn reserve_corrected(&self, cx: Context, guest: &Account) -> BackendResult<()> {
         let group = self.user_slot_group(new_id::slot_of_email(&guest.email));
         let command = EmailCommand::Reserve { email: guest.email.to_string(), change: guest.email_changes };
         let applied = self.write::<AccountLedger>(cx, group, &AccountCommand::Email { user: guest.id, command }).await?;
@@ -172,14 +178,14 @@ impl Service {
     }
 
     /// The guest of a mailed link, confirmed by a quorum.
-    async fn guest_of_link(&self, cx: Context, token: &str) -> Answer<Account> {
+    async fn guest_of_link(&self, cx: Context, token: &str) -> BackendResult<Account> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
         let account = self.account_now(cx, user).await?;
         let at = self.accounts(self.user_group(user))?.read().at();
         account.filter(|account| account.is_guest_link(self.credentials.hash(token), at)).ok_or(Failure::LinkOver)
     }
 
-    async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> Answer<()> {
+    async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> BackendResult<()> {
         let applied = self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?;
         match applied.outcome {
             AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
@@ -187,7 +193,7 @@ impl Service {
         }
     }
 
-    async fn guest_session(&self, cx: Context, account: boxoffice_api::backend::Account, visitor: Visitor) -> Answer<Opened> {
+    async fn guest_session(&self, cx: Context, account: boxoffice_api::backend::Account, visitor: Visitor) -> BackendResult<OpenedSession> {
         let user = account.user;
         let session = SessionId::new(new_id::now_ms(), user.slot(), new_id::entropy());
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user, object: session.0 });
@@ -196,7 +202,7 @@ impl Service {
         let command = SessionCommand::Open { session, version: account.version, token, address, agent };
         let applied = self.write_account(cx, user, &AccountCommand::Session { user, command }).await?;
         match applied.outcome {
-            AccountOutcome::Done => Ok(Opened { account, session, refresh_token, device: None }),
+            AccountOutcome::Done => Ok(OpenedSession { account, session, refresh_token, device: None }),
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => Err(Failure::LinkOver),
             AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
             _ => Err(Failure::Unknown),
@@ -204,7 +210,7 @@ impl Service {
     }
 
     /// Valid tickets of a guest, from the guest's group and from the outboxes of the event groups.
-    async fn tickets_of_guest(&self, cx: Context, guest: UserId) -> Answer<Vec<(EventId, TicketId)>> {
+    async fn tickets_of_guest(&self, cx: Context, guest: UserId) -> BackendResult<Vec<(EventId, TicketId)>> {
         let group = self.user_group(guest);
         self.barrier(cx, group).await?;
         let known = |accounts: &AccountLedger| -> Vec<(EventId, TicketId)> {
@@ -223,7 +229,7 @@ impl Service {
     }
 
     /// Replaces the codes that were mailed to a guest's previous address, once for each correction.
-    async fn reissue_all(&self, cx: Context, guest: &Account) -> Answer<()> {
+    async fn reissue_all(&self, cx: Context, guest: &Account) -> BackendResult<()> {
         let cx = Context { grant: cx.grant.map(|grant| Grant { version: Some(guest.version), ..grant }), ..cx };
         let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(_, ticket)| {
             let request = new_id::request(b"boxoffice 2026 guest reissue", ticket.0, &guest.email_changes.to_le_bytes());
@@ -235,7 +241,7 @@ impl Service {
     }
 
     /// Moves one ticket. Returns false for one that is void or was moved before.
-    async fn hand_over(&self, cx: Context, event: EventId, ticket: TicketId, user: UserId, to: UserId) -> Answer<bool> {
+    async fn hand_over(&self, cx: Context, event: EventId, ticket: TicketId, user: UserId, to: UserId) -> BackendResult<bool> {
         let request = new_id::request(b"boxoffice 2026 guest hand-over", ticket.0, &to.0.to_le_bytes());
         let action = TicketAction::HandOver { ticket, user, to };
         match self.ticket_write(cx, event, request, action).await.map_err(Failure::first) {

@@ -22,23 +22,23 @@ use super::{LinkRequest, Service};
 
 #[async_trait]
 impl Identity for Service {
-    async fn register(&self, cx: Context, request: Request, account: NewAccount) -> Answer<Written<Account>> {
+    async fn register(&self, cx: Context, request: Request, account: NewAccount) -> BackendResult<Written<Account>> {
         self.register(cx, request, account).await
     }
 
-    async fn account(&self, cx: Context, user: UserId) -> Answer<Read<Account>> {
+    async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<Account>> {
         self.account(cx, user).await
     }
 
-    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> Answer<Written<Account>> {
+    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>> {
         self.set_role(write, user, role).await
     }
 
-    async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> Answer<Opened> {
+    async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         self.log_in(cx, email, password, visitor).await
     }
 
-    async fn refresh(&self, cx: Context, token: &str) -> Answer<Opened> {
+    async fn refresh(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
         self.refresh_session(cx, token).await
     }
 
@@ -54,31 +54,37 @@ impl Identity for Service {
         self.session_of(token)
     }
 
-    async fn sessions(&self, cx: Context, user: UserId) -> Answer<Read<Vec<SessionView>>> {
+    async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         self.sessions(cx, user).await
     }
 
-    async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> Answer<Written<()>> {
+    async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
         self.end_session(cx, user, session).await
     }
 
-    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>> {
+    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>> {
         self.end_sessions(write, device).await
     }
 
-    fn standing(&self, grant: &Grant) -> Standing {
-        self.standing(grant)
+    fn token_status(&self, grant: &Grant) -> TokenStatus {
+        self.token_status(grant)
     }
 
-    async fn confirmed_standing(&self, cx: Context, grant: &Grant) -> Answer<Standing> {
-        self.confirmed_standing(cx, grant).await
+    async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus> {
+        self.confirmed_token_status(cx, grant).await
     }
 
-    async fn change_password(&self, write: WriteContext, keep: Option<SessionId>, old: String, new: String) -> Answer<Written<Account>> {
+    async fn change_password(
+        &self,
+        write: WriteContext,
+        keep: Option<SessionId>,
+        old: String,
+        new: String,
+    ) -> BackendResult<Written<Account>> {
         self.change_password(write, keep, old, new).await
     }
 
-    fn ask_password_reset(&self, email: String) {
+    fn request_password_reset(&self, email: String) {
         for link in [LinkRequest::Tickets(email.clone()), LinkRequest::Password(email)] {
             if self.mail_soon(link).is_err() {
                 tracing::warn!("too many links waiting to be mailed, one dropped");
@@ -86,31 +92,31 @@ impl Identity for Service {
         }
     }
 
-    async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> Answer<Written<String>> {
+    async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
         self.reset_password(cx, request, token, new).await
     }
 
-    async fn ask_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> Answer<()> {
-        self.ask_email_change(cx, caller, password, email).await
+    async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()> {
+        self.request_email_change(cx, caller, password, email).await
     }
 
-    async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> Answer<Account> {
+    async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<Account> {
         self.change_email(cx, caller, token).await
     }
 
-    async fn create_key(&self, write: WriteContext, new: NewKey) -> Answer<Written<KeyView>> {
+    async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
         self.create_key(write, new).await
     }
 
-    async fn keys(&self, cx: Context, user: UserId) -> Answer<Read<Vec<KeyView>>> {
+    async fn keys(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<KeyView>>> {
         self.keys(cx, user).await
     }
 
-    async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> Answer<Written<()>> {
+    async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> BackendResult<Written<()>> {
         self.revoke_key(cx, caller, key).await
     }
 
-    async fn key_holder(&self, cx: Context, text: &str) -> Answer<Option<(Caller, Scopes)>> {
+    async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
         self.key_holder(cx, text).await
     }
 
@@ -118,19 +124,26 @@ impl Identity for Service {
         self.signing_epochs()
     }
 
-    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> Answer<Written<u32>> {
+    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
         self.rotate_signing_key(write, overlap).await
     }
 
-    async fn claimed(&self, cx: Context) -> Answer<bool> {
+    async fn claimed(&self, cx: Context) -> BackendResult<bool> {
         self.claimed(cx).await
     }
 
-    async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> Answer<Written<Account>> {
+    async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>> {
         self.claim_cluster(cx, request, token, account).await
     }
 
-    async fn audit(&self, cx: Context, group: Option<u32>, trail: Trail, after: Option<u64>, limit: usize) -> Answer<Read<AuditPage>> {
+    async fn audit(
+        &self,
+        cx: Context,
+        group: Option<u32>,
+        trail: Trail,
+        after: Option<u64>,
+        limit: usize,
+    ) -> BackendResult<Read<AuditPage>> {
         self.audit(cx, group, trail, after, limit).await
     }
 

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPlace, ImportReport, ImportTally, Imports, Problem, Revision,
-    Written,
+    BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPlace, ImportReport, ImportTally, Imports, Problem,
+    Revision, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -52,7 +52,7 @@ struct Import<'a> {
 
 #[async_trait]
 impl Imports for Service {
-    async fn import_events(&self, cx: Context, caller: Caller, items: Vec<ImportItem>) -> Answer<Written<ImportReport>> {
+    async fn import_events(&self, cx: Context, caller: Caller, items: Vec<ImportItem>) -> BackendResult<Written<ImportReport>> {
         check_role(caller, Role::Coordinator)?;
         // This node must know what other nodes have imported, or it would create it again.
         let (revision, _) = self.barrier(cx, CATALOG).await?;
@@ -67,7 +67,7 @@ impl Imports for Service {
 
 impl Import<'_> {
     /// The venue of each place. Creates those that do not exist.
-    async fn venues(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> Answer<BTreeMap<String, VenueId>> {
+    async fn venues(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, VenueId>> {
         let places: BTreeMap<String, &ImportPlace> = items.iter().map(|item| (names::of_place(&item.place), &item.place)).collect();
         let owner = owner_of_new(self.caller);
         let (found, missing) = {
@@ -113,7 +113,7 @@ impl Import<'_> {
     }
 
     /// The performer with each name. Creates those that do not exist.
-    async fn performers(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> Answer<BTreeMap<String, PerformerId>> {
+    async fn performers(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, PerformerId>> {
         let all: BTreeMap<String, &(String, String)> =
             items.iter().flat_map(|item| &item.performers).map(|performer| (names::of_person(&performer.0), performer)).collect();
         let owner = owner_of_new(self.caller);
@@ -145,7 +145,7 @@ impl Import<'_> {
         items: Vec<ImportItem>,
         places: &BTreeMap<String, VenueId>,
         performers: &BTreeMap<String, PerformerId>,
-    ) -> Answer<Vec<ImportOutcome>> {
+    ) -> BackendResult<Vec<ImportOutcome>> {
         let owner = self.caller.user.0.to_le_bytes();
         let id = |item: &ImportItem| {
             let entropy = hash("event", &[&owner, item.key.as_bytes()]);
@@ -199,7 +199,7 @@ impl Import<'_> {
     }
 
     /// Stores the seating plan of a venue without numbered seats, unless it exists.
-    async fn plan(&mut self, capacity: u32) -> Answer<()> {
+    async fn plan(&mut self, capacity: u32) -> BackendResult<()> {
         let (hash, bytes) = hashed(&general_admission(capacity));
         if self.service.catalog.read().plan(hash).is_none() {
             for chunk in chunks(hash, &bytes) {
@@ -214,7 +214,7 @@ impl Import<'_> {
 
     /// Writes commands concurrently, and waits until this node has applied them. After a failure the stored objects stay, and a repeated
     /// import finds them.
-    async fn put_all(&mut self, commands: Vec<(u128, CatalogCommand)>) -> Answer<Vec<Put>> {
+    async fn put_all(&mut self, commands: Vec<(u128, CatalogCommand)>) -> BackendResult<Vec<Put>> {
         let (service, cx, caller) = (self.service, self.cx, self.caller);
         let put = |(_, command): (u128, CatalogCommand)| async move {
             let command = CatalogCommand::Audited(audited(cx, caller, command));

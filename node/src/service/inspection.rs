@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Context, Failure, Finding, Freshness, GroupCheck, Inspection, LogPage};
+use boxoffice_api::backend::{BackendResult, Context, Failure, Finding, Freshness, GroupCheck, Inspection, LogPage};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -24,7 +24,7 @@ const AGAIN_MS: u64 = 500;
 
 #[async_trait]
 impl Inspection for Service {
-    async fn check_group(&self, cx: Context, group: u32) -> Answer<GroupCheck> {
+    async fn check_group(&self, cx: Context, group: u32) -> BackendResult<GroupCheck> {
         let group = GroupId(group);
         let kind = self.counts.kind(group).ok_or(Failure::NotFound("group"))?;
         let handle = self.groups.get(&group).ok_or(Failure::NotFound("group"))?;
@@ -38,7 +38,7 @@ impl Inspection for Service {
         Ok(GroupCheck::new(self.node.0, group.0, kind.into_str(), index, at, digest, findings))
     }
 
-    async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> Answer<LogPage> {
+    async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> BackendResult<LogPage> {
         let kind = self.counts.kind(GroupId(group)).ok_or(Failure::NotFound("group"))?;
         let handle = self.groups.get(&GroupId(group)).ok_or(Failure::NotFound("group"))?.clone();
         let read = move || {
@@ -58,7 +58,7 @@ impl Inspection for Service {
 type CheckResult = (Timestamp, u128, Vec<Finding>);
 
 impl Service {
-    async fn check_catalog(&self, cx: Context) -> Answer<CheckResult> {
+    async fn check_catalog(&self, cx: Context) -> BackendResult<CheckResult> {
         let catalog = self.catalog.read().clone();
         let (seats, counts) = (self.freeze_events(cx).await?, self.counts);
         elsewhere(move || {
@@ -68,7 +68,7 @@ impl Service {
         .await
     }
 
-    async fn check_seats(&self, cx: Context, group: GroupId) -> Answer<CheckResult> {
+    async fn check_seats(&self, cx: Context, group: GroupId) -> BackendResult<CheckResult> {
         let seats = self.events.get(&group).ok_or(Failure::NotFound("group"))?.read().clone();
         let (accounts, counts) = (self.freeze_users(cx).await?, self.counts);
         elsewhere(move || {
@@ -80,7 +80,7 @@ impl Service {
         .await
     }
 
-    async fn check_accounts(&self, cx: Context, group: GroupId) -> Answer<CheckResult> {
+    async fn check_accounts(&self, cx: Context, group: GroupId) -> BackendResult<CheckResult> {
         let accounts = self.accounts(group)?.read().clone();
         let (seats, counts) = (self.freeze_events(cx).await?, self.counts);
         elsewhere(move || {
@@ -91,7 +91,7 @@ impl Service {
     }
 
     /// Clones all seat ledgers. Each has everything that was acknowledged before the call.
-    async fn freeze_events(&self, cx: Context) -> Answer<BTreeMap<GroupId, SeatLedger>> {
+    async fn freeze_events(&self, cx: Context) -> BackendResult<BTreeMap<GroupId, SeatLedger>> {
         let mut frozen = BTreeMap::new();
         for (group, replica) in &self.events {
             self.barrier(Context { freshness: Freshness::Linearizable, ..cx }, *group).await?;
@@ -101,7 +101,7 @@ impl Service {
     }
 
     /// The same for the account ledgers.
-    async fn freeze_users(&self, cx: Context) -> Answer<BTreeMap<GroupId, AccountLedger>> {
+    async fn freeze_users(&self, cx: Context) -> BackendResult<BTreeMap<GroupId, AccountLedger>> {
         let mut frozen = BTreeMap::new();
         for (group, replica) in &self.users {
             self.barrier(Context { freshness: Freshness::Linearizable, ..cx }, *group).await?;
@@ -111,6 +111,6 @@ impl Service {
     }
 }
 
-async fn elsewhere(look: impl FnOnce() -> CheckResult + Send + 'static) -> Answer<CheckResult> {
+async fn elsewhere(look: impl FnOnce() -> CheckResult + Send + 'static) -> BackendResult<CheckResult> {
     tokio::task::spawn_blocking(look).await.map_err(|_| Failure::Overloaded(AGAIN_MS))
 }

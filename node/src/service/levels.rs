@@ -1,6 +1,6 @@
 //! Feature levels of the groups, as this node has applied them; see `boxoffice_ledger::level`.
 
-use boxoffice_api::backend::{Answer, Failure};
+use boxoffice_api::backend::{BackendResult, Failure};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
@@ -21,7 +21,7 @@ impl Service {
     }
 
     /// Refuses a command that some members of a group may not support yet. Nothing has been sent then.
-    pub(super) fn check_supported(&self, group: GroupId, needed: Level) -> Answer<()> {
+    pub(super) fn check_supported(&self, group: GroupId, needed: Level) -> BackendResult<()> {
         if needed == Level::FIRST || needed <= self.level(group) {
             return Ok(());
         }

@@ -1,7 +1,7 @@
 //! E-mails with a link that somebody asked for and is waiting for. They do not wait in the notification queue behind other e-mails. A
 //! worker keeps them in memory until the mail server accepts them. A crash loses them, and people can ask again.
 
-use boxoffice_api::backend::{Answer, Context, Failure};
+use boxoffice_api::backend::{BackendResult, Context, Failure};
 
 use super::Service;
 use crate::mail::{Email, SendError};
@@ -22,7 +22,7 @@ impl Service {
     ///
     /// # Errors
     /// [`Failure::Overloaded`] during a flood of requests.
-    pub(super) fn mail_soon(&self, link: LinkRequest) -> Answer<()> {
+    pub(super) fn mail_soon(&self, link: LinkRequest) -> BackendResult<()> {
         self.links_asked.try_send(link).map_err(|_| Failure::Overloaded(5000))
     }
 

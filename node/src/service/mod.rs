@@ -41,7 +41,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Answer, Backend, Caller, Context, Failure, Freshness, Read, Revision, Written};
+use boxoffice_api::backend::{Backend, BackendResult, Caller, Context, Failure, Freshness, Read, Revision, Written};
 use boxoffice_api::cache::Cache;
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts};
 use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
@@ -209,22 +209,22 @@ impl Service {
     }
 
     /// The seat ledger of an event.
-    pub fn seats(&self, event: EventId) -> Answer<&Replica<SeatLedger>> {
+    pub fn seats(&self, event: EventId) -> BackendResult<&Replica<SeatLedger>> {
         self.events.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))
     }
 
     /// The account ledger of a group of users.
-    pub fn accounts(&self, group: GroupId) -> Answer<&Replica<AccountLedger>> {
+    pub fn accounts(&self, group: GroupId) -> BackendResult<&Replica<AccountLedger>> {
         self.users.get(&group).ok_or(Failure::NotFound("user"))
     }
 
-    fn group(&self, group: GroupId) -> Answer<&Group> {
+    fn group(&self, group: GroupId) -> BackendResult<&Group> {
         self.groups.get(&group).ok_or(Failure::NoQuorum(1000))
     }
 
     /// Proposes a command to a group, and returns the ledger's reply. All commands of this node take this path. It refuses those that some
     /// members of the group do not support yet.
-    pub async fn write<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> Answer<Applied<M::Outcome>> {
+    pub async fn write<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
         self.check_supported(group, M::needed_level(command))?;
         let bytes = Bytes::from(M::encode_command(command));
         let committed = self.group(group)?.propose_for(cx.request, bytes, cx.deadline.into()).await.map_err(propose_failure)?;
@@ -236,7 +236,7 @@ impl Service {
     }
 
     /// Waits until this node's replica of a group is as fresh as the context requires. Returns its revision and its age in milliseconds.
-    pub async fn fresh(&self, cx: Context, group: GroupId) -> Answer<(Revision, u64)> {
+    pub async fn fresh(&self, cx: Context, group: GroupId) -> BackendResult<(Revision, u64)> {
         if cx.freshness == Freshness::Linearizable {
             return self.barrier(cx, group).await;
         }
@@ -278,7 +278,7 @@ impl Service {
     }
 
     /// Waits until this node's replica has everything that was acknowledged before the call, for a linearizable read.
-    pub async fn barrier(&self, cx: Context, group: GroupId) -> Answer<(Revision, u64)> {
+    pub async fn barrier(&self, cx: Context, group: GroupId) -> BackendResult<(Revision, u64)> {
         let handle = self.group(group)?;
         // Most calls never get here. Without the box, their futures would still be large enough for it.
         let index = Box::pin(handle.read_barrier_for(cx.request, cx.deadline.into())).await.map_err(read_failure)?;
@@ -286,14 +286,19 @@ impl Service {
     }
 
     /// Reads this node's replica of a ledger once it is as fresh as the context requires.
-    pub async fn read<M: Machine, T>(&self, cx: Context, replica: &Replica<M>, look: impl FnOnce(&M) -> T) -> Answer<Read<T>> {
+    pub async fn read<M: Machine, T>(&self, cx: Context, replica: &Replica<M>, look: impl FnOnce(&M) -> T) -> BackendResult<Read<T>> {
         let reached = self.fresh(cx, replica.group()).await?;
         Ok(read_at(replica, reached, look))
     }
 
     /// Reads an item that this replica may not have yet. If it is missing, a quorum confirms that first. So an item that another node has
     /// just acknowledged is never "not found" here.
-    pub async fn find<M: Machine, T>(&self, cx: Context, replica: &Replica<M>, look: impl Fn(&M) -> Option<T>) -> Answer<Option<Read<T>>> {
+    pub async fn find<M: Machine, T>(
+        &self,
+        cx: Context,
+        replica: &Replica<M>,
+        look: impl Fn(&M) -> Option<T>,
+    ) -> BackendResult<Option<Read<T>>> {
         let found = self.read(cx, replica, &look).await?;
         if found.value.is_some() || cx.freshness == Freshness::Linearizable {
             return Ok(some(found));
@@ -345,7 +350,7 @@ pub fn read_failure(error: ReadError) -> Failure {
 }
 
 /// Translates a ledger's rejection for the caller.
-pub fn refused<T>(rejection: Rejection, revision: Revision, replayed: bool) -> Answer<T> {
+pub fn refused<T>(rejection: Rejection, revision: Revision, replayed: bool) -> BackendResult<T> {
     match rejection {
         Rejection::RequestsFull => Err(Failure::Overloaded(60_000)),
         other => Err(Failure::Rejected(other, revision).replayed(replayed)),

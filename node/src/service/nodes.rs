@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Address, Answer, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision, WriteContext, Written,
+    Address, BackendResult, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision, WriteContext,
+    Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -27,12 +28,12 @@ use crate::members::{book, voters_without};
 
 #[async_trait]
 impl Membership for Service {
-    async fn members(&self, cx: Context) -> Answer<Read<Vec<MemberView>>> {
+    async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
         let (members, status) = (self.read(cx, &self.catalog, |catalog| catalog.members().clone()).await?, self.raft.status());
         Ok(members.map(|members| members.all().map(|member| self.member_view(&status, member)).collect()))
     }
 
-    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>> {
+    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         let token = self.credentials.of_request(Kind::Join, Named { user: caller.user, object: 0 }, request);
@@ -44,7 +45,7 @@ impl Membership for Service {
         Ok(applied.written(Invited { node, token, expires_at: Rfc3339(expires_at) }))
     }
 
-    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> Answer<Written<Joined>> {
+    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>> {
         self.credentials.read(Kind::Join, token).ok_or(Failure::LinkOver)?;
         let token = self.credentials.hash(token);
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
@@ -72,14 +73,14 @@ impl Membership for Service {
         }))
     }
 
-    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> Answer<Written<MemberView>> {
+    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Operator)?;
         let command = if drain { MemberCommand::Drain { request, node } } else { MemberCommand::Undrain { request, node } };
         self.moved_member(cx, caller, command).await
     }
 
-    async fn remove_member(&self, write: WriteContext, node: u64) -> Answer<Written<MemberView>> {
+    async fn remove_member(&self, write: WriteContext, node: u64) -> BackendResult<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
@@ -91,7 +92,7 @@ impl Membership for Service {
         self.moved_member(cx, caller, MemberCommand::Remove { request, node }).await
     }
 
-    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> Answer<()> {
+    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()> {
         check_role(caller, Role::Operator)?;
         self.fresh(cx, CATALOG).await?;
         let handle = self.groups.get(&GroupId(group)).ok_or(Failure::NotFound("group"))?;
@@ -101,7 +102,7 @@ impl Membership for Service {
         handle.hand_over(NodeId(node), true).await.map_err(|error| membership_failure(handle, error))
     }
 
-    async fn rebalance(&self, _: Context, caller: Caller) -> Answer<Vec<(u32, u64)>> {
+    async fn rebalance(&self, _: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
         check_role(caller, Role::Operator)?;
         let mut moved = Vec::new();
         for (id, group) in &self.groups {
@@ -112,7 +113,7 @@ impl Membership for Service {
         Ok(moved)
     }
 
-    async fn reset_time(&self, cx: Context, caller: Caller) -> Answer<Vec<(u32, u64)>> {
+    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
         check_role(caller, Role::Operator)?;
         let mut reset = Vec::new();
         for group in self.raft.status().groups.into_iter().filter(|group| group.ahead_us > 0) {
@@ -152,7 +153,12 @@ impl Service {
     }
 
     /// Changes the registry. Returns the node concerned, once this node has applied the change.
-    async fn change_registry(&self, cx: Context, caller: Option<Caller>, command: MemberCommand) -> Answer<(u64, Applied<CatalogOutcome>)> {
+    async fn change_registry(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        command: MemberCommand,
+    ) -> BackendResult<(u64, Applied<CatalogOutcome>)> {
         let plain = CatalogCommand::Member(command);
         let command = match caller {
             Some(caller) => CatalogCommand::Audited(audited(cx, caller, plain)),
@@ -169,7 +175,7 @@ impl Service {
         }
     }
 
-    async fn moved_member(&self, cx: Context, caller: Caller, command: MemberCommand) -> Answer<Written<MemberView>> {
+    async fn moved_member(&self, cx: Context, caller: Caller, command: MemberCommand) -> BackendResult<Written<MemberView>> {
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
         let member = self.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
         Ok(applied.written(self.member_view(&self.raft.status(), &member)))
@@ -177,7 +183,7 @@ impl Service {
 
     /// Checks that the removal of a node leaves every group with a quorum: of its current voters, which must agree to the change, and of
     /// its future ones.
-    fn check_removable(&self, node: u64) -> Answer<()> {
+    fn check_removable(&self, node: u64) -> BackendResult<()> {
         let members = self.catalog.read().members().clone();
         let status = self.raft.status();
         let is_there = |voter: &NodeId| *voter == self.node || status.reachable.contains(voter);

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::{Answer, Context, EventView};
+use boxoffice_api::backend::{BackendResult, Context, EventView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, News, Notice};
@@ -26,7 +26,7 @@ impl Service {
         Ok(true)
     }
 
-    async fn render(&self, group: GroupId, notice: &Notice) -> Answer<Option<Email>> {
+    async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
         let account = self.accounts(group)?.read().user(notice.user).cloned();
         let Some(account) = account else { return Ok(None) };
         let cx = context_of_system();
@@ -48,7 +48,7 @@ impl Service {
         notice: &Notice,
         account: &Account,
         event: &EventView,
-    ) -> Answer<Option<Email>> {
+    ) -> BackendResult<Option<Email>> {
         let accounts = self.accounts(group)?;
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
@@ -77,7 +77,7 @@ impl Service {
     }
 
     /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or offered again, or the event has started.
-    fn offer_expired(&self, notice: &Notice, ticket: TicketId, to: String, event: &EventView) -> Answer<Option<Email>> {
+    fn offer_expired(&self, notice: &Notice, ticket: TicketId, to: String, event: &EventView) -> BackendResult<Option<Email>> {
         let (id, is_to_come) = (event.event.id, event.event.starts_at > self.clock());
         let (known, at) = {
             let accounts = self.accounts(self.user_group(notice.user))?.read();
@@ -93,7 +93,7 @@ impl Service {
         }))
     }
 
-    async fn email_about_account(&self, cx: Context, notice: &Notice, account: &Account) -> Answer<Option<Email>> {
+    async fn email_about_account(&self, cx: Context, notice: &Notice, account: &Account) -> BackendResult<Option<Email>> {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.

@@ -2,8 +2,8 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, AttemptView, Caller, Context, DisputeView, Failure, OrderView, Orders, Progress, Read, RefundCounts, RefundInput, RefundView,
-    SaleStage, SaleStatus, SaleView, WriteContext, Written,
+    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, OrderView, Orders, Progress, Read, RefundCounts, RefundInput,
+    RefundView, SaleStage, SaleStatus, SaleView, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Rfc3339, Text, money};
 use boxoffice_ledger::command::{Event, MoneyCommand, Role, SeatCommand};
@@ -23,7 +23,7 @@ type FoundOrder = (EventId, Currency, boxoffice_ledger::seats::OrderView);
 #[async_trait]
 impl Orders for Service {
     /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends the refund to the provider.
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> Answer<Written<RefundView>> {
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
         let WriteContext { cx, caller, request } = write;
         let ((event, currency, view), _) = self.order_of(cx, caller, order).await?;
         let needs_staff = input.staff || input.block || input.amount.is_some();
@@ -62,7 +62,7 @@ impl Orders for Service {
         Ok(applied.written(view))
     }
 
-    async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<SaleStatus>> {
+    async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
         self.own_event(cx, caller, event).await?;
         let end = self.catalog.read().event(event).map(Event::sales_end).ok_or(Failure::NotFound("event"))?;
         let seats = self.seats(event)?;
@@ -77,7 +77,7 @@ impl Orders for Service {
         self.find(cx, seats, look).await?.ok_or(Failure::NotFound("event"))
     }
 
-    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> Answer<Read<OrderView>> {
+    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
         let ((event, currency, view), read) = self.order_of(cx, caller, order).await?;
         let known = view.order;
         let mine = known.user == caller.user;
@@ -103,7 +103,7 @@ impl Orders for Service {
 
 impl Service {
     /// An order that the caller may see. This searches all events of the group, because the id of an order does not contain its event.
-    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> Answer<(FoundOrder, Read<()>)> {
+    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<(FoundOrder, Read<()>)> {
         let group = self.counts.of_event_slot(order.slot().number());
         let seats = self.events.get(&group).ok_or(Failure::NotFound("order"))?;
         let look =
@@ -116,7 +116,7 @@ impl Service {
     }
 
     /// Fails with "not found" if the caller is not staff of the event, so that the response does not reveal the order.
-    async fn check_staff(&self, cx: Context, caller: Caller, event: EventId) -> Answer<()> {
+    async fn check_staff(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()> {
         if caller.role < Role::Coordinator {
             return Err(Failure::NotFound("order"));
         }

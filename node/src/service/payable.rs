@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use boxoffice_api::backend::Answer;
+use boxoffice_api::backend::BackendResult;
 use boxoffice_ledger::command::{HoldBounds, SaleTerms};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::{Currency, Money};
@@ -51,7 +51,7 @@ impl Service {
     }
 
     /// Refuses the terms of an event that is not free if the provider does not support its currency, or does not accept one of its prices.
-    pub(super) fn check_payable(&self, terms: &SaleTerms) -> Answer<()> {
+    pub(super) fn check_payable(&self, terms: &SaleTerms) -> BackendResult<()> {
         let currency = terms.currency;
         if terms.prices.iter().any(|price| *price > 0)
             && let Some(detail) = self.currency_error(currency)
@@ -66,7 +66,7 @@ impl Service {
     }
 
     /// Refuses price policies if they can reach a price that the provider does not accept.
-    pub(super) fn check_policies_payable(&self, currency: Currency, policies: &[Policy], prices: &[u64]) -> Answer<()> {
+    pub(super) fn check_policies_payable(&self, currency: Currency, policies: &[Policy], prices: &[u64]) -> BackendResult<()> {
         let fault = |price| self.price_error(currency, price);
         let has_steps = self.payable_totals(currency).total_step > 1;
         let wrong = |(at, (policy, &price)): (usize, (&Policy, &u64))| {

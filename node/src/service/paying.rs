@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Booking, Caller, Checkout, Context, Failure, HoldView, Payment, Progress, Revision, WriteContext, Written,
+    BackendResult, Booking, Caller, Checkout, Context, Failure, HoldView, Payment, Progress, Revision, WriteContext, Written,
 };
 use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
@@ -49,7 +49,7 @@ impl ActivePayment {
 
 #[async_trait]
 impl Checkout for Service {
-    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> Answer<Written<Payment>> {
+    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.check_open()?;
@@ -94,7 +94,7 @@ impl Service {
         event: EventId,
         hold: HoldId,
         new: Option<AttemptId>,
-    ) -> Answer<()> {
+    ) -> BackendResult<()> {
         let WriteContext { cx, caller, request } = write;
         let (seats, group) = (self.seats(event)?, self.event_group(event));
         let paid_by_another = || {
@@ -131,13 +131,13 @@ impl Service {
     }
 
     /// Without a payment provider, refuses a hold that is not free, before its seats are pinned.
-    async fn check_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> Answer<()> {
+    async fn check_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<()> {
         let held = self.get_hold(cx, caller, event, hold).await?.value;
         if held.hold.total == 0 { Ok(()) } else { Err(Failure::NoProvider) }
     }
 
     /// Authorizes the payment at the provider, and records the response.
-    async fn authorize(&self, begun: ActivePayment, method: String) -> Answer<Written<Payment>> {
+    async fn authorize(&self, begun: ActivePayment, method: String) -> BackendResult<Written<Payment>> {
         let charge = Charge {
             attempt: begun.subject.attempt,
             order: begun.subject.order,
@@ -163,7 +163,7 @@ impl Service {
     }
 
     /// Records the provider's response: the order is confirmed, its seats are held again, or the payment is still pending.
-    async fn record_authorization(&self, begun: ActivePayment, (status, reference): ProviderAttempt) -> Answer<Written<Payment>> {
+    async fn record_authorization(&self, begun: ActivePayment, (status, reference): ProviderAttempt) -> BackendResult<Written<Payment>> {
         let Subject { event, order, attempt } = begun.subject;
         let total = begun.info.total;
         let (state, action, command) = match &status {
@@ -202,13 +202,13 @@ impl Service {
     }
 
     /// Writes a command about a payment. It has its own deadline, so that the provider's response is not lost when the buyer stops waiting.
-    async fn write_payment(&self, cx: Context, command: SeatCommand, event: EventId) -> Answer<Applied<SeatOutcome>> {
+    async fn write_payment(&self, cx: Context, command: SeatCommand, event: EventId) -> BackendResult<Applied<SeatOutcome>> {
         let cx = Context { deadline: Instant::now() + WRITE_TIME, ..cx };
         self.write::<SeatLedger>(cx, self.event_group(event), &command).await
     }
 
     /// Handles a retry of a payment: returns the result of the attempt, or continues it.
-    async fn resume_payment(&self, begun: ActivePayment) -> Answer<Written<Payment>> {
+    async fn resume_payment(&self, begun: ActivePayment) -> BackendResult<Written<Payment>> {
         let Subject { event, order, attempt } = begun.subject;
         self.barrier(begun.cx, self.event_group(event)).await?;
         let order = self.seats(event)?.read().order(event, order).ok_or(Failure::NotFound("order"))?.order;

@@ -2,7 +2,7 @@
 //! repeated or reordered messages change nothing. Disputes are recorded from the messages.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Context, Failure, PaymentMessages, Problem};
+use boxoffice_api::backend::{BackendResult, Context, Failure, PaymentMessages, Problem};
 use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
 use boxoffice_ledger::orders::{Attempt, DisputeState};
 use boxoffice_ledger::seats::SeatLedger;
@@ -18,7 +18,7 @@ pub const EDGE_OWNS_MS: u64 = 10_000;
 
 #[async_trait]
 impl PaymentMessages for Service {
-    async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> Answer<()> {
+    async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> BackendResult<()> {
         let received = self.provider.receive(body, signature, self.clock().as_millis() / 1000).map_err(|why| match why {
             Refused::Malformed => Failure::Invalid(vec![Problem { pointer: String::new(), code: "malformed", detail: why.to_string() }]),
             Refused::Forged => Failure::BadSignature("The signature does not match a configured webhook secret."),
@@ -41,7 +41,7 @@ impl PaymentMessages for Service {
 }
 
 impl Service {
-    async fn record_dispute(&self, cx: Context, origin: &Origin, dispute: String, amount: u64, status: &str) -> Answer<()> {
+    async fn record_dispute(&self, cx: Context, origin: &Origin, dispute: String, amount: u64, status: &str) -> BackendResult<()> {
         let state = match status {
             "won" | "warning_closed" => DisputeState::Won,
             "lost" => DisputeState::Lost,

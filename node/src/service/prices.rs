@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing, Read, WriteContext, Written,
+    BackendResult, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing, Read, WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
@@ -14,7 +14,7 @@ use super::{Service, audited, refused};
 
 #[async_trait]
 impl Pricing for Service {
-    async fn prices(&self, cx: Context, event: EventId) -> Answer<Read<PricesView>> {
+    async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>> {
         let prices = self.read_prices(cx, event, |sale| Some(view(sale)), "event").await?;
         // A sale also opens and closes by time.
         let stage = self.sale_view(event).map(|sale| sale.stage);
@@ -28,11 +28,11 @@ impl Pricing for Service {
         level: Option<LevelIndex>,
         after: Option<PricePosition>,
         limit: usize,
-    ) -> Answer<Read<PriceHistory>> {
+    ) -> BackendResult<Read<PriceHistory>> {
         self.read_prices(cx, event, |sale| history(sale, level, after, limit), "price level").await
     }
 
-    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> Answer<Written<PricesView>> {
+    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
         let WriteContext { cx, caller, request } = write;
         let terms = self.own_event(cx, caller, event).await?.terms;
         let PolicyChange { level, policy, reason } = change;
@@ -56,7 +56,7 @@ impl Service {
         event: EventId,
         look: impl Fn(&EventSale) -> Option<T>,
         what: &'static str,
-    ) -> Answer<Read<T>> {
+    ) -> BackendResult<Read<T>> {
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         Ok(Read { value: look(&sale).ok_or(Failure::NotFound(what))?, revision, age_ms })
     }

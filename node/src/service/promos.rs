@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    AllocationInput, Answer, Caller, Context, Failure, Freshness, Page, PromoView, Promotions, Read, WriteContext, Written,
+    AllocationInput, BackendResult, Caller, Context, Failure, Freshness, Page, PromoView, Promotions, Read, WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
@@ -15,7 +15,7 @@ use super::{Applied, Service, audited, refused};
 
 #[async_trait]
 impl Promotions for Service {
-    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> Answer<Written<PromoView>> {
+    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Written<PromoView>> {
         let WriteContext { cx, .. } = write;
         let (PromoAction::Create { code, .. } | PromoAction::Switch { code, .. }) = &action else { return Err(Failure::Unknown) };
         let code = code.clone();
@@ -31,7 +31,7 @@ impl Promotions for Service {
         event: EventId,
         limit: usize,
         cursor: Option<&str>,
-    ) -> Answer<Read<Page<PromoView>>> {
+    ) -> BackendResult<Read<Page<PromoView>>> {
         let from: usize = cursor.map_or(Ok(0), |text| text.parse().map_err(|_| bad_cursor()))?;
         self.read_own_sale(cx, caller, event, "event", |sale| {
             let items: Vec<PromoView> = sale.promos().skip(from).take(limit).map(|found| view(sale, found)).collect();
@@ -41,11 +41,11 @@ impl Promotions for Service {
         .await
     }
 
-    async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> Answer<Read<PromoView>> {
+    async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> BackendResult<Read<PromoView>> {
         self.read_own_sale(cx, caller, event, "code", |sale| sale.promo(code).map(|found| view(sale, found))).await
     }
 
-    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> Answer<Written<AllocationView>> {
+    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> BackendResult<Written<AllocationView>> {
         let WriteContext { cx, .. } = write;
         let AllocationInput { name, put_back, seats, areas } = input;
         let action = PromoAction::Allocate { name: name.clone(), put_back, seats, areas };
@@ -55,13 +55,13 @@ impl Promotions for Service {
         Ok(applied.written(found))
     }
 
-    async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<Vec<AllocationView>>> {
+    async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<AllocationView>>> {
         self.read_own_sale(cx, caller, event, "event", |sale| Some(sale.allocations())).await
     }
 }
 
 impl Service {
-    async fn promo_write(&self, write: WriteContext, event: EventId, action: PromoAction) -> Answer<Applied<SeatOutcome>> {
+    async fn promo_write(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Applied<SeatOutcome>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Promo { request, event, action }));
@@ -79,7 +79,7 @@ impl Service {
         event: EventId,
         applied: &Applied<SeatOutcome>,
         look: impl Fn(&EventSale) -> Option<T>,
-    ) -> Answer<T> {
+    ) -> BackendResult<T> {
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         self.fresh(fresh, self.event_group(event)).await.map_err(|_| Failure::Unknown)?;
         // Clone the sale: iterating over many codes or seats must not delay apply.
@@ -95,7 +95,7 @@ impl Service {
         event: EventId,
         what: &'static str,
         look: impl Fn(&EventSale) -> Option<T>,
-    ) -> Answer<Read<T>> {
+    ) -> BackendResult<Read<T>> {
         self.own_event(cx, caller, event).await?;
         // Another node may have just created the item, so confirm its absence with a quorum.
         for freshness in [cx.freshness, Freshness::Linearizable] {

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, DrawView, Failure, Freshness, Joining, Measure, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues,
-    Read, Revision, SaleRound, SaleStage, Sample, WriteContext, Written,
+    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Measure, Page, QueuePlace, QueueProof, QueueStatus, QueueView,
+    Queues, Read, Revision, SaleRound, SaleStage, Sample, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -45,7 +45,7 @@ enum EntryDecision {
 
 #[async_trait]
 impl Queues for Service {
-    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> Answer<Written<DrawView>> {
+    async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         if terms.closes_at >= self.sale_end(event) {
@@ -59,14 +59,14 @@ impl Queues for Service {
         Ok(applied.written(view))
     }
 
-    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> Answer<Written<()>> {
+    async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let applied = self.queue_write(cx, Some(caller), QueueCommand::Control { request, event, action, reason }).await?;
         Ok(applied.written(()))
     }
 
-    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> Answer<Written<()>> {
+    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> BackendResult<Written<()>> {
         self.own_event(cx, caller, event).await?;
         // A draw cannot be repeated after a typing error.
         let is_drand = queue_in(&self.seats(event)?.read(), event)?.1.terms().beacon.as_deref() == Some(drand::NAME);
@@ -78,14 +78,14 @@ impl Queues for Service {
         Ok(applied.written(()))
     }
 
-    async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<QueueStatus>> {
+    async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>> {
         self.own_event(cx, caller, event).await?;
         let status =
             |queue: &Queue, sale: &EventSale| QueueStatus { entered: queue.entered(), holding: sale.holders(), bypasses: queue.bypasses() };
         self.read_queue(cx, event, status).await
     }
 
-    async fn queue(&self, cx: Context, event: EventId) -> Answer<Read<QueueView>> {
+    async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>> {
         let (group, end) = (self.event_group(event), self.sale_end(event));
         let (incarnation, now) = (self.group(group)?.incarnation(), self.times(group));
         let view = |queue: &Queue, sale: &EventSale| {
@@ -113,11 +113,11 @@ impl Queues for Service {
         self.read_queue(cx, event, view).await
     }
 
-    async fn queue_draw(&self, cx: Context, event: EventId) -> Answer<Read<DrawView>> {
+    async fn queue_draw(&self, cx: Context, event: EventId) -> BackendResult<Read<DrawView>> {
         self.read_queue(cx, event, |queue, _| draw_view(queue)).await
     }
 
-    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> Answer<(Bytes, bool)> {
+    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<(Bytes, bool)> {
         let tree = self.read_queue(cx, event, |queue, _| queue.list().clone()).await?.value;
         if tile >= tree.count().div_ceil(TILE) || !self.keeps_list(event) {
             return Err(Failure::NotFound("tile"));
@@ -127,7 +127,7 @@ impl Queues for Service {
         Ok((ids, is_complete))
     }
 
-    async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> Answer<QueueProof> {
+    async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> BackendResult<QueueProof> {
         let look = |queue: &Queue, _: &EventSale| (queue.list().clone(), queue.closing().map(|closing| closing.early));
         let (tree, early) = self.read_queue(cx, event, look).await?.value;
         let count = early.filter(|early| number < *early).unwrap_or(tree.count());
@@ -138,7 +138,13 @@ impl Queues for Service {
         Ok(QueueProof { person: Text(person), number, count, path: path.into_iter().map(Text).collect() })
     }
 
-    async fn queue_entries(&self, cx: Context, event: EventId, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<QueueEntry>>> {
+    async fn queue_entries(
+        &self,
+        cx: Context,
+        event: EventId,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<QueueEntry>>> {
         let from: u32 = cursor.map_or(Ok(0), |text| text.parse().map_err(|_| bad_cursor()))?;
         let entries = |queue: &Queue, _: &EventSale| {
             let mut items: Vec<QueueEntry> = queue.entries(from).take(limit + 1).copied().collect();
@@ -149,7 +155,7 @@ impl Queues for Service {
         self.read_queue(cx, event, entries).await
     }
 
-    async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> Answer<String> {
+    async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> BackendResult<String> {
         let look = |accounts: &AccountLedger| {
             accounts.user(caller.user).map(|account| (account.email.to_string(), account.email_confirmed, account.address_since()))
         };
@@ -165,12 +171,12 @@ impl Queues for Service {
         Ok(email)
     }
 
-    fn can_mail_queue_code(&self) -> Answer<()> {
+    fn check_mail_capacity(&self) -> BackendResult<()> {
         // Thousands may request a code at the same time. Half of the room is for others, who want to log in.
         if self.links_asked.capacity() > self.links_asked.max_capacity() / 2 { Ok(()) } else { Err(Failure::Overloaded(5000)) }
     }
 
-    fn mail_queue_code(&self, event: EventId, email: String, code: String) -> Answer<()> {
+    fn mail_queue_code(&self, event: EventId, email: String, code: String) -> BackendResult<()> {
         let name = self.catalog.read().event(event).map_or_else(String::new, |event| event.name.clone());
         // The browser does not send the part after the # to any server.
         let address: String = form_urlencoded::byte_serialize(email.as_bytes()).collect();
@@ -197,7 +203,7 @@ impl Queues for Service {
         }))
     }
 
-    async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
+    async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> BackendResult<QueueSession> {
         self.check_has_queue(&cx, event).await?;
         let mut turn = self.entry_decision(event, person, user).await;
         if matches!(
@@ -251,7 +257,7 @@ impl Service {
         })
     }
 
-    async fn check_has_queue(&self, cx: &Context, event: EventId) -> Answer<()> {
+    async fn check_has_queue(&self, cx: &Context, event: EventId) -> BackendResult<()> {
         let has_queue = |ledger: &SeatLedger| ledger.event(event)?.queue().is_some().then_some(());
         let replica = self.seats(event)?;
         // This node nearly always knows the queue. `find` would also determine how old its state is, which costs more than the look-up.
@@ -262,7 +268,7 @@ impl Service {
     }
 
     /// Reads a queue with its sale. If this node does not know it, a quorum confirms that it does not exist.
-    async fn read_queue<T>(&self, cx: Context, event: EventId, look: impl Fn(&Queue, &EventSale) -> T) -> Answer<Read<T>> {
+    async fn read_queue<T>(&self, cx: Context, event: EventId, look: impl Fn(&Queue, &EventSale) -> T) -> BackendResult<Read<T>> {
         let find = |ledger: &SeatLedger| ledger.event(event).and_then(|sale| Some(look(sale.queue()?, sale)));
         self.find(cx, self.seats(event)?, find).await?.ok_or(Failure::NotFound("queue"))
     }
@@ -272,7 +278,7 @@ impl Service {
         &self,
         cx: Context,
         work: impl FnOnce(&JoinLists) -> io::Result<T> + Send + 'static,
-    ) -> Answer<T> {
+    ) -> BackendResult<T> {
         let permit = tokio::time::timeout_at(cx.deadline.into(), self.lists().reads.acquire()).await;
         let Ok(Ok(_permit)) = permit else { return Err(Failure::Overloaded(1_000)) };
         let lists = Arc::clone(self.lists());
@@ -280,7 +286,7 @@ impl Service {
     }
 
     /// Proposes a command of a queue. Those of staff are audited.
-    pub async fn queue_write(&self, cx: Context, caller: Option<Caller>, command: QueueCommand) -> Answer<Applied<SeatOutcome>> {
+    pub async fn queue_write(&self, cx: Context, caller: Option<Caller>, command: QueueCommand) -> BackendResult<Applied<SeatOutcome>> {
         let (group, command) = (self.event_group(command.event()), SeatCommand::Queue(command));
         let command = match caller {
             Some(caller) => SeatCommand::Audited(audited(cx, caller, command)),
@@ -294,13 +300,13 @@ impl Service {
     }
 
     /// The promise for the draw in the present incarnation of the cluster.
-    pub fn next_commitment(&self, event: EventId) -> Answer<Commitment> {
+    pub fn next_commitment(&self, event: EventId) -> BackendResult<Commitment> {
         let incarnation = self.group(self.event_group(event))?.incarnation();
         Ok(Commitment { incarnation, hash: commitment(&self.credentials.draw_secret(event, incarnation)) })
     }
 
     /// The command that performs the draw. Its secret is the promised one.
-    pub async fn draw_command(&self, event: EventId, beacon: Option<String>) -> Answer<QueueCommand> {
+    pub async fn draw_command(&self, event: EventId, beacon: Option<String>) -> BackendResult<QueueCommand> {
         let (early, promised) = {
             let ledger = self.seats(event)?.read();
             let (_, queue) = queue_in(&ledger, event)?;
@@ -319,7 +325,7 @@ impl Service {
     }
 
     /// The numbers of a person in the join list, ascending. `None` if this node cannot tell yet.
-    async fn numbers_of(&self, event: EventId, person: PersonId) -> Answer<Option<Vec<u64>>> {
+    async fn numbers_of(&self, event: EventId, person: PersonId) -> BackendResult<Option<Vec<u64>>> {
         let list = self.lists().get(event);
         if list.lacks(person) || queue_in(&self.seats(event)?.read(), event)?.1.list().count() == 0 {
             return Ok(Some(Vec::new()));
@@ -328,7 +334,7 @@ impl Service {
     }
 
     /// The places of people who were added to the join list, in the same order. `None` for those whom this node does not find there.
-    pub async fn places(&self, event: EventId, people: Vec<PersonId>) -> Answer<Vec<Option<QueuePlace>>> {
+    pub async fn places(&self, event: EventId, people: Vec<PersonId>) -> BackendResult<Vec<Option<QueuePlace>>> {
         let (list, incarnation) = (self.lists().get(event), self.group(self.event_group(event))?.incarnation());
         let (found, people) = read_list(move || Ok((list.find_all(&people).unwrap_or_default(), people))).await?;
         let ledger = self.seats(event)?.read();
@@ -338,7 +344,7 @@ impl Service {
 
     /// The position with which a person joins the event's waiting list; `None` = they have none. The ledger trusts it, so a quorum first
     /// confirms that this node has missed neither their join nor their purchase.
-    pub(super) async fn waitlist_position(&self, cx: Context, event: EventId, person: PersonId) -> Answer<Option<u64>> {
+    pub(super) async fn waitlist_position(&self, cx: Context, event: EventId, person: PersonId) -> BackendResult<Option<u64>> {
         self.barrier(cx, self.event_group(event)).await?;
         let numbers = self.numbers_of(event, person).await?.ok_or(Failure::Overloaded(1_000))?;
         Ok(queue_in(&self.seats(event)?.read(), event)?.1.waitlist_position(person, &numbers))
@@ -353,7 +359,7 @@ impl Service {
     }
 
     /// The place of a person, given the result of [`Self::numbers_of`]. `None` if they can join now.
-    fn place(&self, event: EventId, person: PersonId, numbers: Option<&[u64]>) -> Answer<Option<QueuePlace>> {
+    fn place(&self, event: EventId, person: PersonId, numbers: Option<&[u64]>) -> BackendResult<Option<QueuePlace>> {
         let (group, replica) = (self.event_group(event), self.seats(event)?);
         let (incarnation, end, now) = (self.group(group)?.incarnation(), self.sale_end(event), self.clock());
         let ledger = replica.read();
@@ -375,7 +381,7 @@ impl Service {
     }
 
     /// Whether a person can enter. Needs no log entry for most of those who cannot, and for those who have entered.
-    async fn entry_decision(&self, event: EventId, person: PersonId, user: UserId) -> Answer<EntryDecision> {
+    async fn entry_decision(&self, event: EventId, person: PersonId, user: UserId) -> BackendResult<EntryDecision> {
         let (group, replica, numbers) = (self.event_group(event), self.seats(event)?, self.numbers_of(event, person).await?);
         let (incarnation, end, now) = (self.group(group)?.incarnation(), self.sale_end(event), self.times(group));
         let ledger = replica.read();
@@ -442,7 +448,7 @@ fn check_sale_not_over(sale: &EventSale, end: Timestamp, now: Timestamp) -> Resu
     Err(Rejection::SaleNotOn { state, opens_at: None })
 }
 
-fn queue_in(ledger: &SeatLedger, event: EventId) -> Answer<(&EventSale, &Queue)> {
+fn queue_in(ledger: &SeatLedger, event: EventId) -> BackendResult<(&EventSale, &Queue)> {
     ledger.event(event).and_then(|sale| Some((sale, sale.queue()?))).ok_or(Failure::NotFound("queue"))
 }
 
@@ -470,6 +476,6 @@ fn draw_view(queue: &Queue) -> DrawView {
 }
 
 /// Reads a join list on a thread that may block. Fails while this node is fetching the list from others.
-async fn read_list<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> Answer<T> {
+async fn read_list<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> BackendResult<T> {
     blocking(work).await.map_err(|_| Failure::Overloaded(1_000))
 }

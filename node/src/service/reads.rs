@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Context, EventAvailability, Reach, Read, Reads, Revision, SaleStage, SeatMap};
+use boxoffice_api::backend::{BackendResult, Context, EventAvailability, Read, ReadPosition, Reads, Revision, SaleStage, SeatMap};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::EventStatus;
@@ -14,22 +14,22 @@ use super::Service;
 
 #[async_trait]
 impl Reads for Service {
-    fn reach(&self, event: EventId) -> Reach {
+    fn read_position(&self, event: EventId) -> ReadPosition {
         let ((catalog, one), (sale, other)) = (self.applied_revision(CATALOG), self.applied_revision(self.event_group(event)));
-        Reach { catalog, sale, age_ms: one.max(other) }
+        ReadPosition { catalog, sale, age_ms: one.max(other) }
     }
 
-    async fn reached(&self, cx: Context, event: EventId) -> Answer<Reach> {
+    async fn fresh_read_position(&self, cx: Context, event: EventId) -> BackendResult<ReadPosition> {
         let group = self.event_group(event);
         let ((catalog, one), (sale, other)) = futures::future::try_join(self.fresh(cx, CATALOG), self.fresh(cx, group)).await?;
-        Ok(Reach { catalog, sale, age_ms: one.max(other) })
+        Ok(ReadPosition { catalog, sale, age_ms: one.max(other) })
     }
 
-    async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> Answer<Read<SeatMap>> {
+    async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> BackendResult<Read<SeatMap>> {
         self.seat_map_as_of(cx, event, revision).await
     }
 
-    async fn availability(&self, cx: Context, events: &[EventId]) -> Answer<Vec<EventAvailability>> {
+    async fn availability(&self, cx: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>> {
         let (mut by_group, mut ends, now) = (BTreeMap::<GroupId, Vec<EventId>>::new(), BTreeMap::new(), self.clock());
         {
             let catalog = self.catalog.read();

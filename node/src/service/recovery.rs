@@ -3,7 +3,7 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use boxoffice_api::backend::{Answer, Failure};
+use boxoffice_api::backend::{BackendResult, Failure};
 use boxoffice_ledger::backups::Recovery;
 use boxoffice_ledger::orders::OpenAttempt;
 use futures::{StreamExt, TryStreamExt, stream};
@@ -34,7 +34,7 @@ pub struct Settled {
 
 impl Service {
     /// Fails while payments are being settled after a restore.
-    pub(super) fn check_open(&self) -> Answer<()> {
+    pub(super) fn check_open(&self) -> BackendResult<()> {
         if self.backups.selling.0.load(Ordering::Relaxed) {
             return Ok(());
         }

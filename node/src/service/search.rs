@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Availability, Bound, Context, Facet, FacetCounts, FacetValue, Failure, Found, FoundEvent, Freshness, Read, Revision, SaleStage,
-    Search, SearchQuery, Suggestion, SuggestionKind,
+    Availability, BackendResult, Bound, Context, Facet, FacetCounts, FacetValue, Failure, FoundEvent, Freshness, Read, Revision, SaleStage,
+    Search, SearchQuery, SearchResults, Suggestion, SuggestionKind,
 };
 use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::CATALOG;
@@ -23,7 +23,13 @@ const AGAIN_MS: u64 = 1000;
 
 #[async_trait]
 impl Search for Service {
-    async fn search_events(&self, cx: Context, query: &SearchQuery, limit: usize, cursor: Option<&str>) -> Answer<Read<Found>> {
+    async fn search_events(
+        &self,
+        cx: Context,
+        query: &SearchQuery,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<SearchResults>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
         let after = cursor.map(|text| text.parse::<search::Cursor>().map_err(|_| bad_cursor())).transpose()?;
         let (index, on_sale, query) = (self.search.index.clone(), query.on_sale, index_query(query, self.clock()));
@@ -33,10 +39,10 @@ impl Search for Service {
         let is_wanted = |found: &FoundEvent| !on_sale || found.view.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::OnSale);
         let items = found.filter(is_wanted).collect();
         let facets = hits.facets.into_iter().map(|counts| self.facet(counts)).collect();
-        Ok(Read { value: Found { items, next: hits.next.map(|cursor| cursor.to_string()), facets }, revision, age_ms })
+        Ok(Read { value: SearchResults { items, next: hits.next.map(|cursor| cursor.to_string()), facets }, revision, age_ms })
     }
 
-    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> Answer<Read<Vec<Suggestion>>> {
+    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
         let (index, typed, now) = (self.search.index.clone(), typed.to_owned(), self.clock());
         let (found, _) = blocking(move || index.suggest(&typed, limit, now.0)).await?;
@@ -57,7 +63,7 @@ impl Search for Service {
 impl Service {
     /// Waits until this node's index is as fresh as the context requires. Returns the catalog revision that it reflects at least, and its
     /// age in milliseconds.
-    async fn fresh_index(&self, cx: Context) -> Answer<(Revision, u64)> {
+    async fn fresh_index(&self, cx: Context) -> BackendResult<(Revision, u64)> {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         let asked = match cx.freshness {
             Freshness::Linearizable => Some(revision.index),
@@ -145,7 +151,7 @@ fn index_query(query: &SearchQuery, now: Timestamp) -> search::Query {
 }
 
 /// Queries the index on a blocking thread.
-async fn blocking<T: Send + 'static>(ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static) -> Answer<T> {
+async fn blocking<T: Send + 'static>(ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static) -> BackendResult<T> {
     let reply = tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(AGAIN_MS))?;
     reply.map_err(|error| {
         tracing::error!(%error, "search failed");

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Answer, Catalog, Context, Failure, Freshness, Read, Revision, SeatMap};
+use boxoffice_api::backend::{BackendResult, Catalog, Context, Failure, Freshness, Read, Revision, SeatMap};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::change::{Change, ChangeId};
 use boxoffice_ledger::ids::EventId;
@@ -38,7 +38,7 @@ struct PreviousStates {
 
 impl Service {
     /// The map at a revision of the event's group.
-    pub async fn seat_map_as_of(&self, cx: Context, id: EventId, revision: Revision) -> Answer<Read<SeatMap>> {
+    pub async fn seat_map_as_of(&self, cx: Context, id: EventId, revision: Revision) -> BackendResult<Read<SeatMap>> {
         let group = self.event_group(id);
         if revision.group != group.0 {
             return Err(invalid("?as_of", "invalid", &format!("the seats of this event are in group {group}")));

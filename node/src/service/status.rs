@@ -1,6 +1,6 @@
 //! The state of this node, for operators and load balancers.
 
-use boxoffice_api::backend::{Answer, Diagnostics, Digest, Failure, GroupView, Measure, NodeView};
+use boxoffice_api::backend::{BackendResult, Diagnostics, Digest, Failure, GroupView, Measure, NodeView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
@@ -9,7 +9,7 @@ use super::Service;
 use crate::inspect::check::kind_name;
 
 impl Diagnostics for Service {
-    fn digest(&self, group: u32, index: Option<u64>) -> Answer<Digest> {
+    fn digest(&self, group: u32, index: Option<u64>) -> BackendResult<Digest> {
         let handle = self.groups.get(&GroupId(group)).ok_or(Failure::NotFound("group"))?;
         let index = index.unwrap_or_else(|| handle.applied());
         let digest = handle.digest_at(index).ok_or(Failure::NotFound("digest"))?;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Catalog, Context, Drawing, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketPage, TicketView, Tickets,
-    When,
+    BackendResult, Caller, Catalog, Context, Drawing, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketPage, TicketView,
+    Tickets, When,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -27,7 +27,7 @@ const TICKETS_AT_ONCE: usize = 200;
 
 #[async_trait]
 impl Tickets for Service {
-    async fn orders(&self, cx: Context, caller: Caller, limit: usize, cursor: Option<&str>) -> Answer<Read<Page<OrderRecord>>> {
+    async fn orders(&self, cx: Context, caller: Caller, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>> {
         let after = cursor.map(|text| OrderId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let group = self.user_group(caller.user);
         let own = |ledger: &AccountLedger| ledger.orders_of(caller.user, after, limit + 1).into_iter().cloned().collect::<Vec<_>>();
@@ -44,7 +44,7 @@ impl Tickets for Service {
         filter: TicketFilter,
         limit: usize,
         cursor: Option<&str>,
-    ) -> Answer<Read<TicketPage>> {
+    ) -> BackendResult<Read<TicketPage>> {
         let after = cursor.map(|text| TicketId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let (mut waiting, complete) = if after.is_none() { self.undelivered(cx, caller.user).await } else { (Vec::new(), true) };
         let group = self.user_group(caller.user);
@@ -66,7 +66,7 @@ impl Tickets for Service {
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
 
-    async fn ticket(&self, cx: Context, caller: Caller, id: TicketId) -> Answer<Read<TicketView>> {
+    async fn ticket(&self, cx: Context, caller: Caller, id: TicketId) -> BackendResult<Read<TicketView>> {
         let mut read = self.find_own_ticket(cx, caller, id).await?;
         let view = &mut read.value;
         if let (Some(event), true) = (&view.event, admits(view.state)) {
@@ -75,7 +75,7 @@ impl Tickets for Service {
         Ok(read)
     }
 
-    async fn draw_ticket(&self, cx: Context, caller: Caller, id: TicketId, drawing: Drawing) -> Answer<Read<Bytes>> {
+    async fn draw_ticket(&self, cx: Context, caller: Caller, id: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>> {
         let Read { value: view, revision, age_ms } = self.ticket(cx, caller, id).await?;
         let (Some(event), Some(code)) = (view.event, view.code) else {
             let detail = match view.state {
@@ -135,7 +135,7 @@ impl Service {
     }
 
     /// Reads a ticket from its event's group when the user's group does not have it yet.
-    async fn find_own_ticket(&self, cx: Context, caller: Caller, id: TicketId) -> Answer<Read<TicketView>> {
+    async fn find_own_ticket(&self, cx: Context, caller: Caller, id: TicketId) -> BackendResult<Read<TicketView>> {
         let group = self.user_group(caller.user);
         let accounts = self.accounts(group)?;
         let issuing = self.counts.of_event_slot(id.slot().number());
@@ -165,7 +165,7 @@ impl Service {
         (tickets, complete)
     }
 
-    async fn undelivered_in(&self, cx: Context, group: GroupId, user: UserId) -> Answer<Vec<TicketRecord>> {
+    async fn undelivered_in(&self, cx: Context, group: GroupId, user: UserId) -> BackendResult<Vec<TicketRecord>> {
         self.fresh(cx, group).await?;
         let ledger = self.events.get(&group).ok_or(Failure::NotFound("event"))?.read();
         let tickets = ledger.undelivered(user).into_iter().filter_map(|delivery| match delivery {
@@ -196,14 +196,14 @@ impl Service {
     }
 
     /// A clone of an event's sale, so that iterating over it does not delay apply.
-    pub async fn frozen_sale(&self, cx: Context, event: EventId) -> Answer<Read<Arc<EventSale>>> {
+    pub async fn frozen_sale(&self, cx: Context, event: EventId) -> BackendResult<Read<Arc<EventSale>>> {
         self.find(cx, self.seats(event)?, |ledger| ledger.frozen(event)).await?.ok_or(Failure::NotFound("event"))
     }
 }
 
 /// The newest version of a ticket in an outbox. An outbox that could not be read may have the ticket, so its error is returned instead of
 /// `None`.
-fn newest_of(id: TicketId, waiting: Answer<Vec<TicketRecord>>) -> Answer<Option<TicketRecord>> {
+fn newest_of(id: TicketId, waiting: BackendResult<Vec<TicketRecord>>) -> BackendResult<Option<TicketRecord>> {
     Ok(waiting?.into_iter().filter(|ticket| ticket.id == id).max_by_key(|ticket| ticket.epoch))
 }
 

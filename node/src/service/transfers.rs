@@ -3,7 +3,7 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, Failure, Freshness, Page, Read, TicketPage, TicketView, Transfer, Transfers, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Freshness, Page, Read, TicketPage, TicketView, Transfer, Transfers, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId};
@@ -26,7 +26,7 @@ const CODES_MAX: u32 = 5;
 impl Transfers for Service {
     /// The response does not reveal whether an account has that address. Since anyone can register with any address, only an account that
     /// has confirmed it can accept.
-    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> Answer<Written<Transfer>> {
+    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> BackendResult<Written<Transfer>> {
         let WriteContext { cx, caller, request } = write;
         let account = self.own_account_now(cx, caller).await?;
         if *account.email == *to {
@@ -48,14 +48,14 @@ impl Transfers for Service {
         }
     }
 
-    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>> {
+    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         let event = self.event_of_ticket(cx, ticket).await?;
         let action = TicketAction::Withdraw { ticket, user: caller.user };
         Ok(self.ticket_write(cx, event, request, action).await?.written(()))
     }
 
-    async fn reissue_ticket(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>> {
+    async fn reissue_ticket(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         let event = self.event_of_ticket(cx, ticket).await?;
         let seats = self.seats(event)?;
@@ -69,7 +69,7 @@ impl Transfers for Service {
         Ok(self.ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: caller.user }).await?.written(()))
     }
 
-    async fn offers(&self, cx: Context, caller: Caller) -> Answer<Read<TicketPage>> {
+    async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
         let email = self.confirmed_email(cx, caller).await?;
         let (revision, age_ms) = self.fresh(cx, self.user_group(caller.user)).await?;
         let asked = futures::future::join_all(self.counts.event_groups().map(|group| {
@@ -86,7 +86,7 @@ impl Transfers for Service {
         Ok(Read { value: TicketPage { page: Page { items, next: None }, complete }, revision, age_ms })
     }
 
-    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<TicketView>> {
+    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<TicketView>> {
         let WriteContext { cx, caller, request } = write;
         let email = self.confirmed_email(cx, caller).await?;
         let event = match self.event_of_ticket(cx, ticket).await {
@@ -137,7 +137,7 @@ impl Service {
     }
 
     /// Refuses an offer from before its owner ended all access to their account, because an attacker may have made it.
-    async fn check_offer_valid(&self, cx: Context, event: EventId, ticket: TicketId) -> Answer<()> {
+    async fn check_offer_valid(&self, cx: Context, event: EventId, ticket: TicketId) -> BackendResult<()> {
         let now = Context { freshness: Freshness::Linearizable, ..cx };
         let found = self.find(now, self.seats(event)?, |ledger| ledger.ticket(event, ticket)).await?;
         let TicketRecord { user: giver, offer, .. } = found.ok_or(Failure::NotFound("offer"))?.value;
@@ -147,17 +147,17 @@ impl Service {
         if is_over { Err(Failure::NotFound("offer")) } else { Ok(()) }
     }
 
-    async fn own_account_now(&self, cx: Context, caller: Caller) -> Answer<Account> {
+    async fn own_account_now(&self, cx: Context, caller: Caller) -> BackendResult<Account> {
         self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))
     }
 
     /// The caller's address, if they have confirmed it.
-    async fn confirmed_email(&self, cx: Context, caller: Caller) -> Answer<String> {
+    async fn confirmed_email(&self, cx: Context, caller: Caller) -> BackendResult<String> {
         let account = self.own_account_now(cx, caller).await?;
         if account.email_confirmed { Ok(account.email.to_string()) } else { Err(Failure::EmailUnconfirmed) }
     }
 
-    async fn event_of_ticket(&self, cx: Context, ticket: TicketId) -> Answer<EventId> {
+    async fn event_of_ticket(&self, cx: Context, ticket: TicketId) -> BackendResult<EventId> {
         let group = self.counts.of_event_slot(ticket.slot().number());
         let seats = self.events.get(&group).ok_or(Failure::NotFound("ticket"))?;
         let found = self.find(cx, seats, |ledger| ledger.find_ticket(ticket)).await?;
@@ -171,7 +171,7 @@ impl Service {
         event: EventId,
         request: Request,
         action: TicketAction,
-    ) -> Answer<Applied<TicketOutcome>> {
+    ) -> BackendResult<Applied<TicketOutcome>> {
         let command = boxoffice_ledger::command::SeatCommand::Ticket { request, event, action };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match applied.outcome {

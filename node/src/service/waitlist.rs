@@ -1,7 +1,7 @@
 //! Waiting lists. The event's group offers the seats that come back to the people on the list.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, Read, WaitlistInput, Waitlists, WriteContext, Written};
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Read, WaitlistInput, Waitlists, WriteContext, Written};
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::{SeatLedger, WaitlistView};
@@ -10,7 +10,7 @@ use super::Service;
 
 #[async_trait]
 impl Waitlists for Service {
-    async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> Answer<Written<WaitlistView>> {
+    async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> BackendResult<Written<WaitlistView>> {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
         let WaitlistInput { quantity, max_price, person } = input;
@@ -29,19 +29,19 @@ impl Waitlists for Service {
         Ok(applied.written(view))
     }
 
-    async fn leave_waitlist(&self, write: WriteContext, event: EventId) -> Answer<Written<()>> {
+    async fn leave_waitlist(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         let applied = self.queue_write(cx, None, QueueCommand::LeaveWaitlist { request, event, user: caller.user }).await?;
         Ok(applied.written(()))
     }
 
-    async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> Answer<Read<WaitlistView>> {
+    async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<WaitlistView>> {
         let own = |ledger: &SeatLedger| ledger.event(event)?.waitlist_entry(caller.user, ledger.now());
         let found = self.find(cx, self.seats(event)?, own).await?;
         found.filter(|found| self.can_get_seats(event, &found.value)).ok_or(Failure::NotFound("waiting list entry"))
     }
 
-    async fn waitlists(&self, cx: Context, caller: Caller) -> Answer<Vec<(EventId, WaitlistView)>> {
+    async fn waitlists(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(EventId, WaitlistView)>> {
         let mut found = Vec::new();
         for (&group, replica) in &self.events {
             self.fresh(cx, group).await?;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Answer, Caller, Context, DeliveryView, Failure, Freshness, Read, Replay, Replayed, WebhookAdmin, WebhookInput, WebhookPatch,
+    BackendResult, Caller, Context, DeliveryView, Failure, Freshness, Read, Replay, Replayed, WebhookAdmin, WebhookInput, WebhookPatch,
     WebhookView, WriteContext, Written,
 };
 use boxoffice_api::change_message::{message, test_message};
@@ -27,7 +27,7 @@ use crate::webhooks::{Sent, check_url, sign};
 
 #[async_trait]
 impl WebhookAdmin for Service {
-    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> Answer<Written<WebhookView>> {
+    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> BackendResult<Written<WebhookView>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Coordinator)?;
         self.check_url(&new.url)?;
@@ -55,7 +55,7 @@ impl WebhookAdmin for Service {
         self.written_webhook(cx, &applied, true).await
     }
 
-    async fn webhooks(&self, cx: Context, caller: Caller) -> Answer<Read<Vec<WebhookView>>> {
+    async fn webhooks(&self, cx: Context, caller: Caller) -> BackendResult<Read<Vec<WebhookView>>> {
         check_role(caller, Role::Coordinator)?;
         let look = |catalog: &CatalogLedger| {
             catalog.webhooks().all().filter(|hook| may_use(hook, caller)).map(|hook| view(catalog, hook)).collect()
@@ -64,7 +64,7 @@ impl WebhookAdmin for Service {
         Ok(hooks.map(|hooks| hooks.into_iter().map(|hook| self.effective_webhook(hook)).collect()))
     }
 
-    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<WebhookView>> {
+    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<WebhookView>> {
         check_role(caller, Role::Coordinator)?;
         let look = |catalog: &CatalogLedger| {
             let hook = catalog.webhooks().get(id).filter(|hook| may_use(hook, caller))?;
@@ -74,7 +74,7 @@ impl WebhookAdmin for Service {
         Ok(hook.map(|hook| self.effective_webhook(hook)))
     }
 
-    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> Answer<Written<WebhookView>> {
+    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> BackendResult<Written<WebhookView>> {
         let WriteContext { cx, caller, request } = write;
         if let Some(url) = &patch.url {
             self.check_url(url)?;
@@ -87,21 +87,21 @@ impl WebhookAdmin for Service {
         self.written_webhook(cx, &applied, false).await
     }
 
-    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<WebhookView>> {
+    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<WebhookView>> {
         let WriteContext { cx, caller, request } = write;
         self.own_webhook(cx, caller, id).await?;
         let applied = self.webhook_write(cx, WebhookCommand::Rotate { request, webhook: id }).await?;
         self.written_webhook(cx, &applied, true).await
     }
 
-    async fn delete_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<()>> {
+    async fn delete_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         self.own_webhook(cx, caller, id).await?;
         let applied = self.webhook_write(cx, WebhookCommand::Delete { request, webhook: id }).await?;
         Ok(applied.written(()))
     }
 
-    async fn test_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Replayed> {
+    async fn test_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Replayed> {
         let webhook = self.own_webhook(cx, caller, id).await?;
         let name = format!("msg_{:032x}", new_id::entropy());
         let body = test_message(&name, self.clock());
@@ -109,7 +109,7 @@ impl WebhookAdmin for Service {
         Ok(Replayed::sent(name, sent.status, sent.error))
     }
 
-    async fn replay_webhook(&self, write: WriteContext, id: WebhookId, replay: Replay) -> Answer<Replayed> {
+    async fn replay_webhook(&self, write: WriteContext, id: WebhookId, replay: Replay) -> BackendResult<Replayed> {
         let WriteContext { cx, caller, request } = write;
         let webhook = self.own_webhook(cx, caller, id).await?;
         match replay {
@@ -122,7 +122,7 @@ impl WebhookAdmin for Service {
         }
     }
 
-    async fn deliveries(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<Vec<DeliveryView>>> {
+    async fn deliveries(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>> {
         let found = self.webhook(cx, caller, id).await?;
         let catalog = self.catalog.read();
         let mut all = Vec::new();
@@ -168,19 +168,25 @@ impl Service {
         sent.unwrap_or_else(|_| Sent { status: 0, error: "no response in time".into() })
     }
 
-    fn check_url(&self, url: &str) -> Answer<()> {
+    fn check_url(&self, url: &str) -> BackendResult<()> {
         check_url(url, self.webhook_sender.allows_private()).map(drop).map_err(|why| invalid("/url", "invalid", why))
     }
 
     /// A webhook that the caller may manage, confirmed by a quorum.
-    async fn own_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Arc<Webhook>> {
+    async fn own_webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Arc<Webhook>> {
         let fresh = Context { freshness: Freshness::Linearizable, ..cx };
         Ok(self.webhook(fresh, caller, id).await?.value.webhook)
     }
 
     /// Creates or changes a webhook. If the caller's access ended in the meantime, the webhook is deleted again, because it would stay
     /// active.
-    async fn put_webhook(&self, cx: Context, request: Request, webhook: Webhook, after: Vec<ChangeId>) -> Answer<Applied<CatalogOutcome>> {
+    async fn put_webhook(
+        &self,
+        cx: Context,
+        request: Request,
+        webhook: Webhook,
+        after: Vec<ChangeId>,
+    ) -> BackendResult<Applied<CatalogOutcome>> {
         let applied = self.webhook_write(cx, WebhookCommand::Put { request, webhook, after }).await?;
         if let (Err(failure), CatalogOutcome::Stored { id, .. }) = (self.check_access_remains(cx).await, &applied.outcome) {
             let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
@@ -190,7 +196,7 @@ impl Service {
         Ok(applied)
     }
 
-    async fn webhook_write(&self, cx: Context, command: WebhookCommand) -> Answer<Applied<CatalogOutcome>> {
+    async fn webhook_write(&self, cx: Context, command: WebhookCommand) -> BackendResult<Applied<CatalogOutcome>> {
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::Webhook(command)).await?;
         match applied.outcome {
             CatalogOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
@@ -199,7 +205,7 @@ impl Service {
     }
 
     /// A webhook after a write; with its secret if `shows`.
-    async fn written_webhook(&self, cx: Context, applied: &Applied<CatalogOutcome>, shows: bool) -> Answer<Written<WebhookView>> {
+    async fn written_webhook(&self, cx: Context, applied: &Applied<CatalogOutcome>, shows: bool) -> BackendResult<Written<WebhookView>> {
         let CatalogOutcome::Stored { id, .. } = applied.outcome else { return Err(Failure::Unknown) };
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         self.fresh(fresh, CATALOG).await.map_err(|_| Failure::Unknown)?;
@@ -210,7 +216,12 @@ impl Service {
     }
 
     /// The first change after a position that a webhook gets.
-    async fn first_after(&self, cx: Context, webhook: &Webhook, after: ChangeId) -> Answer<Option<boxoffice_api::backend::ChangeView>> {
+    async fn first_after(
+        &self,
+        cx: Context,
+        webhook: &Webhook,
+        after: ChangeId,
+    ) -> BackendResult<Option<boxoffice_api::backend::ChangeView>> {
         let group = GroupId(after.group);
         if !self.followable_groups().any(|known| known == group) {
             return Err(Failure::NotFound("change"));
@@ -220,7 +231,7 @@ impl Service {
         Ok(stretch.items.into_iter().next())
     }
 
-    async fn send_again(&self, cx: Context, webhook: &Webhook, change: ChangeId) -> Answer<Replayed> {
+    async fn send_again(&self, cx: Context, webhook: &Webhook, change: ChangeId) -> BackendResult<Replayed> {
         let before = match change {
             ChangeId { number: 0, index, group } => ChangeId { group, index: index.saturating_sub(1), number: WHOLE },
             ChangeId { number, .. } => ChangeId { number: number - 1, ..change },

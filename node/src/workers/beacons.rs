@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::Answer;
+use boxoffice_api::backend::BackendResult;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::queue::drand;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
@@ -61,7 +61,7 @@ fn due_in(ledger: &SeatLedger, now: Now) -> Vec<(EventId, u64)> {
     ledger.events().filter_map(due).collect()
 }
 
-async fn draw(service: &Service, event: EventId, value: String) -> Answer<()> {
+async fn draw(service: &Service, event: EventId, value: String) -> BackendResult<()> {
     let command = service.draw_command(event, Some(value)).await?;
     service.queue_write(context(), None, command).await.map(drop)
 }

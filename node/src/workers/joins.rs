@@ -5,7 +5,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Answer, Context, Failure, Freshness, QueuePlace};
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, QueuePlace};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{EventId, PersonId};
@@ -50,7 +50,7 @@ async fn complete(service: &Service, event: EventId, joins: Vec<Join>) -> usize 
 
 /// Replies to joins with the results of `adding`, in the same order. One timer serves them all: at the last deadline, their outcome is
 /// unknown, but `adding` continues. The first deadline would let one slow client fail the others.
-async fn respond_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answer<QueuePlace>>>) {
+async fn respond_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<BackendResult<QueuePlace>>>) {
     let Some(deadline) = joins.iter().map(|join| join.deadline).max() else { return };
     let mut adding = pin!(adding);
     let in_time = tokio::time::timeout_at(deadline, &mut adding).await;
@@ -69,7 +69,7 @@ async fn respond_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Answ
 }
 
 /// Adds people in the order in which they came, and returns their places.
-async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<Answer<QueuePlace>> {
+async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<BackendResult<QueuePlace>> {
     let (mut known, mut failed) = (HashSet::with_capacity(people.len()), BTreeMap::new());
     let distinct: Vec<PersonId> = people.iter().copied().filter(|person| known.insert(*person)).collect();
     for part in distinct.chunks(QUEUE_JOINS_MAX) {
@@ -86,7 +86,7 @@ async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<
     people.iter().map(outcome).collect()
 }
 
-async fn add(service: &Service, event: EventId, people: &[PersonId]) -> Answer<()> {
+async fn add(service: &Service, event: EventId, people: &[PersonId]) -> BackendResult<()> {
     let propose = || service.queue_write(context(), None, QueueCommand::Join { event, people: people.to_vec() });
     // Around the close, a client's own retry could come too late for the draw.
     let applied = retry_while(|| service.is_closing(event), propose).await?;
@@ -97,7 +97,7 @@ async fn add(service: &Service, event: EventId, people: &[PersonId]) -> Answer<(
 }
 
 /// Repeats a write after temporary failures, as long as `is_urgent` holds. If the outcome of any attempt is unknown, so is a failure.
-async fn retry_while<T, F: Future<Output = Answer<T>>>(is_urgent: impl Fn() -> bool, write: impl Fn() -> F) -> Answer<T> {
+async fn retry_while<T, F: Future<Output = BackendResult<T>>>(is_urgent: impl Fn() -> bool, write: impl Fn() -> F) -> BackendResult<T> {
     let mut is_unknown = false;
     loop {
         let failure = match write().await {
@@ -136,7 +136,7 @@ mod tests {
     }
 
     /// The result and the number of attempts, if attempts have these outcomes and the first `urgent` may be repeated.
-    async fn attempts(outcomes: &[Answer<()>], urgent: usize) -> (Answer<()>, usize) {
+    async fn attempts(outcomes: &[BackendResult<()>], urgent: usize) -> (BackendResult<()>, usize) {
         let count = Cell::new(0);
         let write = || std::future::ready(outcomes[count.replace(count.get() + 1)].clone());
         (retry_while(|| count.get() <= urgent, write).await, count.get())

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::Answer;
+use boxoffice_api::backend::BackendResult;
 use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::accounts::AccountLedger;
@@ -33,7 +33,7 @@ pub async fn run(service: Arc<Service>) {
 }
 
 /// On the leader of the catalog: records which levels the nodes support, and raises the cluster's level to the highest common one.
-async fn lead(service: &Service) -> Answer<()> {
+async fn lead(service: &Service) -> BackendResult<()> {
     let (heard, now) = (service.raft.status().levels, service.level(CATALOG));
     let members = service.catalog.read().members().clone();
     let mut common = Level::newest();
@@ -54,7 +54,7 @@ async fn lead(service: &Service) -> Answer<()> {
 }
 
 /// On the leaders of the other groups: raises their level to that of the catalog.
-async fn follow(service: &Service) -> Answer<()> {
+async fn follow(service: &Service) -> BackendResult<()> {
     let level = service.level(CATALOG);
     for group in service.groups.keys().copied().filter(|group| leads(service, *group) && service.level(*group) < level) {
         match service.counts.kind(group) {
@@ -66,6 +66,6 @@ async fn follow(service: &Service) -> Answer<()> {
     Ok(())
 }
 
-async fn raise<M: Machine>(service: &Service, group: GroupId, level: Level) -> Answer<()> {
+async fn raise<M: Machine>(service: &Service, group: GroupId, level: Level) -> BackendResult<()> {
     write::<M>(service, group, &M::raise(level)).await.map(|_| ())
 }

@@ -30,7 +30,7 @@ mod webhooks;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Answer, Context, Freshness};
+use boxoffice_api::backend::{BackendResult, Context, Freshness};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::RequestTag;
@@ -102,7 +102,7 @@ fn context() -> Context {
 }
 
 /// Writes a command that follows from what this node has read in any group. It gets a later timestamp than that.
-async fn write<M: Machine>(service: &Service, group: GroupId, command: &M::Command) -> Answer<Applied<M::Outcome>> {
+async fn write<M: Machine>(service: &Service, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
     service.catch_up().await;
     service.write::<M>(context(), group, command).await
 }

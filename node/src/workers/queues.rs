@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::Answer;
+use boxoffice_api::backend::BackendResult;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::EventId;
@@ -72,7 +72,7 @@ fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
     ledger.events().filter_map(due).chain(ends).collect()
 }
 
-async fn carry_out(service: &Service, event: EventId, due: Due, is_slow: bool) -> Answer<()> {
+async fn carry_out(service: &Service, event: EventId, due: Due, is_slow: bool) -> BackendResult<()> {
     let command = match due {
         Due::Restored => QueueCommand::Restored { event, commitment: service.next_commitment(event)? },
         Due::Step(QueueStep::Close) => QueueCommand::Close { event },

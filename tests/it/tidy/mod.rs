@@ -3,6 +3,7 @@
 mod crates;
 mod documents;
 mod layers;
+mod names;
 mod sizes;
 pub mod source;
 mod words;

@@ -6,7 +6,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Answer, Backend, Caller, Context, Failure, Freshness, HoldInput, Payment, Revision, SaleRound, WriteContext};
+use boxoffice_api::backend::{
+    Backend, BackendResult, Caller, Context, Failure, Freshness, HoldInput, Payment, Revision, SaleRound, WriteContext,
+};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, Request, RequestId, Slot, UserId};
@@ -206,14 +208,14 @@ fn agrees(first: &Done, second: &Done) -> bool {
 }
 
 /// Sends a request once. `None` when there is no response.
-async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option<Answer<(Done, Revision)>> {
+async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option<BackendResult<(Done, Revision)>> {
     let (cx, intent) = (context(rng, Freshness::Local), intent.clone());
     let response = world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await;
     // The response may be lost.
     response.filter(|_| !rng.per_mille(20))
 }
 
-async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Answer<(Done, Revision)> {
+async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> BackendResult<(Done, Revision)> {
     let (caller, request) = (Caller { user: intent.user, role: Role::Customer }, intent.request);
     let written = match intent.op {
         Op::Hold(event, seats, sale_round) => {

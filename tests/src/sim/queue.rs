@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Answer, Backend, Failure, Freshness};
+use boxoffice_api::backend::{Backend, BackendResult, Failure, Freshness};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
 use boxoffice_ledger::merkle::TILE;
 use boxoffice_ledger::outcome::Rejection;
@@ -101,7 +101,7 @@ impl Queue {
     }
 
     /// Asks to enter. `None` = there is no response.
-    async fn enter(&self, world: &World, rng: &Rng, person: PersonId, user: UserId) -> Option<Answer<()>> {
+    async fn enter(&self, world: &World, rng: &Rng, person: PersonId, user: UserId) -> Option<BackendResult<()>> {
         let node = rng.pick(&world.up())?;
         let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
         let response = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person).await }).await;
@@ -231,7 +231,7 @@ impl Queue {
 async fn retry<T, F>(world: &World, node: u64, call: impl Fn(Arc<dyn Backend>) -> F) -> Option<T>
 where
     T: Send + 'static,
-    F: Future<Output = Answer<T>> + Send + 'static,
+    F: Future<Output = BackendResult<T>> + Send + 'static,
 {
     let until = Instant::now() + TIMEOUT;
     while Instant::now() < until {

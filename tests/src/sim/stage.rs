@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Answer, Backend, Caller, Freshness, NewEvent, VenueInput, WriteContext};
+use boxoffice_api::backend::{Backend, BackendResult, Caller, Freshness, NewEvent, VenueInput, WriteContext};
 use boxoffice_ledger::command::{EventStatus, RefundPolicy, Role, SaleTerms};
 use boxoffice_ledger::ids::{EventId, Slot, UserId, VenueId};
 use boxoffice_ledger::merkle::Hash;
@@ -29,7 +29,7 @@ pub fn coordinator() -> Caller {
 async fn retry_on_any<T, F>(world: &World, call: impl Fn(Arc<dyn Backend>) -> F) -> T
 where
     T: Send + 'static,
-    F: Future<Output = Answer<T>> + Send + 'static,
+    F: Future<Output = BackendResult<T>> + Send + 'static,
 {
     loop {
         for node in world.up() {

@@ -134,7 +134,7 @@ impl QueueRecord {
         let mut last_of: HashMap<PersonId, &QueueEntry> = HashMap::new();
         for (place, entry) in self.entries.iter().enumerate() {
             let last = last_of.insert(entry.person, entry);
-            if let Some(fault) = self.fault(&order, entry, previous, last) {
+            if let Some(fault) = self.entry_error(&order, entry, previous, last) {
                 audit.violations.push(format!("entry {place}, {}: {fault}", entry.person));
             }
             let is_moved = last.is_some_and(|last| last.number == entry.number);
@@ -149,7 +149,7 @@ impl QueueRecord {
     }
 
     /// What is wrong with an entry. `previous` is the one before it, and `last` the last one of the same person.
-    fn fault(&self, order: &Order, entry: &QueueEntry, previous: Option<&QueueEntry>, last: Option<&QueueEntry>) -> Option<String> {
+    fn entry_error(&self, order: &Order, entry: &QueueEntry, previous: Option<&QueueEntry>, last: Option<&QueueEntry>) -> Option<String> {
         let QueueEntry { person, number, joined, threshold, bypass } = *entry;
         let is_listed = number < joined && self.people.get(number as usize) == Some(&person);
         let position = order.position(person, number);

@@ -20,25 +20,25 @@ impl Backend for Fake {}
 
 #[async_trait]
 impl Events for Fake {
-    async fn list_events(&self, cx: Context, _: &EventFilter, _: usize, _: Option<&str>) -> Answer<Read<Page<EventView>>> {
+    async fn list_events(&self, cx: Context, _: &EventFilter, _: usize, _: Option<&str>) -> BackendResult<Read<Page<EventView>>> {
         self.enter("list_events")?;
         self.read(cx, self.page())
     }
 
-    async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> Answer<Read<EventView>> {
+    async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>> {
         self.enter("event")?;
         self.known(event)?;
         let hidden = self.inner.lock().draft && caller.is_none_or(|caller| caller.role == Role::Customer);
         if hidden { Err(Failure::NotFound("event")) } else { self.read(cx, self.view(None)) }
     }
 
-    async fn create_event(&self, _: WriteContext, event: NewEvent) -> Answer<Written<CreatedEvent>> {
+    async fn create_event(&self, _: WriteContext, event: NewEvent) -> BackendResult<Written<CreatedEvent>> {
         self.enter("create_event")?;
         let ready = !self.inner.lock().not_ready;
         self.written(CreatedEvent { view: self.view(Some(event)), ready })
     }
 
-    async fn update_event(&self, _: WriteContext, event: EventId, version: u64, patch: EventPatch) -> Answer<Written<EventView>> {
+    async fn update_event(&self, _: WriteContext, event: EventId, version: u64, patch: EventPatch) -> BackendResult<Written<EventView>> {
         self.enter("update_event")?;
         self.known(event)?;
         if version != 4 {
@@ -52,13 +52,13 @@ impl Events for Fake {
         self.written(view)
     }
 
-    async fn publish_event(&self, _: WriteContext, event: EventId, _: Option<bool>) -> Answer<Written<EventView>> {
+    async fn publish_event(&self, _: WriteContext, event: EventId, _: Option<bool>) -> BackendResult<Written<EventView>> {
         self.enter("publish_event")?;
         self.known(event)?;
         self.written(self.view(None))
     }
 
-    async fn postpone_event(&self, _: WriteContext, event: EventId, starts_at: Timestamp) -> Answer<Written<EventView>> {
+    async fn postpone_event(&self, _: WriteContext, event: EventId, starts_at: Timestamp) -> BackendResult<Written<EventView>> {
         self.enter("postpone_event")?;
         self.known(event)?;
         let mut view = self.view(None);
@@ -68,7 +68,7 @@ impl Events for Fake {
         self.written(view)
     }
 
-    async fn move_sale(&self, _: WriteContext, event: EventId, action: SaleAction) -> Answer<Written<SaleState>> {
+    async fn move_sale(&self, _: WriteContext, event: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
         self.enter(&format!("move_sale {action:?}"))?;
         self.known(event)?;
         self.written(SaleState::Paused)
@@ -81,7 +81,7 @@ impl Events for Fake {
         seats: Vec<SeatIndex>,
         action: BlockAction,
         _: String,
-    ) -> Answer<Written<Vec<HoldId>>> {
+    ) -> BackendResult<Written<Vec<HoldId>>> {
         self.enter(&format!("block_seats {action:?} {}", seats.len()))?;
         self.written(vec![HoldId(7)])
     }
@@ -89,54 +89,59 @@ impl Events for Fake {
 
 #[async_trait]
 impl Catalog for Fake {
-    async fn seat_map(&self, cx: Context, event: EventId) -> Answer<Read<SeatMap>> {
+    async fn seat_map(&self, cx: Context, event: EventId) -> BackendResult<Read<SeatMap>> {
         self.enter("seat_map")?;
         self.known(event)?;
         self.read(cx, self.map(event))
     }
 
-    async fn layout(&self, _: Context, hash: PlanHash) -> Answer<Arc<Plan>> {
+    async fn layout(&self, _: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
         self.enter("layout")?;
         if hash == plan_hash() { Ok(Arc::clone(&self.plan)) } else { Err(Failure::NotFound("layout")) }
     }
 
-    async fn venues(&self, cx: Context, _: usize, _: Option<&str>) -> Answer<Read<Page<Arc<Venue>>>> {
+    async fn venues(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>> {
         self.enter("venues")?;
         self.read(cx, Page { items: vec![self.the_venue()], next: None })
     }
 
-    async fn venue(&self, cx: Context, venue: VenueId) -> Answer<Read<Arc<Venue>>> {
+    async fn venue(&self, cx: Context, venue: VenueId) -> BackendResult<Read<Arc<Venue>>> {
         self.enter("venue")?;
         if venue == venue_id() { self.read(cx, self.the_venue()) } else { Err(Failure::NotFound("venue")) }
     }
 
-    async fn put_venue(&self, _: WriteContext, _: Option<(VenueId, u64)>, input: VenueInput) -> Answer<Written<Arc<Venue>>> {
+    async fn put_venue(&self, _: WriteContext, _: Option<(VenueId, u64)>, input: VenueInput) -> BackendResult<Written<Arc<Venue>>> {
         self.enter("put_venue")?;
         let mut venue = (*self.the_venue()).clone();
         venue.name = input.name.unwrap_or(venue.name);
         self.written(Arc::new(venue))
     }
 
-    async fn propose_correction(&self, _: Context, _: Caller, _: VenueId, text: String) -> Answer<()> {
+    async fn propose_correction(&self, _: Context, _: Caller, _: VenueId, text: String) -> BackendResult<()> {
         self.enter(&format!("propose_correction {text}"))
     }
 
-    async fn put_plan(&self, _: WriteContext, _: VenueId, plan: Plan) -> Answer<Written<Arc<Venue>>> {
+    async fn put_plan(&self, _: WriteContext, _: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {
         self.enter(&format!("put_plan {}", plan.seat_count()))?;
         self.written(self.the_venue())
     }
 
-    async fn performers(&self, cx: Context, _: usize, _: Option<&str>) -> Answer<Read<Page<Arc<Performer>>>> {
+    async fn performers(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>> {
         self.enter("performers")?;
         self.read(cx, Page { items: vec![self.the_performer()], next: None })
     }
 
-    async fn performer(&self, cx: Context, performer: PerformerId) -> Answer<Read<Arc<Performer>>> {
+    async fn performer(&self, cx: Context, performer: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
         self.enter("performer")?;
         if performer == performer_id() { self.read(cx, self.the_performer()) } else { Err(Failure::NotFound("performer")) }
     }
 
-    async fn put_performer(&self, _: WriteContext, _: Option<(PerformerId, u64)>, _: PerformerInput) -> Answer<Written<Arc<Performer>>> {
+    async fn put_performer(
+        &self,
+        _: WriteContext,
+        _: Option<(PerformerId, u64)>,
+        _: PerformerInput,
+    ) -> BackendResult<Written<Arc<Performer>>> {
         self.enter("put_performer")?;
         self.written(self.the_performer())
     }
@@ -144,11 +149,11 @@ impl Catalog for Fake {
 
 #[async_trait]
 impl Booking for Fake {
-    fn can_take_hold(&self, _: EventId) -> Answer<()> {
+    fn check_hold_capacity(&self, _: EventId) -> BackendResult<()> {
         if self.inner.lock().is_overloaded { Err(Failure::Overloaded(1_000)) } else { Ok(()) }
     }
 
-    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> Answer<Written<HoldInfo>> {
+    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { caller, request, .. } = write;
         self.enter("hold")?;
         self.known(event)?;
@@ -197,20 +202,20 @@ impl Booking for Fake {
         Ok(Written { value: hold, revision: Revision { incarnation: 0, group: GROUP, index }, replayed: false })
     }
 
-    async fn get_hold(&self, cx: Context, caller: Caller, _: EventId, hold: HoldId) -> Answer<Read<HoldView>> {
+    async fn get_hold(&self, cx: Context, caller: Caller, _: EventId, hold: HoldId) -> BackendResult<Read<HoldView>> {
         self.enter("get_hold")?;
         let hold = self.the_hold(caller, hold)?;
         self.read(cx, HoldView { hold, payment: None })
     }
 
-    async fn extend_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn extend_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { caller, .. } = write;
         self.enter("extend_hold")?;
         let hold = self.the_hold(caller, hold)?;
         self.written(hold)
     }
 
-    async fn release_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> Answer<Written<HoldInfo>> {
+    async fn release_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { caller, .. } = write;
         self.enter("release_hold")?;
         let hold = self.the_hold(caller, hold)?;
@@ -222,7 +227,7 @@ impl Booking for Fake {
 
 #[async_trait]
 impl Orders for Fake {
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> Answer<Written<RefundView>> {
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
         let WriteContext { request, .. } = write;
         self.enter("refund")?;
         if order != self.order_id() {
@@ -240,14 +245,14 @@ impl Orders for Fake {
         })
     }
 
-    async fn sale_status(&self, cx: Context, _: Caller, event: EventId) -> Answer<Read<SaleStatus>> {
+    async fn sale_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
         self.enter("sale_status")?;
         self.known(event)?;
         let (state, refunds) = (Named(SaleStage::Cancelled), Some(RefundCounts { orders: 3, done: 1, pending: 1, failed: 1 }));
         self.read(cx, SaleStatus { event: Text(event), state, available: 118, held: 1, sold: 1, capacity: 120, refunds })
     }
 
-    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> Answer<Read<OrderView>> {
+    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
         self.enter("order")?;
         if order != self.order_id() {
             return Err(Failure::NotFound("order"));
@@ -276,7 +281,7 @@ impl Orders for Fake {
 
 #[async_trait]
 impl Tickets for Fake {
-    async fn orders(&self, cx: Context, caller: Caller, _: usize, _: Option<&str>) -> Answer<Read<Page<OrderRecord>>> {
+    async fn orders(&self, cx: Context, caller: Caller, _: usize, _: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>> {
         self.enter("orders")?;
         let record = OrderRecord {
             id: self.order_id(),
@@ -295,19 +300,26 @@ impl Tickets for Fake {
         self.read(cx, Page { items: vec![record], next: None })
     }
 
-    async fn tickets(&self, cx: Context, caller: Caller, filter: TicketFilter, _: usize, _: Option<&str>) -> Answer<Read<TicketPage>> {
+    async fn tickets(
+        &self,
+        cx: Context,
+        caller: Caller,
+        filter: TicketFilter,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<TicketPage>> {
         self.enter(&format!("tickets {:?} {}", filter.when, filter.event.is_some()))?;
         self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: false })
     }
 
-    async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> Answer<Read<TicketView>> {
+    async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> BackendResult<Read<TicketView>> {
         self.enter("ticket")?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         let found = found.ok_or(Failure::NotFound("ticket"))?;
         self.read(cx, TicketView { code: Some("CODE".into()), ..found })
     }
 
-    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: Drawing) -> Answer<Read<Bytes>> {
+    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>> {
         self.enter(&format!("draw_ticket {drawing:?}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;
@@ -317,7 +329,7 @@ impl Tickets for Fake {
 
 #[async_trait]
 impl Transfers for Fake {
-    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> Answer<Written<Transfer>> {
+    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> BackendResult<Written<Transfer>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("offer_ticket {to} {notify}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
@@ -325,12 +337,12 @@ impl Transfers for Fake {
         self.written(Transfer { ticket, to, until: EXPIRES })
     }
 
-    async fn reissue_ticket(&self, _: WriteContext, _: TicketId) -> Answer<Written<()>> {
+    async fn reissue_ticket(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<()>> {
         self.enter("reissue_ticket")?;
         self.written(())
     }
 
-    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<()>> {
+    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>> {
         let WriteContext { caller, .. } = write;
         self.enter("withdraw_offer")?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
@@ -338,12 +350,12 @@ impl Transfers for Fake {
         self.written(())
     }
 
-    async fn offers(&self, cx: Context, caller: Caller) -> Answer<Read<TicketPage>> {
+    async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
         self.enter("offers")?;
         self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: true })
     }
 
-    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> Answer<Written<TicketView>> {
+    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<TicketView>> {
         let WriteContext { caller, .. } = write;
         self.enter("accept_offer")?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
@@ -353,7 +365,7 @@ impl Transfers for Fake {
 
 #[async_trait]
 impl Checkout for Fake {
-    async fn pay(&self, write: WriteContext, _: EventId, hold: HoldId, method: String) -> Answer<Written<Payment>> {
+    async fn pay(&self, write: WriteContext, _: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("pay {method}"))?;
         let mut hold = self.the_hold(caller, hold)?;
@@ -380,14 +392,14 @@ impl Checkout for Fake {
 
 #[async_trait]
 impl PaymentMessages for Fake {
-    async fn payment_event(&self, _: Context, body: &[u8], signature: &str) -> Answer<()> {
+    async fn payment_event(&self, _: Context, body: &[u8], signature: &str) -> BackendResult<()> {
         self.enter(&format!("payment_event {signature} {}", body.len()))?;
         if signature == "forged" { Err(Failure::BadSignature("The signature does not match a configured webhook secret.")) } else { Ok(()) }
     }
 }
 
 impl Diagnostics for Fake {
-    fn digest(&self, group: u32, index: Option<u64>) -> Answer<Digest> {
+    fn digest(&self, group: u32, index: Option<u64>) -> BackendResult<Digest> {
         self.enter("digest")?;
         if group == GROUP { Ok(Digest::new(group, index.unwrap_or(100), 0xfeed)) } else { Err(Failure::NotFound("group")) }
     }

@@ -6,7 +6,7 @@ use boxoffice_ledger::ids::BackupId;
 use boxoffice_ledger::time::Timestamp;
 
 use super::Fake;
-use crate::backend::{Answer, BackupStatus, BackupView, Backups, Context, Failure, Read, RecoveryView, WriteContext, Written};
+use crate::backend::{BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Read, RecoveryView, WriteContext, Written};
 use crate::wire::{Rfc3339, Text};
 
 /// The requested backup.
@@ -21,12 +21,12 @@ fn ended(failure: &str) -> BackupView {
 
 #[async_trait]
 impl Backups for Fake {
-    async fn ask_backup(&self, _: WriteContext) -> Answer<Written<BackupId>> {
+    async fn request_backup(&self, _: WriteContext) -> BackendResult<Written<BackupId>> {
         self.enter("ask_backup")?;
         Ok(Written { value: backup_id(), revision: self.revision(), replayed: false })
     }
 
-    async fn backups(&self, cx: Context) -> Answer<Read<BackupStatus>> {
+    async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>> {
         self.enter("backups")?;
         let status = BackupStatus {
             enabled: true,
@@ -55,7 +55,7 @@ impl Backups for Fake {
         self.read(cx, status)
     }
 
-    async fn backup(&self, cx: Context, backup: BackupId) -> Answer<Read<BackupView>> {
+    async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>> {
         self.enter("backup")?;
         match backup {
             BackupId(77) => self.read(cx, BackupView::asked(backup)),

@@ -51,14 +51,14 @@ impl Fake {
         WebhookView { webhook: Arc::new(webhook), failing_since: None, secret: secret.map(Into::into) }
     }
 
-    fn known_webhook(&self, id: WebhookId) -> Answer<()> {
+    fn known_webhook(&self, id: WebhookId) -> BackendResult<()> {
         if id == webhook_id() { Ok(()) } else { Err(Failure::NotFound("webhook")) }
     }
 }
 
 #[async_trait]
 impl ChangeFeed for Fake {
-    async fn changes(&self, _: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> Answer<ChangePage> {
+    async fn changes(&self, _: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
         self.enter(&format!("changes {filter:?} {after:?} {limit}"))?;
         let start: Vec<ChangeId> = [0, GROUP].map(|group| ChangeId { group, index: 0, number: 0 }).to_vec();
         let seen = |id: ChangeId| match after {
@@ -75,57 +75,57 @@ impl ChangeFeed for Fake {
         Ok(ChangePage { start, items, next, is_end })
     }
 
-    fn change_news(&self) -> watch::Receiver<u64> {
+    fn subscribe_changes(&self) -> watch::Receiver<u64> {
         watch::channel(0).1
     }
 }
 
 #[async_trait]
 impl WebhookAdmin for Fake {
-    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> Answer<Written<WebhookView>> {
+    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> BackendResult<Written<WebhookView>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("create_webhook {new:?}"))?;
         self.written(self.the_webhook(caller, &new.url, new.types, Some("whsec_x")))
     }
 
-    async fn webhooks(&self, cx: Context, caller: Caller) -> Answer<Read<Vec<WebhookView>>> {
+    async fn webhooks(&self, cx: Context, caller: Caller) -> BackendResult<Read<Vec<WebhookView>>> {
         self.enter("webhooks")?;
         self.read(cx, vec![self.the_webhook(caller, "https://shop.example/in", vec![], None)])
     }
 
-    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> Answer<Read<WebhookView>> {
+    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<WebhookView>> {
         self.enter("webhook")?;
         self.known_webhook(id)?;
         self.read(cx, self.the_webhook(caller, "https://shop.example/in", vec![], None))
     }
 
-    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> Answer<Written<WebhookView>> {
+    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> BackendResult<Written<WebhookView>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("change_webhook {patch:?}"))?;
         self.known_webhook(id)?;
         self.written(self.the_webhook(caller, "https://shop.example/in", vec![], None))
     }
 
-    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> Answer<Written<WebhookView>> {
+    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<WebhookView>> {
         let WriteContext { caller, .. } = write;
         self.enter("rotate_webhook")?;
         self.known_webhook(id)?;
         self.written(self.the_webhook(caller, "https://shop.example/in", vec![], Some("whsec_y")))
     }
 
-    async fn delete_webhook(&self, _: WriteContext, id: WebhookId) -> Answer<Written<()>> {
+    async fn delete_webhook(&self, _: WriteContext, id: WebhookId) -> BackendResult<Written<()>> {
         self.enter("delete_webhook")?;
         self.known_webhook(id)?;
         self.written(())
     }
 
-    async fn test_webhook(&self, _: Context, _: Caller, id: WebhookId) -> Answer<Replayed> {
+    async fn test_webhook(&self, _: Context, _: Caller, id: WebhookId) -> BackendResult<Replayed> {
         self.enter("test_webhook")?;
         self.known_webhook(id)?;
         Ok(Replayed::sent("msg_1".into(), 500, "it answered 500".into()))
     }
 
-    async fn replay_webhook(&self, _: WriteContext, id: WebhookId, replay: Replay) -> Answer<Replayed> {
+    async fn replay_webhook(&self, _: WriteContext, id: WebhookId, replay: Replay) -> BackendResult<Replayed> {
         self.enter(&format!("replay_webhook {replay:?}"))?;
         self.known_webhook(id)?;
         Ok(match replay {
@@ -134,7 +134,7 @@ impl WebhookAdmin for Fake {
         })
     }
 
-    async fn deliveries(&self, cx: Context, _: Caller, id: WebhookId) -> Answer<Read<Vec<DeliveryView>>> {
+    async fn deliveries(&self, cx: Context, _: Caller, id: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>> {
         self.enter("deliveries")?;
         self.known_webhook(id)?;
         let error = "no connection".to_owned();

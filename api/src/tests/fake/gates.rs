@@ -12,13 +12,13 @@ use crate::wire::Named;
 
 #[async_trait]
 impl Gates for Fake {
-    async fn set_gate(&self, _: WriteContext, event: EventId, gate: GateInput) -> Answer<Written<()>> {
+    async fn set_gate(&self, _: WriteContext, event: EventId, gate: GateInput) -> BackendResult<Written<()>> {
         self.enter(&format!("set_gate {} {}", gate.name, gate.users.len()))?;
         self.known(event)?;
         self.written(())
     }
 
-    async fn scan(&self, _: Context, caller: Caller, scan: ScanInput) -> Answer<Written<ScanView>> {
+    async fn scan(&self, _: Context, caller: Caller, scan: ScanInput) -> BackendResult<Written<ScanView>> {
         self.enter(&format!("scan {} {} {:?}", scan.gate, scan.nonce, scan.direction))?;
         match scan.code.as_str() {
             "FORGED" => Err(Failure::NotAdmitted(ScanReason::BadCode)),
@@ -40,14 +40,14 @@ impl Gates for Fake {
         event: EventId,
         gate: String,
         scans: Vec<OfflineScan>,
-    ) -> Answer<Written<Vec<Uploaded>>> {
+    ) -> BackendResult<Written<Vec<Uploaded>>> {
         self.enter(&format!("upload_scans {gate} {}", scans.len()))?;
         self.known(event)?;
         let conflict = |scan: &OfflineScan| (scan.code == "FORGED").then_some(ScanReason::BadCode);
         self.written(scans.iter().map(|scan| Uploaded { ticket: None, conflict: conflict(scan).map(Named) }).collect())
     }
 
-    async fn gate(&self, cx: Context, _: Caller, event: EventId) -> Answer<Read<GateView>> {
+    async fn gate(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<GateView>> {
         self.enter("gate")?;
         self.known(event)?;
         let event = self.view(None).event;
@@ -59,7 +59,7 @@ impl Gates for Fake {
         self.read(cx, GateView { event, doors, dead })
     }
 
-    async fn scan_report(&self, cx: Context, _: Caller, event: EventId, _: usize, from: u32) -> Answer<Read<ScanReport>> {
+    async fn scan_report(&self, cx: Context, _: Caller, event: EventId, _: usize, from: u32) -> BackendResult<Read<ScanReport>> {
         self.enter(&format!("scan_report {from}"))?;
         self.known(event)?;
         let conflict = Conflict {
@@ -85,7 +85,7 @@ impl Gates for Fake {
         state: Option<TicketState>,
         _: usize,
         _: Option<&str>,
-    ) -> Answer<Read<Page<EventTicket>>> {
+    ) -> BackendResult<Read<Page<EventTicket>>> {
         self.enter(&format!("event_tickets {state:?}"))?;
         self.known(event)?;
         let ticket = self.tickets_of(caller.user).remove(0).ticket;

@@ -7,30 +7,30 @@ use super::identity::SESSION;
 use super::*;
 
 impl Fake {
-    fn guest(&self, email: &str) -> Opened {
+    fn guest(&self, email: &str) -> OpenedSession {
         let account = Account { role: Role::Guest, ..self.account_of(UserId::new(5, Slot::new(1), 7), email) };
-        Opened { account, session: SESSION, refresh_token: "refresh-1".into(), device: None }
+        OpenedSession { account, session: SESSION, refresh_token: "refresh-1".into(), device: None }
     }
 }
 
 #[async_trait]
 impl Guests for Fake {
-    async fn open_guest(&self, _: Context, email: &str, name: String, visitor: Visitor) -> Answer<Opened> {
+    async fn open_guest(&self, _: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         self.enter(&format!("open_guest {email} {name} {}", visitor.address))?;
         Ok(self.guest(email))
     }
 
-    async fn correct_guest(&self, _: Context, caller: Caller, _: SessionId, email: &str) -> Answer<Account> {
+    async fn correct_guest(&self, _: Context, caller: Caller, _: SessionId, email: &str) -> BackendResult<Account> {
         self.enter(&format!("correct_guest {email}"))?;
         Ok(Account { role: Role::Guest, ..self.account_of(caller.user, email) })
     }
 
-    async fn open_guest_link(&self, _: Context, token: &str, _: Visitor) -> Answer<Opened> {
+    async fn open_guest_link(&self, _: Context, token: &str, _: Visitor) -> BackendResult<OpenedSession> {
         self.enter("open_guest_link")?;
         if token == "link" { Ok(self.guest("gus@example.org")) } else { Err(Failure::LinkOver) }
     }
 
-    async fn claim_guest(&self, _: Context, request: Request, token: &str, _: String) -> Answer<Written<()>> {
+    async fn claim_guest(&self, _: Context, request: Request, token: &str, _: String) -> BackendResult<Written<()>> {
         self.enter(&format!("claim_guest {:032x}", request.id.0))?;
         match token {
             "link" => self.written(()),
@@ -39,7 +39,7 @@ impl Guests for Fake {
         }
     }
 
-    async fn hand_over_guest(&self, _: Context, _: Caller, token: &str) -> Answer<u32> {
+    async fn hand_over_guest(&self, _: Context, _: Caller, token: &str) -> BackendResult<u32> {
         self.enter("hand_over_guest")?;
         if token == "link" { Ok(2) } else { Err(Failure::LinkOver) }
     }

@@ -16,35 +16,40 @@ pub const KEY: &str = "bo_live_good";
 pub const SESSION: SessionId = SessionId(0xabc);
 
 impl Fake {
-    fn opened(&self, email: &str, next: &str) -> Opened {
-        Opened { account: self.account_of(UserId(1), email), session: SESSION, refresh_token: next.into(), device: Some("device-1".into()) }
+    fn opened(&self, email: &str, next: &str) -> OpenedSession {
+        OpenedSession {
+            account: self.account_of(UserId(1), email),
+            session: SESSION,
+            refresh_token: next.into(),
+            device: Some("device-1".into()),
+        }
     }
 }
 
 #[async_trait]
 impl Identity for Fake {
-    async fn register(&self, _: Context, request: Request, account: NewAccount) -> Answer<Written<Account>> {
+    async fn register(&self, _: Context, request: Request, account: NewAccount) -> BackendResult<Written<Account>> {
         self.enter(&format!("register {:032x}", request.id.0))?;
         self.written(self.account_of(UserId(1), &account.email))
     }
 
-    async fn account(&self, cx: Context, user: UserId) -> Answer<Read<Account>> {
+    async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<Account>> {
         self.enter("account")?;
         self.read(cx, self.account_of(user, "ada@example.org"))
     }
 
-    async fn set_role(&self, _: WriteContext, user: UserId, role: Role) -> Answer<Written<Account>> {
+    async fn set_role(&self, _: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>> {
         self.enter("set_role")?;
         self.written(Account { role, ..self.account_of(user, "ada@example.org") })
     }
 
-    async fn log_in(&self, _: Context, email: &str, password: String, visitor: Visitor) -> Answer<Opened> {
+    async fn log_in(&self, _: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         let _turn = self.log_ins.read().await;
         self.enter(&format!("log_in {} {}", visitor.address, visitor.agent))?;
         if password == "correct horse" { Ok(self.opened(email, "refresh-1")) } else { Err(Failure::BadCredentials) }
     }
 
-    async fn refresh(&self, _: Context, token: &str) -> Answer<Opened> {
+    async fn refresh(&self, _: Context, token: &str) -> BackendResult<OpenedSession> {
         self.enter(&format!("refresh {token}"))?;
         if token == "refresh-1" { Ok(self.opened("ada@example.org", "refresh-2")) } else { Err(Failure::LoggedOut) }
     }
@@ -61,7 +66,7 @@ impl Identity for Fake {
         token.starts_with("refresh-").then_some((UserId(1), SESSION))
     }
 
-    async fn sessions(&self, cx: Context, _: UserId) -> Answer<Read<Vec<SessionView>>> {
+    async fn sessions(&self, cx: Context, _: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         self.enter("sessions")?;
         let [created_at, last_used_at, expires_at] = [Timestamp(0), Timestamp(1_000_000), EXPIRES].map(Rfc3339);
         let (address, agent) = ("192.0.2.1".into(), "Browser".into());
@@ -69,26 +74,26 @@ impl Identity for Fake {
         self.read(cx, vec![SessionView { id: Text(SESSION), created_at, last_used_at, expires_at, address, agent, current }])
     }
 
-    async fn end_session(&self, _: Context, _: UserId, session: SessionId) -> Answer<Written<()>> {
+    async fn end_session(&self, _: Context, _: UserId, session: SessionId) -> BackendResult<Written<()>> {
         self.enter(&format!("end_session {session}"))?;
         if session == SESSION { self.written(()) } else { Err(Failure::NotFound("session")) }
     }
 
-    async fn end_sessions(&self, _: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>> {
+    async fn end_sessions(&self, _: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>> {
         self.enter("end_sessions")?;
         self.written(device.map(|_| "device-3".into()))
     }
 
-    fn standing(&self, _: &Grant) -> Standing {
-        self.inner.lock().standing.unwrap_or(Standing::Good)
+    fn token_status(&self, _: &Grant) -> TokenStatus {
+        self.inner.lock().standing.unwrap_or(TokenStatus::Good)
     }
 
-    async fn confirmed_standing(&self, _: Context, _: &Grant) -> Answer<Standing> {
+    async fn confirmed_token_status(&self, _: Context, _: &Grant) -> BackendResult<TokenStatus> {
         self.enter("confirmed_standing")?;
-        Ok(Standing::Good)
+        Ok(TokenStatus::Good)
     }
 
-    async fn change_password(&self, write: WriteContext, _: Option<SessionId>, old: String, _: String) -> Answer<Written<Account>> {
+    async fn change_password(&self, write: WriteContext, _: Option<SessionId>, old: String, _: String) -> BackendResult<Written<Account>> {
         let WriteContext { caller, .. } = write;
         self.enter("change_password")?;
         if old != "correct horse" {
@@ -97,41 +102,41 @@ impl Identity for Fake {
         self.written(self.account_of(caller.user, "ada@example.org"))
     }
 
-    fn ask_password_reset(&self, email: String) {
+    fn request_password_reset(&self, email: String) {
         self.inner.lock().calls.push(format!("ask_password_reset {email}"));
     }
 
-    async fn reset_password(&self, _: Context, request: Request, token: &str, _: String) -> Answer<Written<String>> {
+    async fn reset_password(&self, _: Context, request: Request, token: &str, _: String) -> BackendResult<Written<String>> {
         self.enter(&format!("reset_password {:032x}", request.id.0))?;
         if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkOver) }
     }
 
-    async fn ask_email_change(&self, _: Context, _: Caller, _: String, email: String) -> Answer<()> {
+    async fn request_email_change(&self, _: Context, _: Caller, _: String, email: String) -> BackendResult<()> {
         self.enter(&format!("ask_email_change {email}"))
     }
 
-    async fn change_email(&self, _: Context, _: Option<Caller>, token: &str) -> Answer<Account> {
+    async fn change_email(&self, _: Context, _: Option<Caller>, token: &str) -> BackendResult<Account> {
         self.enter("change_email")?;
         if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkOver) }
     }
 
-    async fn create_key(&self, _: WriteContext, new: NewKey) -> Answer<Written<KeyView>> {
+    async fn create_key(&self, _: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
         self.enter("create_key")?;
         self.written(KeyView { key: Some(KEY.into()), ..KeyView::new(KeyId(9), new) })
     }
 
-    async fn keys(&self, cx: Context, _: UserId) -> Answer<Read<Vec<KeyView>>> {
+    async fn keys(&self, cx: Context, _: UserId) -> BackendResult<Read<Vec<KeyView>>> {
         self.enter("keys")?;
         let new = NewKey { name: "Shop".into(), scopes: Scopes::from_iter([Scope::Book]), expires_at: None };
         self.read(cx, vec![KeyView { created_at: Some(Rfc3339(Timestamp(0))), ..KeyView::new(KeyId(9), new) }])
     }
 
-    async fn revoke_key(&self, _: Context, _: Caller, key: KeyId) -> Answer<Written<()>> {
+    async fn revoke_key(&self, _: Context, _: Caller, key: KeyId) -> BackendResult<Written<()>> {
         self.enter("revoke_key")?;
         if key == KeyId(9) { self.written(()) } else { Err(Failure::NotFound("key")) }
     }
 
-    async fn key_holder(&self, _: Context, text: &str) -> Answer<Option<(Caller, Scopes)>> {
+    async fn key_holder(&self, _: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
         self.enter("key_holder")?;
         let caller = Caller { user: UserId::new(5, Slot::new(1), 1), role: Role::Customer };
         Ok((text == KEY).then(|| (caller, Scopes::from_iter([Scope::Book]))))
@@ -142,19 +147,19 @@ impl Identity for Fake {
         if epochs.is_empty() { vec![KeyEpoch::default()] } else { epochs }
     }
 
-    async fn rotate_signing_key(&self, _: WriteContext, overlap: Millis) -> Answer<Written<u32>> {
+    async fn rotate_signing_key(&self, _: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
         self.enter(&format!("rotate_signing_key {}", overlap.0))?;
         let until = Some(Timestamp(u64::MAX));
         self.inner.lock().epochs = vec![KeyEpoch { number: 0, until }, KeyEpoch { number: 1, until: None }];
         self.written(1)
     }
 
-    async fn claimed(&self, _: Context) -> Answer<bool> {
+    async fn claimed(&self, _: Context) -> BackendResult<bool> {
         self.enter("claimed")?;
         Ok(false)
     }
 
-    async fn claim(&self, _: Context, _: Request, token: &str, account: NewAccount) -> Answer<Written<Account>> {
+    async fn claim(&self, _: Context, _: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>> {
         self.enter("claim")?;
         if token != "link" {
             return Err(Failure::LinkOver);
@@ -162,7 +167,14 @@ impl Identity for Fake {
         self.written(Account { role: Role::Admin, ..self.account_of(UserId(1), &account.email) })
     }
 
-    async fn audit(&self, cx: Context, group: Option<u32>, trail: Trail, after: Option<u64>, limit: usize) -> Answer<Read<AuditPage>> {
+    async fn audit(
+        &self,
+        cx: Context,
+        group: Option<u32>,
+        trail: Trail,
+        after: Option<u64>,
+        limit: usize,
+    ) -> BackendResult<Read<AuditPage>> {
         self.enter(&format!("audit {group:?} {trail:?} {after:?} {limit}"))?;
         let entry = AuditEntry {
             number: 7,

@@ -4,24 +4,24 @@ use async_trait::async_trait;
 use boxoffice_ledger::time::Timestamp;
 
 use super::{Fake, GROUP};
-use crate::backend::{About, Answer, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage};
+use crate::backend::{About, BackendResult, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage};
 use crate::wire::Rfc3339;
 
 #[async_trait]
 impl Inspection for Fake {
-    async fn check_group(&self, _: Context, group: u32) -> Answer<GroupCheck> {
+    async fn check_group(&self, _: Context, group: u32) -> BackendResult<GroupCheck> {
         self.enter("check_group")?;
         if group != GROUP {
             return Err(Failure::NotFound("group"));
         }
         let mut seats = Finding::new("tickets", "no seat has two valid tickets");
-        seats.look(None);
-        seats.look(Some("seat 7 of evt_x has two tickets".into()));
+        seats.record(None);
+        seats.record(Some("seat 7 of evt_x has two tickets".into()));
         let at = Timestamp(1_790_000_000_000_000);
         Ok(GroupCheck::new(1, group, "events", 77, at, 0xfeed, vec![seats]))
     }
 
-    async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> Answer<LogPage> {
+    async fn log_page(&self, _: Context, group: u32, from: u64, limit: usize) -> BackendResult<LogPage> {
         self.enter("log_page")?;
         if group != GROUP {
             return Err(Failure::NotFound("group"));

@@ -21,17 +21,17 @@ fn member(node: u64, state: MemberState) -> MemberView {
 
 #[async_trait]
 impl Membership for Fake {
-    async fn members(&self, cx: Context) -> Answer<Read<Vec<MemberView>>> {
+    async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
         self.enter("members")?;
         self.read(cx, vec![member(1, MemberState::Active), member(2, MemberState::Invited)])
     }
 
-    async fn invite_member(&self, _: WriteContext, peer: String, http: String, ttl: Millis) -> Answer<Written<Invited>> {
+    async fn invite_member(&self, _: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>> {
         self.enter(&format!("invite_member {peer} {http} {}", ttl.0))?;
         self.written(Invited { node: 4, token: TOKEN.into(), expires_at: Rfc3339(EXPIRES) })
     }
 
-    async fn join_cluster(&self, _: Context, _: Request, _: u64, _: Level, token: &str) -> Answer<Written<Joined>> {
+    async fn join_cluster(&self, _: Context, _: Request, _: u64, _: Level, token: &str) -> BackendResult<Written<Joined>> {
         self.enter("join_cluster")?;
         if token != TOKEN {
             return Err(Failure::LinkOver);
@@ -49,7 +49,7 @@ impl Membership for Fake {
         })
     }
 
-    async fn drain_member(&self, _: WriteContext, node: u64, drain: bool) -> Answer<Written<MemberView>> {
+    async fn drain_member(&self, _: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>> {
         self.enter(&format!("drain_member {node} {drain}"))?;
         if node != 1 {
             return Err(Failure::NotFound("member"));
@@ -57,7 +57,7 @@ impl Membership for Fake {
         self.written(member(1, if drain { MemberState::Draining } else { MemberState::Active }))
     }
 
-    async fn remove_member(&self, _: WriteContext, node: u64) -> Answer<Written<MemberView>> {
+    async fn remove_member(&self, _: WriteContext, node: u64) -> BackendResult<Written<MemberView>> {
         self.enter(&format!("remove_member {node}"))?;
         if node != 2 {
             let detail = format!("n{node} is needed");
@@ -66,16 +66,16 @@ impl Membership for Fake {
         self.written(member(2, MemberState::Removed))
     }
 
-    async fn move_leader(&self, _: Context, _: Caller, group: u32, node: u64) -> Answer<()> {
+    async fn move_leader(&self, _: Context, _: Caller, group: u32, node: u64) -> BackendResult<()> {
         self.enter(&format!("move_leader {group} {node}"))
     }
 
-    async fn rebalance(&self, _: Context, _: Caller) -> Answer<Vec<(u32, u64)>> {
+    async fn rebalance(&self, _: Context, _: Caller) -> BackendResult<Vec<(u32, u64)>> {
         self.enter("rebalance")?;
         Ok(vec![(3, 1)])
     }
 
-    async fn reset_time(&self, _: Context, _: Caller) -> Answer<Vec<(u32, u64)>> {
+    async fn reset_time(&self, _: Context, _: Caller) -> BackendResult<Vec<(u32, u64)>> {
         self.enter("reset_time")?;
         Ok(vec![(3, 28_800_000)])
     }

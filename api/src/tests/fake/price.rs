@@ -51,7 +51,7 @@ impl Fake {
 
 #[async_trait]
 impl Pricing for Fake {
-    async fn prices(&self, cx: Context, event: EventId) -> Answer<Read<PricesView>> {
+    async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>> {
         self.enter("prices")?;
         self.known(event)?;
         self.read(cx, self.the_prices(event, demand()))
@@ -64,13 +64,13 @@ impl Pricing for Fake {
         level: Option<LevelIndex>,
         after: Option<PricePosition>,
         limit: usize,
-    ) -> Answer<Read<PriceHistory>> {
+    ) -> BackendResult<Read<PriceHistory>> {
         self.enter(&format!("price_history {level:?} {after:?} {limit}"))?;
         self.known(event)?;
         self.read(cx, PriceHistory { currency: euro(), changes: vec![(LevelIndex(0), changed())], next: Some((LevelIndex(0), 1)) })
     }
 
-    async fn set_price_policy(&self, _: WriteContext, event: EventId, change: PolicyChange) -> Answer<Written<PricesView>> {
+    async fn set_price_policy(&self, _: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
         self.enter(&format!("set_price_policy {change:?}"))?;
         self.known(event)?;
         let (low, high) = change.policy.bounds(12_500);

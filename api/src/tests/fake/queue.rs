@@ -27,32 +27,32 @@ impl Fake {
 
 #[async_trait]
 impl Queues for Fake {
-    async fn create_queue(&self, _: WriteContext, event: EventId, terms: QueueTerms) -> Answer<Written<DrawView>> {
+    async fn create_queue(&self, _: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>> {
         self.enter("create_queue")?;
         self.known(event)?;
         self.written(self.the_draw(Some(terms)))
     }
 
-    async fn control_queue(&self, _: WriteContext, event: EventId, action: QueueAction, reason: String) -> Answer<Written<()>> {
+    async fn control_queue(&self, _: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>> {
         let action = if let QueueAction::Bypass(_) = action { "Bypass".into() } else { format!("{action:?}") };
         self.enter(&format!("control_queue {action} {reason}"))?;
         self.known(event)?;
         self.written(())
     }
 
-    async fn draw_with_beacon(&self, _: Context, _: Caller, event: EventId, beacon: String) -> Answer<Written<()>> {
+    async fn draw_with_beacon(&self, _: Context, _: Caller, event: EventId, beacon: String) -> BackendResult<Written<()>> {
         self.enter(&format!("draw_with_beacon {beacon}"))?;
         self.known(event)?;
         self.written(())
     }
 
-    async fn queue_status(&self, cx: Context, _: Caller, event: EventId) -> Answer<Read<QueueStatus>> {
+    async fn queue_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<QueueStatus>> {
         self.enter("queue_status")?;
         self.known(event)?;
         self.read(cx, QueueStatus { entered: 3, holding: 2, bypasses: 1 })
     }
 
-    async fn queue(&self, cx: Context, event: EventId) -> Answer<Read<QueueView>> {
+    async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>> {
         self.enter("queue")?;
         self.known(event)?;
         let count = self.inner.lock().index;
@@ -80,40 +80,40 @@ impl Queues for Fake {
         )
     }
 
-    async fn queue_draw(&self, cx: Context, event: EventId) -> Answer<Read<DrawView>> {
+    async fn queue_draw(&self, cx: Context, event: EventId) -> BackendResult<Read<DrawView>> {
         self.enter("queue_draw")?;
         self.known(event)?;
         self.read(cx, self.the_draw(None))
     }
 
-    async fn queue_tile(&self, _: Context, event: EventId, tile: u64) -> Answer<(Bytes, bool)> {
+    async fn queue_tile(&self, _: Context, event: EventId, tile: u64) -> BackendResult<(Bytes, bool)> {
         self.enter("queue_tile")?;
         self.known(event)?;
         if tile == 0 { Ok((Bytes::from_static(&[5; 16]), false)) } else { Err(Failure::NotFound("tile")) }
     }
 
-    async fn queue_proof(&self, _: Context, event: EventId, number: u64) -> Answer<QueueProof> {
+    async fn queue_proof(&self, _: Context, event: EventId, number: u64) -> BackendResult<QueueProof> {
         self.enter("queue_proof")?;
         self.known(event)?;
         Ok(QueueProof { person: Text(PersonId(number.into())), number, count: 90, path: vec![Text(Hash([1; 32]))] })
     }
 
-    async fn queue_entries(&self, cx: Context, event: EventId, _: usize, _: Option<&str>) -> Answer<Read<Page<QueueEntry>>> {
+    async fn queue_entries(&self, cx: Context, event: EventId, _: usize, _: Option<&str>) -> BackendResult<Read<Page<QueueEntry>>> {
         self.enter("queue_entries")?;
         self.known(event)?;
         self.read(cx, Page { items: vec![], next: None })
     }
 
-    async fn queue_email(&self, _: Context, _: Caller, _: Option<Timestamp>) -> Answer<String> {
+    async fn queue_email(&self, _: Context, _: Caller, _: Option<Timestamp>) -> BackendResult<String> {
         self.enter("queue_email")?;
         Ok("ada@example.org".into())
     }
 
-    fn can_mail_queue_code(&self) -> Answer<()> {
+    fn check_mail_capacity(&self) -> BackendResult<()> {
         if self.inner.lock().has_mail_backlog { Err(Failure::Overloaded(5000)) } else { Ok(()) }
     }
 
-    fn mail_queue_code(&self, _: EventId, email: String, code: String) -> Answer<()> {
+    fn mail_queue_code(&self, _: EventId, email: String, code: String) -> BackendResult<()> {
         self.enter(&format!("mail_queue_code {email} {code}"))
     }
 
@@ -126,7 +126,7 @@ impl Queues for Fake {
         }))
     }
 
-    async fn enter_queue(&self, _: Context, user: UserId, event: EventId, person: PersonId) -> Answer<QueueSession> {
+    async fn enter_queue(&self, _: Context, user: UserId, event: EventId, person: PersonId) -> BackendResult<QueueSession> {
         self.enter("enter_queue")?;
         self.known(event)?;
         if person.0 % 2 == 1 {

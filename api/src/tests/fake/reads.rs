@@ -9,29 +9,29 @@ use boxoffice_ledger::states::{SaleState, SeatState};
 use bytes::Bytes;
 
 use super::{Fake, ROUND, euro, event_id, plan_hash};
-use crate::backend::{Answer, Context, EventAvailability, Reach, Read, Reads, Revision, SaleStage, SeatMap, SectionCount};
+use crate::backend::{BackendResult, Context, EventAvailability, Read, ReadPosition, Reads, Revision, SaleStage, SeatMap, SectionCount};
 
 #[async_trait]
 impl Reads for Fake {
-    fn reach(&self, _: EventId) -> Reach {
+    fn read_position(&self, _: EventId) -> ReadPosition {
         self.inner.lock().freshness = Some(crate::backend::Freshness::Local);
-        Reach { catalog: Revision { group: 0, ..self.revision() }, sale: self.revision(), age_ms: 12 }
+        ReadPosition { catalog: Revision { group: 0, ..self.revision() }, sale: self.revision(), age_ms: 12 }
     }
 
-    async fn reached(&self, cx: Context, event: EventId) -> Answer<Reach> {
+    async fn fresh_read_position(&self, cx: Context, event: EventId) -> BackendResult<ReadPosition> {
         self.enter("reached")?;
-        let reach = self.reach(event);
+        let reach = self.read_position(event);
         self.inner.lock().freshness = Some(cx.freshness);
         Ok(reach)
     }
 
-    async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> Answer<Read<SeatMap>> {
+    async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> BackendResult<Read<SeatMap>> {
         self.enter("seat_map_as_of")?;
         self.known(event)?;
         Ok(Read { revision, ..self.read(cx, self.map(event))? })
     }
 
-    async fn availability(&self, _: Context, events: &[EventId]) -> Answer<Vec<EventAvailability>> {
+    async fn availability(&self, _: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>> {
         self.enter("availability")?;
         let from_price = Some(Money { amount: 9_900, currency: euro() });
         let one = |event: EventId| EventAvailability { event, stage: SaleStage::OnSale, available: 5, capacity: 120, from_price };

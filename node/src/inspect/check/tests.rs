@@ -96,6 +96,6 @@ fn records_without_an_issued_ticket_are_found() {
 #[test]
 fn violations_are_counted_beyond_those_that_are_listed() {
     let mut finding = Finding::new("x", "y");
-    (0..50).for_each(|number: u32| finding.look(Some(number.to_string())));
+    (0..50).for_each(|number: u32| finding.record(Some(number.to_string())));
     assert_eq!((finding.checked, finding.violated, finding.violations.len()), (50, 50, boxoffice_api::backend::VIOLATIONS_MAX));
 }

@@ -1,6 +1,6 @@
 //! What exists once per cluster: the first admin and the signing keys. It is stored in the group of slot 0.
 
-use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, NewAccount, WriteContext, Written};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, KeyEpoch};
 use boxoffice_ledger::command::{AccountCommand, ClusterCommand, Role};
@@ -19,7 +19,7 @@ impl Service {
     }
 
     /// The account that opened the first admin's link, and whether there has been any admin since.
-    async fn first_admin(&self, cx: Context) -> Answer<(Option<UserId>, bool)> {
+    async fn first_admin(&self, cx: Context) -> BackendResult<(Option<UserId>, bool)> {
         self.barrier(cx, self.home_group()).await?;
         let accounts = self.accounts(self.home_group())?.read();
         let identity = accounts.identity();
@@ -27,12 +27,12 @@ impl Service {
     }
 
     /// Whether any account has ever been admin.
-    pub async fn claimed(&self, cx: Context) -> Answer<bool> {
+    pub async fn claimed(&self, cx: Context) -> BackendResult<bool> {
         Ok(self.first_admin(cx).await?.1)
     }
 
     /// Ends the first admin's link, because an account becomes admin. `None` if another request has ended it before.
-    pub async fn end_claim(&self, write: WriteContext) -> Answer<Option<Applied<AccountOutcome>>> {
+    pub async fn end_claim(&self, write: WriteContext) -> BackendResult<Option<Applied<AccountOutcome>>> {
         let WriteContext { cx, caller, request } = write;
         let command = AccountCommand::Cluster(ClusterCommand::EndClaim { request });
         let applied = self.write::<AccountLedger>(cx, self.home_group(), &AccountCommand::Audited(audited(cx, caller, command))).await?;
@@ -53,7 +53,7 @@ impl Service {
         request: Request,
         token: &str,
         new: NewAccount,
-    ) -> Answer<Written<backend::Account>> {
+    ) -> BackendResult<Written<backend::Account>> {
         if !self.credentials.is_first_admin(token) {
             return Err(Failure::LinkOver);
         }
@@ -103,7 +103,7 @@ impl Service {
     }
 
     /// Switches to a new signing key. The old one stays valid for `overlap`.
-    pub(super) async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> Answer<Written<u32>> {
+    pub(super) async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         let command = AccountCommand::Cluster(ClusterCommand::RotateKey { request, actor: caller.user, overlap });

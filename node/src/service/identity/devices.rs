@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use boxoffice_api::backend::{Answer, Context, Failure, Freshness};
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::AccountCommand;
@@ -68,7 +68,7 @@ impl Service {
     }
 
     /// The account with this address, if the password is right. The error does not reveal whether the account exists.
-    pub(super) async fn checked_account(&self, cx: Context, email: &str, password: String, device: Option<&str>) -> Answer<Account> {
+    pub(super) async fn checked_account(&self, cx: Context, email: &str, password: String, device: Option<&str>) -> BackendResult<Account> {
         let found = self.account_at(cx, email).await?;
         if found.as_ref().is_some_and(|account| self.knows_device(account.id, account.version, device)) {
             return self.with_password(found, password).await;
@@ -85,7 +85,7 @@ impl Service {
         name: &str,
         account: Option<Account>,
         password: String,
-    ) -> Answer<Account> {
+    ) -> BackendResult<Account> {
         let _turn = self.turns.take(name).await;
         let wait = {
             let accounts = self.accounts(group)?.read();

@@ -2,7 +2,7 @@
 //! switches the account in its own group, and releases the old address. The account's group stores the current step, so that a retry or a
 //! worker can continue.
 
-use boxoffice_api::backend::{self, Answer, Caller, Context, Failure};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, EmailStep};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand};
@@ -25,7 +25,7 @@ const ADDRESS_LINK_TTL: Millis = Millis::from_mins(7 * 24 * 60);
 
 impl Service {
     /// Mails a link to the new address. The ledger queues a notice to the old one.
-    pub(super) async fn ask_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> Answer<()> {
+    pub(super) async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()> {
         let account = self.own_account(cx, caller, password).await?;
         let user = account.id;
         if *account.email == *email {
@@ -48,7 +48,7 @@ impl Service {
 
     /// Changes the caller's address, given the token of the link. If the token only proves that their current address is theirs, records
     /// that. The owner must be logged in: otherwise an attacker could enter a victim's address and wait for the victim to click the link.
-    pub(super) async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> Answer<backend::Account> {
+    pub(super) async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<backend::Account> {
         let caller = caller.ok_or(Failure::LoggedOut)?;
         if self.credentials.read(Kind::Address, token).is_some() {
             return self.own_email(cx, caller, token).await;
@@ -62,7 +62,7 @@ impl Service {
         self.resume_email_change(cx, user).await
     }
 
-    async fn own_email(&self, cx: Context, caller: Caller, token: &str) -> Answer<backend::Account> {
+    async fn own_email(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<backend::Account> {
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         if !self.credentials.proves_address(token, &account.email, self.clock().0 / 1000) {
             return Err(Failure::LinkOver);
@@ -73,7 +73,7 @@ impl Service {
     }
 
     /// Completes a confirmed change of e-mail, from whichever step it has reached. Returns the account as it is afterwards.
-    pub async fn resume_email_change(&self, cx: Context, user: UserId) -> Answer<backend::Account> {
+    pub async fn resume_email_change(&self, cx: Context, user: UserId) -> BackendResult<backend::Account> {
         for _ in 0..STEPS_MAX {
             let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
             let change = account.email_changes;
@@ -91,7 +91,7 @@ impl Service {
     }
 
     /// Reserves the new address and switches to it. Abandons the change if the address is taken.
-    async fn take_address(&self, cx: Context, user: UserId, email: String, change: u32) -> Answer<()> {
+    async fn take_address(&self, cx: Context, user: UserId, email: String, change: u32) -> BackendResult<()> {
         let (there, here) = (self.user_slot_group(new_id::slot_of_email(&email)), self.user_group(user));
         let reserve = EmailCommand::Reserve { email: email.clone(), change };
         let mut reserved = self.email_step(cx, there, user, reserve.clone()).await?;
@@ -106,7 +106,7 @@ impl Service {
     }
 
     /// Writes one step. A step that was already done is not an error: the next read of the account shows how far the change is.
-    async fn email_step(&self, cx: Context, group: GroupId, user: UserId, command: EmailCommand) -> Answer<Applied<AccountOutcome>> {
+    async fn email_step(&self, cx: Context, group: GroupId, user: UserId, command: EmailCommand) -> BackendResult<Applied<AccountOutcome>> {
         self.write::<AccountLedger>(cx, group, &AccountCommand::Email { user, command }).await
     }
 }

@@ -1,6 +1,6 @@
 //! API keys.
 
-use boxoffice_api::backend::{Answer, Caller, Context, Failure, KeyView, NewKey, Read, WriteContext, Written};
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, KeyView, NewKey, Read, WriteContext, Written};
 use boxoffice_api::wire::Rfc3339;
 use boxoffice_ledger::accounts::{AccountLedger, Key};
 use boxoffice_ledger::command::{AccountCommand, KeyCommand, Scopes};
@@ -13,7 +13,7 @@ use crate::service::{Service, audited, refused};
 
 impl Service {
     /// Creates a key. A repeated request gets the same text, which is derived from the request, and the id from the first reply.
-    pub(super) async fn create_key(&self, write: WriteContext, new: NewKey) -> Answer<Written<KeyView>> {
+    pub(super) async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
         let WriteContext { cx, caller, request } = write;
         let user = caller.user;
         // The id in the text is only informative. The key is identified by the hash of the whole text.
@@ -38,7 +38,7 @@ impl Service {
     }
 
     /// The keys of an account, newest first.
-    pub(super) async fn keys(&self, cx: Context, user: UserId) -> Answer<Read<Vec<KeyView>>> {
+    pub(super) async fn keys(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<KeyView>>> {
         let group = self.user_group(user);
         let look = |accounts: &AccountLedger| {
             let keys = accounts.user(user).map(|account| account.keys.as_slice()).unwrap_or_default();
@@ -48,7 +48,7 @@ impl Service {
     }
 
     /// Revokes one of the caller's keys.
-    pub(super) async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> Answer<Written<()>> {
+    pub(super) async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> BackendResult<Written<()>> {
         let user = caller.user;
         let command = AccountCommand::Key { user, command: KeyCommand::Revoke { key, actor: user } };
         let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
@@ -59,7 +59,7 @@ impl Service {
     }
 
     /// The account and the scopes of a key. Finds keys that another node has just created, too.
-    pub(super) async fn key_holder(&self, cx: Context, text: &str) -> Answer<Option<(Caller, Scopes)>> {
+    pub(super) async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
         let Some(named) = self.credentials.read(Kind::Key, text) else { return Ok(None) };
         let (user, secret, now) = (named.user, self.credentials.hash(text), self.clock());
         let group = self.user_group(user);

@@ -1,6 +1,6 @@
 //! Setting a new password: with the old one, or with a mailed link.
 
-use boxoffice_api::backend::{self, Answer, Caller, Context, Failure, WriteContext, Written};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, WriteContext, Written};
 use boxoffice_ledger::accounts::RESET_TTL;
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand};
 use boxoffice_ledger::ids::{Request, SessionId};
@@ -19,7 +19,7 @@ impl Service {
         keep: Option<SessionId>,
         old: String,
         new: String,
-    ) -> Answer<Written<backend::Account>> {
+    ) -> BackendResult<Written<backend::Account>> {
         let WriteContext { cx, caller, request } = write;
         let user = caller.user;
         let account = self.account_now(cx, user).await?.ok_or(Failure::BadCredentials)?;
@@ -34,7 +34,7 @@ impl Service {
     }
 
     /// Sets a new password, given the token of a mailed link.
-    pub(super) async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> Answer<Written<String>> {
+    pub(super) async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
         let user = self.credentials.read(Kind::Reset, token).ok_or(Failure::LinkOver)?.user;
         let (account, hash) = (self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?, self.passwords.hash(new).await?);
         let command = PasswordCommand::Reset { request, token: self.credentials.hash(token), hash };
@@ -48,7 +48,7 @@ impl Service {
     }
 
     /// The e-mail with a link to set a password; `None` if there is no account with this address.
-    pub(in crate::service) async fn reset_email(&self, cx: Context, email: &str) -> Answer<Option<Email>> {
+    pub(in crate::service) async fn reset_email(&self, cx: Context, email: &str) -> BackendResult<Option<Email>> {
         let Some(account) = self.account_at(cx, email).await? else { return Ok(None) };
         let user = account.id;
         // Repeated requests get the same link, so they do not invalidate the one that the owner is about to open.
@@ -64,7 +64,7 @@ impl Service {
 }
 
 /// The outcome of a command that a mailed link authorises.
-pub(in crate::service) fn done_by_link(applied: Applied<AccountOutcome>) -> Answer<Written<()>> {
+pub(in crate::service) fn done_by_link(applied: Applied<AccountOutcome>) -> BackendResult<Written<()>> {
     match &applied.outcome {
         AccountOutcome::Rejected(Rejection::NotFound { .. }) => Err(Failure::LinkOver),
         AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),

@@ -1,7 +1,8 @@
 //! Sessions: log-in, refresh, log-out, and whether a token is still valid.
 
 use boxoffice_api::backend::{
-    Answer, Caller, Context, Failure, Freshness, Grant, Opened, Read, SessionView, Standing, Visitor, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Freshness, Grant, OpenedSession, Read, SessionView, TokenStatus, Visitor, WriteContext,
+    Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_ledger::accounts::{Account, AccountLedger, SESSION_TTL, Session};
@@ -17,7 +18,7 @@ use crate::service::{Applied, Service, refused};
 
 impl Service {
     /// Checks a password and opens a session. Without an account this takes as long as with a wrong password.
-    pub(super) async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> Answer<Opened> {
+    pub(super) async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         let account = self.checked_account(cx, email, password.clone(), visitor.device.as_deref()).await?;
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user: account.id, object: session.0 });
@@ -34,7 +35,7 @@ impl Service {
         }
         self.rehash_if_weak(cx, &account, password).await;
         let device = Some(self.new_device(account.id, account.version, device.as_deref()));
-        Ok(Opened { account: account_view(&account), session, refresh_token, device })
+        Ok(OpenedSession { account: account_view(&account), session, refresh_token, device })
     }
 
     /// Hashes a password again if its hash has a lower cost than today's. If that fails, the next log-in tries again.
@@ -51,7 +52,7 @@ impl Service {
     }
 
     /// Exchanges a refresh token for the next one.
-    pub(super) async fn refresh_session(&self, cx: Context, token: &str) -> Answer<Opened> {
+    pub(super) async fn refresh_session(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
         let named = self.credentials.read(Kind::Refresh, token).ok_or(Failure::LoggedOut)?;
         let (user, session) = (named.user, SessionId(named.object));
         let refresh_token = self.credentials.next(named, token);
@@ -70,7 +71,7 @@ impl Service {
         }
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         let account = self.account(fresh, user).await?.value;
-        Ok(Opened { account, session, refresh_token, device: None })
+        Ok(OpenedSession { account, session, refresh_token, device: None })
     }
 
     /// The account and session of a refresh token; `None` if it is not from this cluster.
@@ -79,7 +80,7 @@ impl Service {
     }
 
     /// The sessions of an account, newest first.
-    pub(super) async fn sessions(&self, cx: Context, user: UserId) -> Answer<Read<Vec<SessionView>>> {
+    pub(super) async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         let (group, current) = (self.user_group(user), cx.grant.and_then(|grant| grant.session));
         let look = |accounts: &AccountLedger| {
             let sessions = accounts.user(user).map(|account| account.sessions.as_slice()).unwrap_or_default();
@@ -89,7 +90,7 @@ impl Service {
     }
 
     /// Ends one session.
-    pub(super) async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> Answer<Written<()>> {
+    pub(super) async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
         let group = self.user_group(user);
         let accounts = self.accounts(group)?;
         let look = |ledger: &AccountLedger| ledger.user(user)?.sessions.iter().any(|known| known.id == session).then_some(());
@@ -103,7 +104,7 @@ impl Service {
     }
 
     /// Ends all sessions of the caller, and all other access to the account. Returns the new credential of the caller's device.
-    pub(super) async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> Answer<Written<Option<String>>> {
+    pub(super) async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>> {
         let WriteContext { cx, caller, request } = write;
         let command = AccountCommand::Session { user: caller.user, command: SessionCommand::EndAll { request } };
         let applied = self.write_account(cx, caller.user, &command).await?;
@@ -113,7 +114,7 @@ impl Service {
 
     /// Withdraws the offers of the caller's tickets, after a command that ends all other access to the account. Returns the account's new
     /// version.
-    pub(super) async fn after_access_ended(&self, cx: Context, caller: Caller, applied: &Applied<AccountOutcome>) -> Answer<u32> {
+    pub(super) async fn after_access_ended(&self, cx: Context, caller: Caller, applied: &Applied<AccountOutcome>) -> BackendResult<u32> {
         let version = match &applied.outcome {
             AccountOutcome::VersionRaised { version } => *version,
             AccountOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
@@ -126,32 +127,32 @@ impl Service {
     }
 
     /// Whether an access token is still valid, according to this node's replica.
-    pub(super) fn standing(&self, grant: &Grant) -> Standing {
-        let Some(version) = grant.version else { return Standing::Good };
-        let Some(replica) = self.users.get(&self.user_group(grant.caller.user)) else { return Standing::Unsure };
+    pub(super) fn token_status(&self, grant: &Grant) -> TokenStatus {
+        let Some(version) = grant.version else { return TokenStatus::Good };
+        let Some(replica) = self.users.get(&self.user_group(grant.caller.user)) else { return TokenStatus::Unsure };
         let ledger = replica.read();
-        let Some(account) = ledger.user(grant.caller.user) else { return Standing::Unsure };
+        let Some(account) = ledger.user(grant.caller.user) else { return TokenStatus::Unsure };
         if account.version > version {
-            return Standing::Over;
+            return TokenStatus::Over;
         }
         match grant.session {
-            Some(session) if account.session(session, ledger.at()).is_none() => Standing::Unsure,
-            _ => Standing::Good,
+            Some(session) if account.session(session, ledger.at()).is_none() => TokenStatus::Unsure,
+            _ => TokenStatus::Good,
         }
     }
 
     /// Fails if the caller's access ended during a write. The code that called this must then undo the write.
-    pub async fn check_access_remains(&self, cx: Context) -> Answer<()> {
+    pub async fn check_access_remains(&self, cx: Context) -> BackendResult<()> {
         match cx.grant.filter(|grant| grant.version.is_some()) {
-            Some(grant) if self.confirmed_standing(cx, &grant).await? != Standing::Good => Err(Failure::LoggedOut),
+            Some(grant) if self.confirmed_token_status(cx, &grant).await? != TokenStatus::Good => Err(Failure::LoggedOut),
             _ => Ok(()),
         }
     }
 
     /// The same, confirmed by a quorum. A session that is still unknown then has ended.
-    pub(super) async fn confirmed_standing(&self, cx: Context, grant: &Grant) -> Answer<Standing> {
+    pub(super) async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus> {
         self.barrier(cx, self.user_group(grant.caller.user)).await?;
-        Ok(if self.standing(grant) == Standing::Good { Standing::Good } else { Standing::Over })
+        Ok(if self.token_status(grant) == TokenStatus::Good { TokenStatus::Good } else { TokenStatus::Over })
     }
 }
 

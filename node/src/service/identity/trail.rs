@@ -1,6 +1,6 @@
 //! Audit trails. Each group has one of privileged actions, and each group of users also one of denied requests.
 
-use boxoffice_api::backend::{Answer, AuditPage, Caller, Context, Failure, Read, Trail};
+use boxoffice_api::backend::{AuditPage, BackendResult, Caller, Context, Failure, Read, Trail};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -18,7 +18,7 @@ impl Service {
         trail: Trail,
         after: Option<u64>,
         limit: usize,
-    ) -> Answer<Read<AuditPage>> {
+    ) -> BackendResult<Read<AuditPage>> {
         let group = group.map_or_else(|| self.home_group(), GroupId);
         let (revision, age_ms) = self.fresh(cx, group).await.map_err(|failure| match self.groups.contains_key(&group) {
             true => failure,

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use boxoffice_api::backend::{Answer, Failure, QueuePlace};
+use boxoffice_api::backend::{BackendResult, Failure, QueuePlace};
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::limits::QUEUE_JOINS_MAX;
 use parking_lot::Mutex;
@@ -26,7 +26,7 @@ pub struct Join {
     pub person: PersonId,
     /// When their request needs a reply.
     pub deadline: Instant,
-    pub reply: oneshot::Sender<Answer<QueuePlace>>,
+    pub reply: oneshot::Sender<BackendResult<QueuePlace>>,
 }
 
 /// The joins of one event group. `workers/joins.rs` sends them and replies.
@@ -51,7 +51,7 @@ impl Joins {
     ///
     /// # Errors
     /// 503 when too many are in progress.
-    pub fn add(&self, event: EventId, person: PersonId, deadline: Instant) -> Answer<oneshot::Receiver<Answer<QueuePlace>>> {
+    pub fn add(&self, event: EventId, person: PersonId, deadline: Instant) -> BackendResult<oneshot::Receiver<BackendResult<QueuePlace>>> {
         let (reply, joined) = oneshot::channel();
         let mut state = self.state.lock();
         if state.in_progress >= IN_PROGRESS_MAX {
@@ -103,7 +103,7 @@ mod tests {
 
     use super::*;
 
-    fn add(joins: &Joins, count: usize) -> Answer<()> {
+    fn add(joins: &Joins, count: usize) -> BackendResult<()> {
         (0..count).try_for_each(|number| joins.add(EventId(1), PersonId(number as u128), Instant::now()).map(drop))
     }
 
