@@ -156,8 +156,6 @@ pub struct Limits {
     pub exempt: Vec<String>,
     /// Networks (CIDR) that may read `/metrics` without logging in.
     pub metrics_readers: Vec<String>,
-    /// Deprecated: sets both `exempt` and `metrics_readers`. The next version removes it.
-    pub trusted_networks: Vec<String>,
     /// Requests per minute from one address.
     pub address_per_minute: u32,
     /// Requests per minute from one account.
@@ -181,7 +179,6 @@ impl Default for Limits {
             proxy_protocol: false,
             exempt: Vec::new(),
             metrics_readers: Vec::new(),
-            trusted_networks: Vec::new(),
             address_per_minute: 6_000,
             user_per_minute: 3_000,
             log_ins_per_minute: 20,

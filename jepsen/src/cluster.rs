@@ -162,7 +162,8 @@ impl Cluster {
             pem(format!("n{node}.key"))
         );
         text.push_str("[groups]\nevents = 2\nusers = 2\n\n");
-        text.push_str("[limits]\ntrusted_networks = [\"127.0.0.0/8\", \"10.77.0.0/16\"]\nuser_per_minute = 1000000\n\n");
+        let networks = r#"["127.0.0.0/8", "10.77.0.0/16"]"#;
+        text.push_str(&format!("[limits]\nexempt = {networks}\nmetrics_readers = {networks}\nuser_per_minute = 1000000\n\n"));
         let (entries, kept) = (self.options.snapshot_entries, self.options.snapshot_entries / 4);
         let _ = write!(text, "[raft]\nsegment_mib = 8\nsnapshot_entries = {entries}\nkeep_entries = {kept}\n");
         self.options.raft.iter().for_each(|line| text.extend([line, "\n"]));

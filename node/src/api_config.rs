@@ -19,9 +19,8 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> a
     let limits = &config.limits;
     api.proxies = networks("proxies", &limits.proxies)?;
     api.proxy_protocol = limits.proxy_protocol;
-    let trusted = networks("trusted_networks", &limits.trusted_networks)?;
-    api.exempt = [networks("exempt", &limits.exempt)?, trusted.clone()].concat();
-    api.metrics_readers = [networks("metrics_readers", &limits.metrics_readers)?, trusted].concat();
+    api.exempt = networks("exempt", &limits.exempt)?;
+    api.metrics_readers = networks("metrics_readers", &limits.metrics_readers)?;
     [api.connections_max, api.sockets_max] = files::for_clients([limits.connections_max, limits.sockets_max]);
     api.allowed_origins.clone_from(&config.allowed_origins);
     api.provider = config.payment.provider;

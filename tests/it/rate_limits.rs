@@ -43,8 +43,7 @@ async fn requests_per_address_are_limited() {
 
 #[tokio::test]
 async fn trusted_addresses_have_no_limit_but_accounts_do() {
-    let cluster =
-        start(Limits { address_per_minute: 60, user_per_minute: 60, trusted_networks: vec!["127.0.0.0/8".into()], ..Limits::default() });
+    let cluster = start(Limits { address_per_minute: 60, user_per_minute: 60, exempt: vec!["127.0.0.0/8".into()], ..Limits::default() });
     assert_eq!(let_through(&Client::at(&cluster.url(1)), "/event", 600).await, 600);
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(500)).await;
     let somebody = cluster.client(1, Role::Customer);

@@ -80,7 +80,12 @@ impl Default for Options {
         Self {
             nodes: 3,
             groups: GroupCounts { events: 2, users: 2 },
-            limits: Limits { trusted_networks: vec!["127.0.0.0/8".into()], user_per_minute: 1_000_000, ..Limits::default() },
+            limits: Limits {
+                exempt: vec!["127.0.0.0/8".into()],
+                metrics_readers: vec!["127.0.0.0/8".into()],
+                user_per_minute: 1_000_000,
+                ..Limits::default()
+            },
             // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
             raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
             changes: Changes::default(),

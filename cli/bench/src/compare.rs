@@ -1,7 +1,7 @@
 //! Compares a node with a bare handler on the same HTTP stack that sends the same bytes. The same generator measures both in turns, with
 //! the same number of open connections, each in a closed loop. The medians of the rounds are compared, so that other load on the machine
 //! affects both alike. The bare handler runs in this process, with as many threads as the node has for HTTP. The generator's address must
-//! be in `trusted_networks`.
+//! be in `limits.exempt`.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};

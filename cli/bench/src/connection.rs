@@ -85,7 +85,7 @@ impl Connection {
             };
             match other {
                 503 | 504 if failed_at.get_or_insert_with(Instant::now).elapsed() < time_limit => sleep(RETRY_PAUSE).await,
-                429 => bail!("{} returned 429: {text}; check that this machine is in trusted_networks", self.address),
+                429 => bail!("{} returned 429: {text}; check that this machine is in limits.exempt", self.address),
                 _ => bail!("{} returned {other}: {text}", self.address),
             }
         }

@@ -3,7 +3,7 @@
 //! - The event is free by default, so a sale is two durable commits: hold and pay (`--payment test` goes through the test provider
 //!   instead). A share of the attempts asks for seats that are sold and must be refused.
 //! - The tokens of buyers are signed with the cluster's secret, so hashing passwords is not measured. Rate limits stay on: the generator's
-//!   address must be in `trusted_networks`, and `user_per_minute` must allow the load.
+//!   address must be in `limits.exempt`, and `user_per_minute` must allow the load.
 //! - Closed loop: each client starts its next attempt when the last one is complete. Open loop: attempts start on schedule, and latency
 //!   counts from the scheduled time.
 //! - CPU time, fdatasync calls and log bytes come from the nodes' counters before the run, and after all tickets are delivered. The

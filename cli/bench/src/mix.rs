@@ -7,7 +7,7 @@
 //! 3. bookings in a closed loop beside the same reads: the ratio to the first part is the cost of the reads for buyers.
 //!
 //! Of the reads, half are event pages and lists, 30 % are seat maps and 20 % are searches, over all nodes. The generator's address must be
-//! in `trusted_networks`, and `user_per_minute` must allow the bookings.
+//! in `limits.exempt`, and `user_per_minute` must allow the bookings.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

@@ -104,7 +104,12 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -
             members: members.clone(),
             groups: GroupCounts::default(),
             // All clients are on this machine, even load generators: no limit per address, and one per account that `bench` stays below.
-            limits: Limits { trusted_networks: vec!["127.0.0.0/8".into()], user_per_minute: 120_000, ..Limits::default() },
+            limits: Limits {
+                exempt: vec!["127.0.0.0/8".into()],
+                metrics_readers: vec!["127.0.0.0/8".into()],
+                user_per_minute: 120_000,
+                ..Limits::default()
+            },
             raft: RaftTuning::default(),
             threads: share_of_machine(),
             payment: provider.payment(format!("{}/", members[0].http)),
