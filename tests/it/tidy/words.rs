@@ -8,7 +8,7 @@ const HOMES: [(&str, &[&str]); 18] = [
     ("axum", &["api/", "tests/"]),
     ("hyper", &["api/", "cli/sandbox/src"]),
     ("hyper_util", &["api/", "cli/sandbox/src", "raft/src/transport"]),
-    ("http_body_util", &["cli/sandbox/src", "api/src/pipeline.rs"]),
+    ("http_body_util", &["cli/sandbox/src", "api/src/middleware.rs"]),
     ("reqwest", &["api/", "tests/", "jepsen/", "cli/sandbox/", "node/src/payment", "node/src/webhooks", "node/src/beacon.rs"]),
     ("jsonwebtoken", &["api/"]),
     // JSON, too. But the output of commands for scripts is JSON: the CLI, the ready line of `dev`, the load generator.
