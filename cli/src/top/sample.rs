@@ -73,6 +73,7 @@ pub mod tests {
         let status = json!({
             "node": node, "cluster": "test", "groups": groups, "log_fsyncs": 0, "log_bytes": 0, "cpu_us": 0,
             "memory_bytes": 52_428_800, "search_index": 7, "version": "0.1.0", "feature_level": 1, "feature_level_supported": 1,
+            "live_sockets": 0, "writable": true,
         });
         Sample { at: Instant::now(), node: serde_json::from_value(status).unwrap(), metrics: read(metrics) }
     }
