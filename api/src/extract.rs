@@ -83,6 +83,17 @@ impl FromRequestParts<App> for Linearizable {
     }
 }
 
+impl Describe for Option<Freshness> {}
+
+/// The freshness that the client requested.
+impl OptionalFromRequestParts<App> for Freshness {
+    type Rejection = HttpProblem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Option<Self>, HttpProblem> {
+        Ok(Checked::of(parts)?.freshness)
+    }
+}
+
 impl Describe for Caller {}
 impl Describe for Option<Caller> {}
 

@@ -70,11 +70,16 @@ struct SeatQuery {
 async fn map(
     State(app): State<App>,
     cx: Context,
+    freshness: Option<Freshness>,
     coding: Coding,
     Path(event): Path<EventId>,
     Query(query): Query<SeatQuery>,
     paging: Paging,
 ) -> HttpResult {
+    if query.as_of.is_some() && freshness.is_some() {
+        // The revision already selects the state.
+        return Err(HttpProblem::field("?as_of", "invalid", "must not be combined with consistency or min_index"));
+    }
     if paging.is_requested || !matches!(query, SeatQuery { section: None, state: None, max_price: None, as_of: None }) {
         return Ok(map_with_list(&app, cx, event, &query, &paging).await?.into_response());
     }
@@ -92,12 +97,8 @@ async fn map_with_list(app: &AppState, cx: Context, event: EventId, query: &Seat
     let found = match &query.as_of {
         None => app.backend.seat_map(cx, event).await?,
         Some(text) => {
-            let invalid = |detail| HttpProblem::field("?as_of", "invalid", detail);
-            let revision = Revision::parse(text).ok_or_else(|| invalid("must be a Boxoffice-Revision of the event, such as 3:81263"))?;
-            // The revision already selects the state.
-            if cx.freshness != Freshness::Local {
-                return Err(invalid("must not be combined with consistency or min_index"));
-            }
+            let invalid = || HttpProblem::field("?as_of", "invalid", "must be a Boxoffice-Revision of the event, such as 3:81263");
+            let revision = Revision::parse(text).ok_or_else(invalid)?;
             app.backend.seat_map_as_of(cx, event, revision).await?
         }
     };
