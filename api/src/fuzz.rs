@@ -26,16 +26,15 @@ fn policy(body: &[u8]) -> bool {
     check.done().is_ok()
 }
 
-/// The parsers of bodies: that of a price policy with its checks, then one for each route that takes JSON.
-fn parsers() -> Vec<(&'static str, fn(&[u8]) -> bool)> {
-    let routes = ROUTES.all.iter().filter_map(|route| Some((route.operation.id, route.operation.body.as_ref()?.parses)));
-    [("policy", policy as _)].into_iter().chain(routes).collect()
-}
-
-/// Parses a request body. The first byte selects its parser.
+/// Parses a request body. The input is the id of an operation, or `policy` for a price policy with its checks, then a space and the body.
 pub fn request_body(bytes: &[u8]) -> bool {
-    let (Some((kind, body)), parsers) = (bytes.split_first(), parsers()) else { return false };
-    parsers[usize::from(*kind) % parsers.len()].1(body)
+    let mut parts = bytes.splitn(2, |byte| *byte == b' ');
+    let (id, body) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+    if id == b"policy" {
+        return policy(body);
+    }
+    let route = ROUTES.all.iter().find(|route| route.operation.id.as_bytes() == id);
+    route.and_then(|route| route.operation.body.as_ref()).is_some_and(|expected| (expected.parses)(body))
 }
 
 /// Parses the head of a request: the target in the first line, and headers in the others.
@@ -108,19 +107,17 @@ pub fn sealed(bytes: &[u8]) -> bool {
 
 /// Valid input, with the name of the function that parses it.
 pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
-    let bodies: [(&str, &str); 9] = [
-        ("createHold", r#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"},"promo":"EARLY"}"#),
-        ("createHold", r#"{"areas":[{"area":"Floor","quantity":2}]}"#),
-        ("createHold", r#"{"best":{"quantity":2,"section":0,"max_price":5000,"split":true}}"#),
-        ("createEvent", r#"{"name":"A","venue":"ven_1","starts_at":"2031-01-01T19:00:00Z","currency":"EUR","prices":{"Floor":1}}"#),
-        ("policy", r#"{"type":"tiers","tiers":[{"places":2,"price":1000},{"price":1500}]}"#),
-        ("policy", r#"{"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"floor":800,"ceiling":2000,"step_max":50}"#),
-        ("changePricePolicy", r#"{"level":0,"policy":{"type":"fixed"},"reason":"enough"}"#),
-        ("payHold", r#"{"payment_method":"pm_test_ok"}"#),
-        ("logIn", r#"{"email":"ada@example.com","password":"correct horse battery"}"#),
+    let bodies = [
+        r#"createHold {"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"},"promo":"EARLY"}"#,
+        r#"createHold {"areas":[{"area":"Floor","quantity":2}]}"#,
+        r#"createEvent {"name":"A","venue":"ven_1","starts_at":"2031-01-01T19:00:00Z","currency":"EUR","prices":{"Floor":1}}"#,
+        r#"policy {"type":"tiers","tiers":[{"places":2,"price":1000},{"price":1500}]}"#,
+        r#"policy {"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"floor":800,"ceiling":2000,"step_max":50}"#,
     ];
-    let kind = |id| parsers().iter().position(|parser| parser.0 == id).expect("a route with this id takes JSON") as u8;
-    let mut all: Vec<_> = bodies.iter().map(|&(id, body)| ("request_body", [&[kind(id)], body.as_bytes()].concat())).collect();
+    // Some routes take no JSON, or parse it themselves.
+    let examples = ROUTES.all.iter().map(|route| format!("{} {}", route.operation.id, route.operation.example));
+    let examples = examples.filter(|example| request_body(example.as_bytes()));
+    let mut all: Vec<_> = bodies.map(String::from).into_iter().chain(examples).map(|body| ("request_body", body.into_bytes())).collect();
     let heads = [
         "/event?limit=5&consistency=linearizable\nIdempotency-Key: a-key\nX-Request-Id: 7",
         "/event/search/evening?q=a%20b&from=2031-01-01&min_index=3:81263\nCookie: session=abc; other=1",

@@ -13,7 +13,7 @@ use boxoffice_ledger::time::Timestamp;
 /// Later than all timestamps in the seeds.
 const LATE_US: u64 = 4_000_000_000_000_000;
 
-const OUTDATED: &str = "the encoding changed: run `UPDATE_SEEDS=1 cargo test -p boxoffice-ledger --lib`";
+const OUTDATED: &str = "the encoding changed: run `UPDATE_SEEDS=1 cargo test --workspace --lib`";
 
 /// Decodes a command, encodes it again, and applies it to an empty ledger and to one with data.
 fn command<M: Machine>(bytes: &[u8], lived: &M) -> bool {
