@@ -264,13 +264,18 @@ fn founders(config: &Config) -> Vec<Founder> {
     founders
 }
 
+/// Checks that a data directory is empty or has this version's format. It changes nothing.
+pub fn check_data_format(data_dir: &std::path::Path) -> anyhow::Result<()> {
+    check_format(&RealDisk, data_dir).with_context(|| format!("cannot use {}", data_dir.display()))
+}
+
 /// Checks that this node may start: its data directory has this version's format, and it is a founder or `boxoffice cluster join`
 /// prepared the directory.
 ///
 /// # Errors
 /// When it may not. The error says what to do.
 pub fn check_may_start(config: &Config) -> anyhow::Result<()> {
-    check_format(&RealDisk, &config.data_dir).with_context(|| format!("cannot use {}", config.data_dir.display()))?;
+    check_data_format(&config.data_dir)?;
     ensure!(
         config.is_founder() || is_prepared(&RealDisk, &config.data_dir),
         "node {} is not a member of the cluster, and {} was not prepared for joining it: ask an admin to run `boxoffice cluster add`, then \

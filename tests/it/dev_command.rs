@@ -71,6 +71,22 @@ impl Dev {
     }
 }
 
+#[test]
+fn data_in_another_format_is_refused_before_anything_is_written() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = folder.path().join("n2");
+    std::fs::create_dir(&node).expect("a folder");
+    // The identity of a node whose data has format 2.
+    let identity = b"\xaa\x99\x00\x8e\x0a\x03dev\x10\x01\x18\x01\x21\xbb\x8d\x07\xe0\x70\x4f\xf4\xd4\
+                     \x29\x30\xed\x93\x66\x57\x88\xee\xe8\x38\x02";
+    std::fs::write(node.join("identity"), identity).expect("a file");
+    let output = Command::new(binary::boxoffice()).args(["dev", "--port", "0", "--data"]).arg(folder.path()).output().expect("dev runs");
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && errors.contains("has format 2") && errors.contains("--fresh"), "{errors}");
+    let files = |folder: &Path| std::fs::read_dir(folder).expect("a folder").count();
+    assert_eq!((files(folder.path()), files(&node)), (1, 1));
+}
+
 #[tokio::test]
 async fn dev_puts_events_on_sale_and_finds_its_data_again() {
     let _permit = permit();

@@ -36,8 +36,12 @@ impl LocalCluster {
     /// Creates missing files in the directory, and starts all processes. `port` is the first of seven ports; 0 = any free ones.
     ///
     /// # Errors
-    /// When files cannot be written, or a process cannot be started.
+    /// When the data has another format, which leaves it untouched, when files cannot be written, or when a process cannot be started.
     pub fn start(data: &Path, port: u16, insecure_peers: bool) -> anyhow::Result<Self> {
+        for number in 1..=NODES {
+            let checked = boxoffice_node::start::check_data_format(&data.join(format!("n{number}")));
+            checked.context("another version wrote this data; `boxoffice dev --fresh` deletes it and starts over")?;
+        }
         std::fs::create_dir_all(data).with_context(|| format!("cannot create {}", data.display()))?;
         let data = data.canonicalize().with_context(|| format!("cannot find {}", data.display()))?;
         boxoffice_node::secret::create(&data.join("secret"))?;
@@ -63,7 +67,7 @@ impl LocalCluster {
         for url in self.urls() {
             while !boxoffice_api::client::Client::new(vec![url.clone()], None)?.is_ready().await {
                 if let Some((node, status)) = self.nodes.first_exited() {
-                    bail!("node {} did not start ({status}); see n{}.log in the data directory", node.0, node.0);
+                    bail!("node {} did not start ({status}); see {}", node.0, self.data.join(format!("n{}.log", node.0)).display());
                 }
                 if begun.elapsed() > START_MAX {
                     bail!("the cluster was not ready after {} s; see the logs in the data directory", START_MAX.as_secs());
