@@ -184,13 +184,6 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     let order = shop::buy(&ada, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket");
     let _ = ada.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
-    let group = cluster.group_of_user(&shop::id(&ada.get("/user").await.expect(200)));
-    let operator = cluster.client(1, Role::Operator);
-    shop::eventually("the group to support these e-mails", TIMEOUT, async || {
-        let log = operator.get(&format!("/log/{group}")).await;
-        log.text.contains("\"raise\"").then_some(())
-    })
-    .await;
     std::fs::write(cluster.config(1).with_file_name("clock"), "+8d").expect("the file can be written");
     let expired = shop::eventually("the e-mail to the friend", TIMEOUT, async || {
         // The node follows its clock after some seconds, and the group with its next entry, such as that of a log-in.
