@@ -39,6 +39,11 @@ impl ApiError {
         Self::new(400, "idempotency_error", "idempotency_key_in_use", message)
     }
 
+    /// A failure that does not tell whether the request was executed.
+    pub fn internal() -> Self {
+        Self { status: 500, body: json!({"type": "api_error", "message": "An unknown error occurred."}) }
+    }
+
     /// Temporarily unavailable.
     pub fn unavailable() -> Self {
         Self::new(503, "api_error", "api_unavailable", "The provider is down.")

@@ -1,16 +1,18 @@
-//! Operations that only the sandbox has: setting faults, simulating an outage, and reading its ledger to compare it with the shop's.
+//! Operations that only the sandbox has: setting faults, simulating an outage, deciding disputes and refunds, and reading its ledger.
 
 use std::time::Duration;
 
 use serde::Deserialize;
-use serde_json::json;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 
 use super::api_error::ApiError;
 use super::call::{Call, Reply};
 use super::faults::Faults;
 use super::provider::Provider;
-use super::record::{Intent, Status};
+use super::record::{DisputeStatus, Intent, Refund, RefundStatus, Status};
 use super::state::ProviderState;
+use super::{disputes, refunds};
 
 /// The longest simulated outage, in seconds.
 const DOWN_S_MAX: u64 = 3600;
@@ -21,13 +23,27 @@ struct OutageBody {
     seconds: f64,
 }
 
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct DisputeBody {
+    payment_intent: String,
+    status: DisputeStatus,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct RefundBody {
+    refund: String,
+    status: RefundStatus,
+}
+
 /// Handles a request to `/sandbox/{what}`.
 pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
     if !provider.is_authorized(call) {
         return ApiError::unauthorized().into();
     }
     match (call.method.as_str(), what) {
-        ("POST", "faults") => match serde_json::from_slice::<Faults>(&call.body) {
+        ("POST", "faults") => match parse::<Faults>(call) {
             Ok(faults) => match faults.invalid_rate() {
                 None => {
                     provider.set_faults(faults.clone()).await;
@@ -35,7 +51,7 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
                 }
                 Some(name) => ApiError::invalid("parameter_invalid", &format!("{name} must be between 0 and 1")).into(),
             },
-            Err(error) => ApiError::invalid("parameter_invalid", &error.to_string()).into(),
+            Err(error) => error.into(),
         },
         ("GET", "faults") => Reply::json(200, &json!(provider.read_durable(|books| books.faults().clone()).await)),
         ("POST", "down") => match serde_json::from_slice::<OutageBody>(&call.body) {
@@ -45,17 +61,30 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
             }
             _ => ApiError::invalid("parameter_invalid", "send {\"seconds\": N}, with N from 0 to 3600").into(),
         },
+        ("POST", "dispute") => match parse::<DisputeBody>(call) {
+            Ok(body) => provider.change(|draft| disputes::set_status(draft, &body.payment_intent, body.status)).await.into(),
+            Err(error) => error.into(),
+        },
+        ("POST", "refund") => match parse::<RefundBody>(call) {
+            Ok(body) => provider.change(|draft| refunds::set_status(draft, &body.refund, body.status)).await.into(),
+            Err(error) => error.into(),
+        },
         ("GET", "ledger") => {
-            let body = provider.read_durable(|books| books.all_intents().map(|intent| line(books, intent)).collect::<String>()).await;
+            let body = provider.read_durable(|books| books.intents().all().map(|intent| line(books, intent)).collect::<String>()).await;
             Reply { status: 200, kind: "application/x-ndjson", header: None, body: body.into() }
         }
         (method, _) => ApiError::unknown_path(method, &call.path).into(),
     }
 }
 
+fn parse<T: DeserializeOwned>(call: &Call) -> Result<T, ApiError> {
+    serde_json::from_slice(&call.body).map_err(|error| ApiError::invalid("parameter_invalid", &error.to_string()))
+}
+
 /// An intent as a line of the ledger. Amounts are in minor units.
 fn line(books: &ProviderState, intent: &Intent) -> String {
     let (refunded, pending) = books.refunded(&intent.id);
+    let dispute = books.dispute_of(&intent.id);
     let value = json!({
         "id": intent.id,
         "status": intent.status.into_str(),
@@ -66,7 +95,11 @@ fn line(books: &ProviderState, intent: &Intent) -> String {
         "captured": intent.captured,
         "refunded": refunded,
         "refund_pending": pending,
-        "disputed": intent.disputed,
+        "refunds": books.refunds().of(&intent.id).map(refund_entry).collect::<Vec<_>>(),
+        "disputed": dispute.is_some(),
+        "dispute": dispute.map(|dispute| dispute.status),
+        "charged_back": dispute.filter(|dispute| dispute.status == DisputeStatus::Lost).map_or(0, |dispute| dispute.amount),
+        "faults": intent.quirks,
         "method": intent.method,
         "created_ms": intent.created_ms,
         "attempt": intent.metadata.get("attempt"),
@@ -75,4 +108,16 @@ fn line(books: &ProviderState, intent: &Intent) -> String {
         "cluster": intent.metadata.get("cluster"),
     });
     format!("{value}\n")
+}
+
+/// `refund` is the shop's id. A refund that the shop did not ask for has none.
+fn refund_entry(refund: &Refund) -> Value {
+    json!({
+        "id": refund.id,
+        "amount": refund.amount,
+        "status": refund.status,
+        "refund": refund.metadata.get("refund"),
+        "created_ms": refund.created_ms,
+        "failed_ms": refund.failed_ms,
+    })
 }

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::methods::Quirk;
 use super::objects;
-use super::record::{Delivery, Event, Intent, Record, Refund, Status};
+use super::record::{Delivery, Event, Intent, Record, Status};
 use super::state::ProviderState;
 use boxoffice_node::new_id;
 
@@ -58,22 +58,13 @@ impl<'a> Draft<'a> {
 
     /// Records an intent and its event. Returns its JSON.
     pub fn put_intent(&mut self, intent: &Intent, kind: &str) -> Value {
-        let object = objects::intent(self.books, self.site, intent, true);
         self.records.push(Record::Intent(intent.clone()));
-        self.record_event(kind, &intent.quirks, object.clone());
-        object
+        self.record_event(kind, &intent.quirks, &objects::intent(self.books, self.site, intent, false));
+        objects::intent(self.books, self.site, intent, true)
     }
 
-    /// Records a refund and its event. Returns its JSON.
-    pub fn put_refund(&mut self, refund: &Refund, quirks: &[Quirk], kind: &str) -> Value {
-        let object = objects::refund(refund);
-        self.records.push(Record::Refund(refund.clone()));
-        self.record_event(kind, quirks, object.clone());
-        object
-    }
-
-    /// Records an event for the webhooks.
-    pub fn record_event(&mut self, kind: &str, quirks: &[Quirk], object: Value) {
+    /// Records an event for the list of events and for the webhooks.
+    pub fn record_event(&mut self, kind: &str, quirks: &[Quirk], object: &Value) {
         let has = |quirk: Quirk| quirks.contains(&quirk);
         let copies = if has(Quirk::LostWebhook) { 0 } else { 1 + u32::from(has(Quirk::DuplicateWebhook)) };
         let is_first = kind == Status::RequiresCapture.event();
@@ -85,7 +76,7 @@ impl<'a> Draft<'a> {
             seq,
             created_ms: self.now_ms,
             kind: kind.to_owned(),
-            object,
+            object: object.to_string(),
             delivery: Delivery { seq, copies, failures: 0, due_ms: self.now_ms + late + behind },
         }));
     }

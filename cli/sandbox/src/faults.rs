@@ -5,8 +5,10 @@ use serde::{Deserialize, Serialize};
 
 use super::methods::Quirk;
 
-/// Rates between 0 and 1. All are 0 by default.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+const DAY_MS: u64 = 24 * 3600 * 1000;
+
+/// Rates between 0 and 1, which are 0 by default, and durations in milliseconds.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Faults {
     /// The seed of the draws.
@@ -23,6 +25,20 @@ pub struct Faults {
     pub slow: f64,
     /// The delay of slow responses, in milliseconds.
     pub slow_ms: u64,
+    /// See [`Quirk::ErrorBefore`]. This and the next two affect every POST with a key.
+    pub error_before: f64,
+    /// See [`Quirk::ErrorAfter`].
+    pub error_after: f64,
+    /// See [`Quirk::ErrorLate`].
+    pub error_late: f64,
+    /// How long after its failure a late request is executed.
+    pub late_ms: u64,
+    /// Every creation of an intent is refused with this code, such as `testmode_charges_only`.
+    pub account_error: Option<String>,
+    /// How long idempotency keys are kept. It also applies to those that are stored already.
+    pub key_ttl_ms: u64,
+    /// How long events are listed.
+    pub event_ttl_ms: u64,
     /// A payment that would succeed is declined.
     pub decline: f64,
     /// See [`Quirk::Processing`].
@@ -35,6 +51,12 @@ pub struct Faults {
     pub refund_fails: f64,
     /// See [`Quirk::RefundPending`].
     pub refund_pending: f64,
+    /// How long a refund is pending.
+    pub refund_pending_ms: u64,
+    /// See [`Quirk::RefundFailsLater`].
+    pub refund_fails_later: f64,
+    /// How long after its success such a refund fails.
+    pub refund_fails_after_ms: u64,
     /// See [`Quirk::DuplicateWebhook`].
     pub duplicate_webhook: f64,
     /// See [`Quirk::LateWebhook`].
@@ -45,21 +67,59 @@ pub struct Faults {
     pub lost_webhook: f64,
 }
 
+impl Default for Faults {
+    fn default() -> Self {
+        Self {
+            seed: 0,
+            lost_answer: 0.0,
+            lost_request: 0.0,
+            down: 0.0,
+            too_many: 0.0,
+            slow: 0.0,
+            slow_ms: 0,
+            error_before: 0.0,
+            error_after: 0.0,
+            error_late: 0.0,
+            late_ms: 2_000,
+            account_error: None,
+            key_ttl_ms: DAY_MS,
+            event_ttl_ms: 30 * DAY_MS,
+            decline: 0.0,
+            processing: 0.0,
+            capture_fails: 0.0,
+            dispute: 0.0,
+            refund_fails: 0.0,
+            refund_pending: 0.0,
+            refund_pending_ms: 2_000,
+            refund_fails_later: 0.0,
+            refund_fails_after_ms: 2_000,
+            duplicate_webhook: 0.0,
+            late_webhook: 0.0,
+            out_of_order_webhook: 0.0,
+            lost_webhook: 0.0,
+        }
+    }
+}
+
 impl Faults {
     /// The rates by name.
-    fn rates(&self) -> [(&'static str, f64); 15] {
+    fn rates(&self) -> [(&'static str, f64); 19] {
         [
             ("lost_answer", self.lost_answer),
             ("lost_request", self.lost_request),
             ("down", self.down),
             ("too_many", self.too_many),
             ("slow", self.slow),
+            ("error_before", self.error_before),
+            ("error_after", self.error_after),
+            ("error_late", self.error_late),
             ("decline", self.decline),
             ("processing", self.processing),
             ("capture_fails", self.capture_fails),
             ("dispute", self.dispute),
             ("refund_fails", self.refund_fails),
             ("refund_pending", self.refund_pending),
+            ("refund_fails_later", self.refund_fails_later),
             ("duplicate_webhook", self.duplicate_webhook),
             ("late_webhook", self.late_webhook),
             ("out_of_order_webhook", self.out_of_order_webhook),
@@ -83,6 +143,12 @@ impl Faults {
         f64::from(u32::from_le_bytes(draw)) < rate * 4_294_967_296.0
     }
 
+    /// How the `nth` request with this key fails with 500, if it does. `of_method` is the fault of its payment method.
+    pub fn error(&self, key: &str, nth: u32, of_method: Option<Quirk>) -> Option<Quirk> {
+        let all = [("error_before", Quirk::ErrorBefore), ("error_after", Quirk::ErrorAfter), ("error_late", Quirk::ErrorLate)];
+        all.into_iter().find(|(name, quirk)| of_method == Some(*quirk) || self.affects(name, key, nth)).map(|(_, quirk)| quirk)
+    }
+
     /// The faults of a payment that is created with this key.
     pub fn quirks(&self, key: &str) -> Vec<Quirk> {
         let all = [
@@ -91,6 +157,7 @@ impl Faults {
             ("dispute", Quirk::Dispute),
             ("refund_fails", Quirk::RefundFails),
             ("refund_pending", Quirk::RefundPending),
+            ("refund_fails_later", Quirk::RefundFailsLater),
             ("duplicate_webhook", Quirk::DuplicateWebhook),
             ("late_webhook", Quirk::LateWebhook),
             ("out_of_order_webhook", Quirk::OutOfOrderWebhook),

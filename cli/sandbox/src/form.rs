@@ -33,6 +33,11 @@ impl Form {
         self.0.iter().rev().find(|(name, _)| name == wanted).map(|(_, value)| value.as_str())
     }
 
+    /// All values with this name.
+    pub fn all(&self, wanted: &str) -> impl Iterator<Item = &str> {
+        self.0.iter().filter(move |(name, _)| name == wanted).map(|(_, value)| value.as_str())
+    }
+
     /// A required value.
     ///
     /// # Errors

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::amounts;
 use super::api_error::ApiError;
+use super::disputes;
 use super::draft::{Draft, ResponseMode};
 use super::form::Form;
 use super::methods::{self, ConfirmResult, Quirk};
@@ -19,6 +20,9 @@ const PROCESSING_MS: u64 = 2_000;
 /// `POST /v1/payment_intents`. `key` is the key for drawing faults.
 pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, ApiError> {
     form.check_names(&["amount", "currency", "payment_method", "confirm", "capture_method", "return_url", "description"])?;
+    if let Some(code) = &draft.books.faults().account_error {
+        return Err(ApiError::invalid(code, "Your account cannot currently make charges."));
+    }
     form.required("amount")?;
     let amount = form.amount("amount")?.unwrap_or_default();
     let currency = form.required("currency")?.to_ascii_lowercase();
@@ -47,7 +51,6 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         captured: 0,
         refusal: None,
         cancellation: None,
-        disputed: false,
         quirks,
         settles_ms: None,
     };
@@ -139,14 +142,14 @@ pub fn cancel(draft: &mut Draft<'_>, id: &str, form: &Form) -> Result<Value, Api
 
 /// Authorizes an intent that is in `processing`.
 pub fn finish_processing(draft: &mut Draft<'_>, id: &str) {
-    if let Some(mut intent) = draft.books.intent(id).filter(|intent| intent.status == Status::Processing).cloned() {
+    if let Some(mut intent) = draft.books.intents().get(id).filter(|intent| intent.status == Status::Processing).cloned() {
         intent.settles_ms = None;
         authorize(draft, &mut intent);
     }
 }
 
 fn known(draft: &Draft<'_>, id: &str) -> Result<Intent, ApiError> {
-    draft.books.intent(id).cloned().ok_or_else(|| ApiError::missing("payment_intent", id))
+    draft.books.intents().get(id).cloned().ok_or_else(|| ApiError::missing("payment_intent", id))
 }
 
 fn known_method(token: &str) -> Result<&'static methods::Method, ApiError> {
@@ -197,11 +200,9 @@ fn authorize(draft: &mut Draft<'_>, intent: &mut Intent) -> Value {
 fn take(draft: &mut Draft<'_>, intent: &mut Intent) -> Value {
     intent.captured = intent.amount;
     intent.status = Status::Succeeded;
-    intent.disputed = intent.quirks.contains(&Quirk::Dispute);
     let object = draft.put_intent(intent, intent.status.event());
-    if intent.disputed {
-        let dispute = objects::dispute(intent, draft.now_ms);
-        draft.record_event("charge.dispute.created", &intent.quirks, dispute);
+    if intent.quirks.contains(&Quirk::Dispute) {
+        disputes::open(draft, intent);
     }
     object
 }

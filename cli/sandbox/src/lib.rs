@@ -6,7 +6,7 @@
 //!     |                      |                               |
 //!  provider  one request: faults, idempotency, change, wait until durable <-- webhooks  sends what is due
 //!     |            |
-//!  call, intents, refunds  what a request changes: a draft of records
+//!  call, intents, refunds, disputes, lists  what a request changes: a draft of records
 //!     |            |
 //!  books (memory)  journal (disk)
 //! ```
@@ -16,11 +16,13 @@ mod amounts;
 mod api_error;
 mod call;
 mod control;
+mod disputes;
 mod draft;
 mod faults;
 mod form;
 mod intents;
 mod journal;
+mod lists;
 pub mod methods;
 mod objects;
 mod page;
@@ -29,6 +31,7 @@ mod record;
 mod refunds;
 mod server;
 mod state;
+mod table;
 mod webhooks;
 
 #[cfg(test)]
@@ -91,8 +94,8 @@ fn open(data: &std::path::Path) -> anyhow::Result<(ProviderState, Journal)> {
         let records: Vec<Record> = serde_json::from_str(&text).context("cannot read a line of the journal")?;
         records.into_iter().for_each(|record| books.apply(record));
     }
-    let texts = books.records(new_id::now_ms()).map(|record| serde_json::to_string(&[record]).unwrap_or_default());
-    let texts: Vec<String> = texts.collect();
-    let journal = Journal::create(data, texts.into_iter())?;
+    books.apply(Record::Expire(new_id::now_ms()));
+    let texts = books.records().map(|record| serde_json::to_string(&[record]).unwrap_or_default());
+    let journal = Journal::create(data, texts)?;
     Ok((books, journal))
 }

@@ -21,6 +21,12 @@ pub enum Quirk {
     SlowAnswer,
     /// The response to the creation is lost.
     LostAnswer,
+    /// The request is not executed. The response is 500, and is replayed until the key is forgotten.
+    ErrorBefore,
+    /// The same response, but the request is executed.
+    ErrorAfter,
+    /// The same response, and the request is executed later, as when Stripe repairs a failure.
+    ErrorLate,
     /// The payment is `processing` for some seconds first.
     Processing,
     /// The capture fails permanently.
@@ -29,8 +35,10 @@ pub enum Quirk {
     Dispute,
     /// Refunds fail.
     RefundFails,
-    /// Refunds are `pending` for some seconds first.
+    /// Refunds are `pending` for a while first.
     RefundPending,
+    /// The first refund succeeds, and fails later.
+    RefundFailsLater,
     /// Each event is delivered twice.
     DuplicateWebhook,
     /// Each event is delivered late.
@@ -62,7 +70,7 @@ const fn refused(token: &'static str, note: &'static str, code: &'static str) ->
 }
 
 /// All methods. Those that start with `pm_card_` have Stripe's names.
-pub const METHODS: [Method; 21] = [
+pub const METHODS: [Method; 25] = [
     pays("pm_test_ok", "pays", None),
     pays("pm_card_visa", "pays", None),
     refused("pm_test_declined", "is declined", "generic_decline"),
@@ -73,11 +81,15 @@ pub const METHODS: [Method; 21] = [
     Method { token: "pm_card_authenticationRequired", note: "the same", fate: ConfirmResult::Action, quirk: None },
     pays("pm_test_slow", "pays, but the response takes 30 s", Some(Quirk::SlowAnswer)),
     pays("pm_test_lost_answer", "pays, but the response is lost", Some(Quirk::LostAnswer)),
+    pays("pm_test_error", "fails with 500", Some(Quirk::ErrorBefore)),
+    pays("pm_test_error_after", "pays, but the response is 500", Some(Quirk::ErrorAfter)),
+    pays("pm_test_error_late", "fails with 500, and pays 2 s later", Some(Quirk::ErrorLate)),
     pays("pm_test_processing", "pays after 2 s of processing", Some(Quirk::Processing)),
     pays("pm_test_capture_fails", "is authorized, but cannot be captured", Some(Quirk::CaptureFails)),
     pays("pm_test_dispute", "pays, and is disputed after the capture", Some(Quirk::Dispute)),
     pays("pm_test_refund_fails", "pays, but cannot be refunded", Some(Quirk::RefundFails)),
     pays("pm_test_refund_pending", "pays; a refund takes 2 s", Some(Quirk::RefundPending)),
+    pays("pm_test_refund_fails_later", "pays; the first refund succeeds, and fails 2 s later", Some(Quirk::RefundFailsLater)),
     pays("pm_test_duplicate_webhook", "pays, and every event is sent twice", Some(Quirk::DuplicateWebhook)),
     pays("pm_test_late_webhook", "pays, and every event is sent 20 s late", Some(Quirk::LateWebhook)),
     pays("pm_test_out_of_order_webhook", "pays, and the first event is sent after the second", Some(Quirk::OutOfOrderWebhook)),

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::methods;
-use super::record::{Event, Intent, Refund, RefundStatus, Status};
+use super::record::{Dispute, Event, Intent, Refund, RefundStatus, Status};
 use super::state::ProviderState;
 
 /// The version of Stripe's API that the sandbox implements.
@@ -18,7 +18,7 @@ pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge:
     });
     let latest_charge = match intent.authorized {
         0 => Value::Null,
-        _ if expand_charge => charge(books, intent),
+        _ if expand_charge => charge(books, intent, 0),
         _ => charge_id(&intent.id).into(),
     };
     json!({
@@ -42,19 +42,23 @@ pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge:
     })
 }
 
-fn charge(books: &ProviderState, intent: &Intent) -> Value {
+/// The charge of an intent. `refunding` is the amount of a refund that is not in the books yet.
+pub fn charge(books: &ProviderState, intent: &Intent, refunding: u64) -> Value {
     let (done, pending) = books.refunded(&intent.id);
+    let refunded = done + pending + refunding;
     json!({
         "id": charge_id(&intent.id),
         "object": "charge",
         "amount": intent.amount,
         "amount_captured": intent.captured,
-        "amount_refunded": done + pending,
+        "amount_refunded": refunded,
         "captured": intent.captured > 0,
         "currency": intent.currency,
-        "disputed": intent.disputed,
+        "created": intent.created_ms / 1000,
+        "disputed": books.dispute_of(&intent.id).is_some(),
+        "metadata": intent.metadata,
         "payment_intent": intent.id,
-        "refunded": intent.captured > 0 && done + pending == intent.captured,
+        "refunded": intent.captured > 0 && refunded == intent.captured,
     })
 }
 
@@ -76,11 +80,7 @@ pub fn payment_method(token: &str) -> Value {
 }
 
 pub fn refund(refund: &Refund) -> Value {
-    let (status, reason) = match refund.status {
-        RefundStatus::Pending => ("pending", Value::Null),
-        RefundStatus::Succeeded => ("succeeded", Value::Null),
-        RefundStatus::Failed => ("failed", "expired_or_canceled_card".into()),
-    };
+    let reason = (refund.status == RefundStatus::Failed).then_some("expired_or_canceled_card");
     json!({
         "id": refund.id,
         "object": "refund",
@@ -91,23 +91,22 @@ pub fn refund(refund: &Refund) -> Value {
         "failure_reason": reason,
         "metadata": refund.metadata,
         "payment_intent": refund.intent,
-        "status": status,
+        "status": refund.status,
     })
 }
 
-/// The dispute of an intent; there is at most one.
-pub fn dispute(intent: &Intent, now_ms: u64) -> Value {
+pub fn dispute(dispute: &Dispute) -> Value {
     json!({
-        "id": format!("dp_{}", intent.id.trim_start_matches("pi_")),
+        "id": dispute.id,
         "object": "dispute",
-        "amount": intent.captured,
-        "charge": charge_id(&intent.id),
-        "created": now_ms / 1000,
-        "currency": intent.currency,
+        "amount": dispute.amount,
+        "charge": charge_id(&dispute.intent),
+        "created": dispute.created_ms / 1000,
+        "currency": dispute.currency,
         "metadata": {},
-        "payment_intent": intent.id,
+        "payment_intent": dispute.intent,
         "reason": "fraudulent",
-        "status": "needs_response",
+        "status": dispute.status,
     })
 }
 
@@ -117,13 +116,9 @@ pub fn event(event: &Event) -> Value {
         "object": "event",
         "api_version": API_VERSION,
         "created": event.created_ms / 1000,
-        "data": {"object": event.object},
+        "data": {"object": serde_json::from_str::<Value>(&event.object).unwrap_or_default()},
         "livemode": false,
         "pending_webhooks": event.delivery.copies,
         "type": event.kind,
     })
-}
-
-pub fn list(path: &str, data: Vec<Value>, has_more: bool) -> Value {
-    json!({"object": "list", "url": path, "data": data, "has_more": has_more})
 }

@@ -12,7 +12,8 @@ use super::call::{Call, Reply};
 use super::draft::{Draft, ResponseMode};
 use super::faults::Faults;
 use super::journal::Journal;
-use super::record::{Delivery, Event, Intent, Key, Record};
+use super::methods::{self, Quirk};
+use super::record::{Delivery, Event, Intent, Key, LateRequest, Record};
 use super::state::{ProviderState, Settling};
 use super::{intents, refunds};
 use boxoffice_node::new_id;
@@ -43,6 +44,24 @@ impl Inner {
             records.into_iter().for_each(|record| self.books.apply(record));
         }
         self.line
+    }
+
+    /// Makes the changes that are due. Every request does this first, so that a slow webhook cannot delay them.
+    fn settle(&mut self, journal: &Journal, site: &str, now_ms: u64) {
+        for what in self.books.due_settling(now_ms) {
+            let mut draft = Draft::new(&self.books, site, now_ms);
+            match what {
+                Settling::Intent(id) => intents::finish_processing(&mut draft, &id),
+                Settling::Refund(id) => refunds::settle(&mut draft, &id),
+                Settling::Request(seq) => {
+                    // Nobody gets the result: the key keeps its 500.
+                    let _ = self.books.late_request(seq).map(|request| Call::late(request).run(&mut draft));
+                    draft.records.push(Record::Executed(seq));
+                }
+            }
+            let records = draft.records;
+            self.write(journal, records);
+        }
     }
 
     fn try_number(&mut self, key: &str) -> u32 {
@@ -79,12 +98,12 @@ impl Provider {
         self.inner.lock().down_until = Some(Instant::now() + how_long);
     }
 
-    /// Replaces the faults.
+    /// Replaces the faults. Keys and events that have expired do not return if the new settings keep them longer.
     pub async fn set_faults(&self, faults: Faults) {
         let line = {
             let mut inner = self.inner.lock();
             inner.tries.clear();
-            inner.write(&self.journal, vec![Record::Faults(faults)])
+            inner.write(&self.journal, vec![Record::Expire(new_id::now_ms()), Record::Faults(Box::new(faults))])
         };
         self.journal.wait(line).await;
     }
@@ -110,7 +129,7 @@ impl Provider {
         if faults.affects("too_many", &key, nth) {
             return Some(ApiError::too_many().into());
         }
-        let (reply, after, line) = self.execute(call);
+        let (reply, after, line) = self.execute(call, nth);
         self.journal.wait(line).await;
         self.bell.notify_one();
         match after {
@@ -127,11 +146,15 @@ impl Provider {
         Some(reply)
     }
 
-    fn execute(&self, call: &Call) -> (Reply, ResponseMode, u64) {
-        let now_ms = new_id::now_ms();
-        let fingerprint = call.form().fingerprint(&call.path);
+    /// `nth` is the number of earlier requests with its key.
+    fn execute(&self, call: &Call, nth: u32) -> (Reply, ResponseMode, u64) {
+        let form = call.form();
+        let fingerprint = form.fingerprint(&call.path);
         let key = call.key.as_ref().filter(|_| call.method == "POST");
         let mut inner = self.inner.lock();
+        // Under the lock, so that the order of creation is also the order of time.
+        let now_ms = new_id::now_ms();
+        inner.settle(&self.journal, &self.site, now_ms);
         if let Some(known) = key.and_then(|key| inner.books.key(key, now_ms)) {
             let reply = if known.fingerprint == fingerprint {
                 let header = Some(("idempotent-replayed", "true".to_owned()));
@@ -142,13 +165,15 @@ impl Provider {
             return (reply, ResponseMode::Respond, inner.line);
         }
         let mut draft = Draft::new(&inner.books, &self.site, now_ms);
-        let reply = match call.run(&mut draft) {
-            Ok(body) => Reply::json(200, &body),
-            Err(error) => Reply::from(error),
+        let of_method = form.get("payment_method").and_then(methods::find).and_then(|method| method.quirk);
+        let error = key.and_then(|key| inner.books.faults().error(key, nth, of_method));
+        let reply = match error {
+            Some(error) => fail(&mut draft, call, error),
+            None => call.run(&mut draft).into(),
         };
         let (after, mut records) = (draft.after, draft.records);
-        // Without changes there is nothing to make idempotent: a retry gets the same response, or succeeds if that is possible by then.
-        if let Some(key) = key.filter(|_| !records.is_empty()) {
+        // A refusal that changes nothing is not stored: a retry gets the same response, or succeeds if that is possible by then.
+        if let Some(key) = key.filter(|_| error.is_some() || !records.is_empty()) {
             let body = String::from_utf8_lossy(&reply.body).into_owned();
             records.push(Record::Key(Key { key: key.clone(), fingerprint, at_ms: now_ms, status: reply.status, body }));
         }
@@ -158,7 +183,7 @@ impl Provider {
 
     /// The intent for the buyer's page.
     pub fn intent(&self, id: &str) -> Option<Intent> {
-        self.inner.lock().books.intent(id).cloned()
+        self.inner.lock().books.intents().get(id).cloned()
     }
 
     /// The buyer's decision on the sandbox's page.
@@ -166,10 +191,17 @@ impl Provider {
     /// # Errors
     /// When the intent does not wait for a decision.
     pub async fn decide(&self, id: &str, accepts: bool) -> Result<Intent, ApiError> {
+        self.change(|draft| intents::decide(draft, id, accepts)).await
+    }
+
+    /// Makes a change that is no request to the API, and waits until it is durable.
+    pub async fn change<T>(&self, change: impl FnOnce(&mut Draft<'_>) -> T) -> T {
         let (result, line) = {
             let mut inner = self.inner.lock();
-            let mut draft = Draft::new(&inner.books, &self.site, new_id::now_ms());
-            let result = intents::decide(&mut draft, id, accepts);
+            let now_ms = new_id::now_ms();
+            inner.settle(&self.journal, &self.site, now_ms);
+            let mut draft = Draft::new(&inner.books, &self.site, now_ms);
+            let result = change(&mut draft);
             let records = draft.records;
             (result, inner.write(&self.journal, records))
         };
@@ -180,28 +212,15 @@ impl Provider {
 
     /// Reads the state, and waits until everything in it is durable.
     pub async fn read_durable<T>(&self, see: impl FnOnce(&ProviderState) -> T) -> T {
-        let (seen, line) = {
-            let inner = self.inner.lock();
-            (see(&inner.books), inner.line)
-        };
-        self.journal.wait(line).await;
-        seen
+        self.change(|draft| see(draft.books)).await
     }
 
     /// Decides what is due. Returns the events to send, and when to call this again.
     pub async fn due(&self, most: usize) -> (Vec<Event>, Option<u64>) {
         let (events, next, line) = {
-            let now_ms = new_id::now_ms();
             let mut inner = self.inner.lock();
-            for what in inner.books.due_settling(now_ms) {
-                let mut draft = Draft::new(&inner.books, &self.site, now_ms);
-                match what {
-                    Settling::Intent(id) => intents::finish_processing(&mut draft, &id),
-                    Settling::Refund(id) => refunds::finish_pending(&mut draft, &id),
-                }
-                let records = draft.records;
-                inner.write(&self.journal, records);
-            }
+            let now_ms = new_id::now_ms();
+            inner.settle(&self.journal, &self.site, now_ms);
             (inner.books.due_events(now_ms, most), inner.books.next_due_ms(), inner.line)
         };
         self.journal.wait(line).await;
@@ -213,4 +232,21 @@ impl Provider {
         let mut inner = self.inner.lock();
         inner.write(&self.journal, deliveries.into_iter().map(Record::Delivery).collect());
     }
+}
+
+/// Responds with 500. The kind of error decides whether the request is executed now, later or never.
+fn fail(draft: &mut Draft<'_>, call: &Call, error: Quirk) -> Reply {
+    if error == Quirk::ErrorAfter {
+        let _ = call.run(draft);
+    } else if error == Quirk::ErrorLate {
+        let request = LateRequest {
+            seq: draft.seq(),
+            due_ms: draft.now_ms.saturating_add(draft.books.faults().late_ms),
+            path: call.path.clone(),
+            key: call.key.clone().unwrap_or_default(),
+            body: String::from_utf8_lossy(&call.body).into_owned(),
+        };
+        draft.records.push(Record::Late(request));
+    }
+    ApiError::internal().into()
 }

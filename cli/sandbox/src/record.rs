@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use strum::IntoStaticStr;
 
 use super::faults::Faults;
 use super::methods::Quirk;
+use super::table::Row;
 
 /// A change of the provider's state. A journal line has all changes of one request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -17,14 +17,22 @@ pub enum Record {
     Intent(Intent),
     /// A refund after a change.
     Refund(Refund),
+    /// A dispute after a change.
+    Dispute(Dispute),
     /// A new event.
     Event(Event),
     /// The progress of an event's delivery.
     Delivery(Delivery),
     /// The first response for an idempotency key.
     Key(Key),
+    /// A request that is to be executed later.
+    Late(LateRequest),
+    /// The late request with this `seq` was executed.
+    Executed(u64),
+    /// Removes the keys and events that have expired at this time, in milliseconds since the Unix epoch.
+    Expire(u64),
     /// The active faults.
-    Faults(Faults),
+    Faults(Box<Faults>),
 }
 
 /// The status of an intent, with Stripe's names.
@@ -76,8 +84,6 @@ pub struct Intent {
     pub refusal: Option<(String, String)>,
     /// Why it was cancelled.
     pub cancellation: Option<String>,
-    /// Whether the buyer's bank disputes the payment.
-    pub disputed: bool,
     /// The faults of this payment.
     pub quirks: Vec<Quirk>,
     /// When `processing` ends, in milliseconds since the Unix epoch.
@@ -110,8 +116,55 @@ pub struct Refund {
     /// Set by the caller.
     pub metadata: BTreeMap<String, String>,
     pub status: RefundStatus,
-    /// When `pending` ends, in milliseconds since the Unix epoch.
+    /// Whether it is going to fail after its success.
+    pub fails_later: bool,
+    /// When its status changes next, in milliseconds since the Unix epoch.
     pub settles_ms: Option<u64>,
+    /// When it failed, in milliseconds since the Unix epoch.
+    pub failed_ms: Option<u64>,
+}
+
+/// The status of a dispute, with Stripe's names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DisputeStatus {
+    /// Open.
+    NeedsResponse,
+    /// The shop keeps the money.
+    Won,
+    /// The buyer's bank has taken the money back.
+    Lost,
+}
+
+/// A buyer's complaint to the bank about a payment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Dispute {
+    /// `dp_...`.
+    pub id: String,
+    /// Its position in the order of creation.
+    pub seq: u64,
+    /// When it was opened, in milliseconds since the Unix epoch.
+    pub created_ms: u64,
+    /// The disputed intent.
+    pub intent: String,
+    /// In minor units.
+    pub amount: u64,
+    /// ISO 4217 in lower case.
+    pub currency: String,
+    pub status: DisputeStatus,
+}
+
+/// A POST that failed with 500, and is executed later.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct LateRequest {
+    /// Its position in the order of creation.
+    pub seq: u64,
+    /// When it is executed, in milliseconds since the Unix epoch.
+    pub due_ms: u64,
+    pub path: String,
+    /// Its idempotency key.
+    pub key: String,
+    pub body: String,
 }
 
 /// An event for the webhooks.
@@ -125,8 +178,8 @@ pub struct Event {
     pub created_ms: u64,
     /// Such as `payment_intent.succeeded`.
     pub kind: String,
-    /// The object after the change.
-    pub object: Value,
+    /// The object after the change, as JSON text, which takes a fraction of the memory of a parsed value.
+    pub object: String,
     pub delivery: Delivery,
 }
 
@@ -155,4 +208,76 @@ pub struct Key {
     pub status: u16,
     /// Of the response.
     pub body: String,
+}
+
+impl Row for Intent {
+    fn id(&self) -> &str {
+        &self.id
+    }
+
+    fn seq(&self) -> u64 {
+        self.seq
+    }
+
+    fn created_ms(&self) -> u64 {
+        self.created_ms
+    }
+
+    fn group(&self) -> Option<&str> {
+        None
+    }
+}
+
+impl Row for Refund {
+    fn id(&self) -> &str {
+        &self.id
+    }
+
+    fn seq(&self) -> u64 {
+        self.seq
+    }
+
+    fn created_ms(&self) -> u64 {
+        self.created_ms
+    }
+
+    fn group(&self) -> Option<&str> {
+        Some(&self.intent)
+    }
+}
+
+impl Row for Dispute {
+    fn id(&self) -> &str {
+        &self.id
+    }
+
+    fn seq(&self) -> u64 {
+        self.seq
+    }
+
+    fn created_ms(&self) -> u64 {
+        self.created_ms
+    }
+
+    fn group(&self) -> Option<&str> {
+        Some(&self.intent)
+    }
+}
+
+impl Row for Event {
+    fn id(&self) -> &str {
+        &self.id
+    }
+
+    fn seq(&self) -> u64 {
+        self.seq
+    }
+
+    fn created_ms(&self) -> u64 {
+        self.created_ms
+    }
+
+    fn group(&self) -> Option<&str> {
+        Some(&self.kind)
+    }
 }

@@ -7,23 +7,25 @@ use super::api_error::ApiError;
 use super::draft::Draft;
 use super::form::Form;
 use super::methods::Quirk;
-use super::record::{Refund, RefundStatus, Status};
-
-/// How long `pending` takes, in milliseconds.
-const PENDING_MS: u64 = 2_000;
+use super::objects;
+use super::record::{DisputeStatus, Record, Refund, RefundStatus, Status};
 
 /// `POST /v1/refunds`.
 pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
     form.check_names(&["payment_intent", "amount", "reason"])?;
     let id = form.required("payment_intent")?;
-    let intent = draft.books.intent(id).ok_or_else(|| ApiError::missing("payment_intent", id))?;
+    let books = draft.books;
+    let intent = books.intents().get(id).ok_or_else(|| ApiError::missing("payment_intent", id))?;
     if intent.status != Status::Succeeded {
         return Err(ApiError::invalid(
             "payment_intent_unexpected_state",
             "This PaymentIntent does not have a successful charge to refund.",
         ));
     }
-    let (done, pending) = draft.books.refunded(id);
+    if books.dispute_of(id).is_some_and(|dispute| dispute.status != DisputeStatus::Won) {
+        return Err(ApiError::invalid("charge_disputed", "The charge has been charged back; cannot issue a refund."));
+    }
+    let (done, pending) = books.refunded(id);
     let left = intent.captured - (done + pending).min(intent.captured);
     let amount = form.amount("amount")?.unwrap_or(left);
     if left == 0 {
@@ -36,34 +38,70 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
     }
     amounts::check_decimals(&intent.currency, amount).map_err(|error| error.with_param("amount"))?;
     let has = |quirk: Quirk| intent.quirks.contains(&quirk);
-    let (status, settles_ms, kind) = if has(Quirk::RefundFails) {
-        (RefundStatus::Failed, None, "refund.failed")
+    let status = if has(Quirk::RefundFails) {
+        RefundStatus::Failed
     } else if has(Quirk::RefundPending) {
-        (RefundStatus::Pending, Some(draft.now_ms + PENDING_MS), "refund.created")
+        RefundStatus::Pending
     } else {
-        (RefundStatus::Succeeded, None, "refund.created")
+        RefundStatus::Succeeded
     };
-    let seq = draft.seq();
-    let refund = Refund {
+    let mut refund = Refund {
         id: Draft::id("re"),
-        seq,
+        seq: draft.seq(),
         created_ms: draft.now_ms,
         intent: intent.id.clone(),
         amount,
         currency: intent.currency.clone(),
         metadata: form.metadata(),
         status,
-        settles_ms,
+        fails_later: has(Quirk::RefundFailsLater) && books.refunds().of(id).next().is_none(),
+        settles_ms: None,
+        failed_ms: None,
     };
-    Ok(draft.put_refund(&refund, &intent.quirks, kind))
+    let object = put(draft, &mut refund, "refund.created");
+    if status != RefundStatus::Failed {
+        draft.record_event("charge.refunded", &intent.quirks, &objects::charge(books, intent, amount));
+    }
+    Ok(object)
 }
 
-/// Completes a refund that is `pending`.
-pub fn finish_pending(draft: &mut Draft<'_>, id: &str) {
-    if let Some(mut refund) = draft.books.refund(id).filter(|refund| refund.status == RefundStatus::Pending).cloned() {
-        refund.status = RefundStatus::Succeeded;
-        refund.settles_ms = None;
-        let quirks = draft.books.intent(&refund.intent).map(|intent| intent.quirks.clone()).unwrap_or_default();
-        draft.put_refund(&refund, &quirks, "refund.updated");
+/// Ends a pending refund, or fails one that has succeeded.
+pub fn set_status(draft: &mut Draft<'_>, id: &str, status: RefundStatus) -> Result<Value, ApiError> {
+    let mut refund = draft.books.refunds().get(id).cloned().ok_or_else(|| ApiError::missing("refund", id))?;
+    if refund.status == status {
+        return Ok(objects::refund(&refund));
     }
+    if refund.status == RefundStatus::Failed || status == RefundStatus::Pending {
+        return Err(ApiError::invalid("parameter_invalid", "A refund cannot become pending again, and a failed one stays failed."));
+    }
+    refund.status = status;
+    Ok(put(draft, &mut refund, "refund.updated"))
+}
+
+/// Changes a refund that is due: a pending one succeeds, and one that has succeeded fails.
+pub fn settle(draft: &mut Draft<'_>, id: &str) {
+    if let Some(mut refund) = draft.books.refunds().get(id).cloned() {
+        refund.status = if refund.status == RefundStatus::Pending { RefundStatus::Succeeded } else { RefundStatus::Failed };
+        put(draft, &mut refund, "refund.updated");
+    }
+}
+
+/// Records a refund that has reached a status, its events, and when it changes next. Returns its JSON.
+fn put(draft: &mut Draft<'_>, refund: &mut Refund, kind: &str) -> Value {
+    let books = draft.books;
+    let lasts_ms = match refund.status {
+        RefundStatus::Pending => Some(books.faults().refund_pending_ms),
+        RefundStatus::Succeeded if refund.fails_later => Some(books.faults().refund_fails_after_ms),
+        RefundStatus::Succeeded | RefundStatus::Failed => None,
+    };
+    refund.settles_ms = lasts_ms.map(|lasts_ms| draft.now_ms.saturating_add(lasts_ms));
+    refund.failed_ms = (refund.status == RefundStatus::Failed).then_some(draft.now_ms);
+    draft.records.push(Record::Refund(refund.clone()));
+    let object = objects::refund(refund);
+    let quirks = books.intents().get(&refund.intent).map(|intent| intent.quirks.as_slice()).unwrap_or_default();
+    draft.record_event(kind, quirks, &object);
+    if refund.status == RefundStatus::Failed {
+        draft.record_event("refund.failed", quirks, &object);
+    }
+    object
 }

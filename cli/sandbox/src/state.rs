@@ -3,30 +3,27 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::faults::Faults;
-use super::record::{Delivery, Event, Intent, Key, Record, Refund, RefundStatus};
+use super::record::{Delivery, Dispute, Event, Intent, Key, LateRequest, Record, Refund, RefundStatus};
+use super::table::Table;
 
-/// The number of delivered events that are kept for `GET /v1/events`. It is small so that the start is quick.
-const EVENTS_KEPT: usize = 1_000;
-
-/// How long an idempotency key is kept, in milliseconds.
-const KEY_TTL_MS: u64 = 24 * 3600 * 1000;
-
-/// An object whose undecided state ends after a while.
+/// Something that changes by itself after a while.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Settling {
     /// An intent in `processing`.
     Intent(String),
-    /// A refund in `pending`.
+    /// A refund that is `pending`, or is going to fail.
     Refund(String),
+    /// The late request with this `seq`.
+    Request(u64),
 }
 
 #[derive(Default)]
 pub struct ProviderState {
-    intents: BTreeMap<String, Intent>,
-    by_age: BTreeMap<u64, String>,
-    refunds: BTreeMap<String, Refund>,
-    refunds_of: HashMap<String, Vec<String>>,
-    events: BTreeMap<u64, Event>,
+    intents: Table<Intent>,
+    refunds: Table<Refund>,
+    disputes: Table<Dispute>,
+    events: Table<Event>,
+    late: BTreeMap<u64, LateRequest>,
     undelivered: BTreeSet<(u64, u64)>,
     settling: BTreeSet<(u64, Settling)>,
     keys: HashMap<String, Key>,
@@ -40,21 +37,36 @@ impl ProviderState {
         match record {
             Record::Intent(intent) => self.put_intent(intent),
             Record::Refund(refund) => self.put_refund(refund),
+            Record::Dispute(dispute) => {
+                self.newest = self.newest.max(dispute.seq);
+                self.disputes.put(dispute);
+            }
             Record::Event(event) => self.put_event(event),
             Record::Delivery(delivery) => self.put_delivery(delivery),
             Record::Key(key) => drop(self.keys.insert(key.key.clone(), key)),
-            Record::Faults(faults) => self.faults = faults,
+            Record::Late(request) => {
+                self.newest = self.newest.max(request.seq);
+                self.track_settling(None, Some(request.due_ms), Settling::Request(request.seq));
+                self.late.insert(request.seq, request);
+            }
+            Record::Executed(seq) => {
+                let due_ms = self.late.remove(&seq).map(|request| request.due_ms);
+                self.track_settling(due_ms, None, Settling::Request(seq));
+            }
+            Record::Expire(now_ms) => self.expire(now_ms),
+            Record::Faults(faults) => self.faults = *faults,
         }
     }
 
-    /// The current state as records. Old idempotency keys are left out.
-    pub fn records(&self, now_ms: u64) -> impl Iterator<Item = Record> {
-        let fresh = move |key: &&Key| now_ms.saturating_sub(key.at_ms) < KEY_TTL_MS;
-        std::iter::once(Record::Faults(self.faults.clone()))
-            .chain(self.by_age.values().filter_map(|id| self.intents.get(id)).cloned().map(Record::Intent))
-            .chain(self.refunds.values().cloned().map(Record::Refund))
-            .chain(self.events.values().cloned().map(Record::Event))
-            .chain(self.keys.values().filter(fresh).cloned().map(Record::Key))
+    /// The current state as records.
+    pub fn records(&self) -> impl Iterator<Item = Record> {
+        std::iter::once(Record::Faults(Box::new(self.faults.clone())))
+            .chain(self.intents.all().cloned().map(Record::Intent))
+            .chain(self.refunds.all().cloned().map(Record::Refund))
+            .chain(self.disputes.all().cloned().map(Record::Dispute))
+            .chain(self.events.all().cloned().map(Record::Event))
+            .chain(self.late.values().cloned().map(Record::Late))
+            .chain(self.keys.values().cloned().map(Record::Key))
     }
 
     /// The next sequence number.
@@ -67,48 +79,55 @@ impl ProviderState {
         &self.faults
     }
 
-    pub fn intent(&self, id: &str) -> Option<&Intent> {
-        self.intents.get(id)
+    pub fn intents(&self) -> &Table<Intent> {
+        &self.intents
     }
 
-    /// Intents before `before`, newest first.
-    pub fn intents(&self, before: u64) -> impl Iterator<Item = &Intent> {
-        self.by_age.range(..before).rev().filter_map(|(_, id)| self.intents.get(id))
+    pub fn refunds(&self) -> &Table<Refund> {
+        &self.refunds
     }
 
-    /// All intents, oldest first.
-    pub fn all_intents(&self) -> impl Iterator<Item = &Intent> {
-        self.by_age.values().filter_map(|id| self.intents.get(id))
+    pub fn disputes(&self) -> &Table<Dispute> {
+        &self.disputes
     }
 
-    pub fn refund(&self, id: &str) -> Option<&Refund> {
-        self.refunds.get(id)
+    /// The dispute of an intent.
+    pub fn dispute_of(&self, intent: &str) -> Option<&Dispute> {
+        self.disputes.of(intent).next()
+    }
+
+    pub fn late_request(&self, seq: u64) -> Option<&LateRequest> {
+        self.late.get(&seq)
     }
 
     /// The refunded amount of an intent and the amount of its pending refunds, in minor units.
     pub fn refunded(&self, intent: &str) -> (u64, u64) {
-        let refunds = self.refunds_of.get(intent).into_iter().flatten().filter_map(|id| self.refunds.get(id));
-        refunds.fold((0, 0), |(done, pending), refund| match refund.status {
+        self.refunds.of(intent).fold((0, 0), |(done, pending), refund| match refund.status {
             RefundStatus::Succeeded => (done + refund.amount, pending),
             RefundStatus::Pending => (done, pending + refund.amount),
             RefundStatus::Failed => (done, pending),
         })
     }
 
-    /// Events before `before`, newest first.
-    pub fn events(&self, before: u64) -> impl Iterator<Item = &Event> {
-        self.events.range(..before).rev().map(|(_, event)| event)
+    /// The events, including expired ones that are not removed yet.
+    pub fn events(&self) -> &Table<Event> {
+        &self.events
+    }
+
+    /// Events that were created before this time have expired, in milliseconds since the Unix epoch.
+    pub fn events_kept_from_ms(&self, now_ms: u64) -> u64 {
+        (now_ms + 1).saturating_sub(self.faults.event_ttl_ms)
     }
 
     /// The first response for an idempotency key.
     pub fn key(&self, key: &str, now_ms: u64) -> Option<&Key> {
-        self.keys.get(key).filter(|known| now_ms.saturating_sub(known.at_ms) < KEY_TTL_MS)
+        self.keys.get(key).filter(|known| now_ms.saturating_sub(known.at_ms) < self.faults.key_ttl_ms)
     }
 
     /// At most `most` events that are due for delivery, the most overdue first.
     pub fn due_events(&self, now_ms: u64, most: usize) -> Vec<Event> {
         let due = self.undelivered.iter().take_while(|(due_ms, _)| *due_ms <= now_ms).take(most);
-        due.filter_map(|(_, seq)| self.events.get(seq)).cloned().collect()
+        due.filter_map(|(_, seq)| self.events.at(*seq)).cloned().collect()
     }
 
     /// The objects to decide now.
@@ -125,19 +144,15 @@ impl ProviderState {
 
     fn put_intent(&mut self, intent: Intent) {
         self.newest = self.newest.max(intent.seq);
-        self.by_age.insert(intent.seq, intent.id.clone());
         let (id, settles_ms) = (intent.id.clone(), intent.settles_ms);
-        let before = self.intents.insert(id.clone(), intent).and_then(|before| before.settles_ms);
+        let before = self.intents.put(intent).and_then(|before| before.settles_ms);
         self.track_settling(before, settles_ms, Settling::Intent(id));
     }
 
     fn put_refund(&mut self, refund: Refund) {
         self.newest = self.newest.max(refund.seq);
-        let (id, intent, settles_ms) = (refund.id.clone(), refund.intent.clone(), refund.settles_ms);
-        let before = self.refunds.insert(id.clone(), refund);
-        if before.is_none() {
-            self.refunds_of.entry(intent).or_default().push(id.clone());
-        }
+        let (id, settles_ms) = (refund.id.clone(), refund.settles_ms);
+        let before = self.refunds.put(refund);
         self.track_settling(before.and_then(|before| before.settles_ms), settles_ms, Settling::Refund(id));
     }
 
@@ -155,16 +170,19 @@ impl ProviderState {
         if event.delivery.copies > 0 {
             self.undelivered.insert((event.delivery.due_ms, event.seq));
         }
-        self.events.insert(event.seq, event);
-        while self.events.len() > EVENTS_KEPT
-            && let Some(oldest) = self.events.first_entry().filter(|oldest| oldest.get().delivery.copies == 0)
-        {
-            oldest.remove();
+        self.events.put(event);
+    }
+
+    fn expire(&mut self, now_ms: u64) {
+        self.keys.retain(|_, key| now_ms.saturating_sub(key.at_ms) < self.faults.key_ttl_ms);
+        let kept_from_ms = self.events_kept_from_ms(now_ms);
+        while let Some(event) = self.events.pop_oldest_if(|event| event.created_ms < kept_from_ms) {
+            self.undelivered.remove(&(event.delivery.due_ms, event.seq));
         }
     }
 
     fn put_delivery(&mut self, delivery: Delivery) {
-        let Some(event) = self.events.get_mut(&delivery.seq) else { return };
+        let Some(event) = self.events.at_mut(delivery.seq) else { return };
         self.undelivered.remove(&(event.delivery.due_ms, event.seq));
         event.delivery = delivery;
         if delivery.copies > 0 {

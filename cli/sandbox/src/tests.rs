@@ -1,5 +1,8 @@
 //! Tests of the provider without HTTP: requests in, responses and state out, with restarts.
 
+mod lists;
+mod money;
+
 use bytes::Bytes;
 use serde_json::{Value, json};
 
@@ -45,6 +48,28 @@ impl Bench {
 
     async fn pay(&self, key: &str, method: &str) -> (u16, Value) {
         self.post("/v1/payment_intents", key, &form(method)).await
+    }
+
+    /// A captured payment of 12.00 EUR. Returns its id.
+    async fn sell(&self, key: &str, method: &str) -> String {
+        let (status, intent) = self.post("/v1/payment_intents", key, &form(method).replace("manual", "automatic")).await;
+        assert_eq!((status, &intent["status"]), (200, &json!("succeeded")));
+        id(&intent).to_owned()
+    }
+
+    /// A refund without a key or metadata, as in the provider's dashboard.
+    async fn refund(&self, intent: &str, amount: u64) -> Value {
+        let call = call("POST", "/v1/refunds", None, &format!("payment_intent={intent}&amount={amount}"));
+        parts(&self.provider.handle(&call).await.unwrap()).1
+    }
+
+    /// Posts to `/sandbox/{what}`. Returns the status.
+    async fn control(&self, what: &str, body: Value) -> u16 {
+        control::handle(&self.provider, &call("POST", "", None, &body.to_string()), what).await.status
+    }
+
+    async fn set_faults(&self, faults: Value) {
+        assert_eq!(self.control("faults", faults).await, 200);
     }
 
     async fn ledger(&self) -> Vec<Value> {
@@ -111,7 +136,14 @@ async fn money_is_authorized_captured_and_refunded() {
     );
     let seen = bench.get(&format!("{path}?expand[]=latest_charge")).await;
     assert_eq!(seen["latest_charge"]["amount_refunded"], 1200);
-    let expected = ["payment_intent.amount_capturable_updated", "payment_intent.succeeded", "refund.created", "refund.created"];
+    let expected = [
+        "payment_intent.amount_capturable_updated",
+        "payment_intent.succeeded",
+        "refund.created",
+        "charge.refunded",
+        "refund.created",
+        "charge.refunded",
+    ];
     assert_eq!(bench.event_kinds().await, expected);
 }
 
@@ -250,35 +282,13 @@ fn out_of_order_events_are_sent_in_reverse() {
     let kinds = [Status::RequiresCapture, Status::Succeeded].map(Status::event);
     for (now_ms, kind) in [(0, kinds[0]), (1, kinds[1])] {
         let mut draft = Draft::new(&books, "", now_ms);
-        draft.record_event(kind, &[Quirk::OutOfOrderWebhook], Value::Null);
+        draft.record_event(kind, &[Quirk::OutOfOrderWebhook], &Value::Null);
         let records = draft.records;
         records.into_iter().for_each(|record| books.apply(record));
     }
     let due = |now_ms| books.due_events(now_ms, 9).into_iter().map(|event| event.kind).collect::<Vec<_>>();
     assert_eq!(due(1), [kinds[1]]);
     assert_eq!(due(60_000), [kinds[1], kinds[0]]);
-}
-
-#[tokio::test]
-async fn lists_are_paged_newest_first() {
-    let bench = Bench::new();
-    for number in 0..5 {
-        let _ = bench.pay(&format!("k{number}"), "pm_test_ok").await;
-    }
-    let bench = bench.restarted();
-    let mut seen = Vec::new();
-    let mut path = "/v1/payment_intents?limit=2".to_owned();
-    loop {
-        let page = bench.get(&path).await;
-        seen.extend(page["data"].as_array().unwrap().iter().map(|intent| id(intent).to_owned()));
-        if page["has_more"] == false {
-            break;
-        }
-        path = format!("/v1/payment_intents?limit=2&starting_after={}", seen.last().unwrap());
-    }
-    let mut oldest_first: Vec<String> = bench.ledger().await.iter().map(|line| id(line).to_owned()).collect();
-    oldest_first.reverse();
-    assert_eq!(seen, oldest_first);
 }
 
 #[tokio::test]
