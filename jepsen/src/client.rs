@@ -128,6 +128,8 @@ async fn read(response: reqwest::Response) -> reqwest::Result<CallResult> {
     let why = format!("{status} {}", reply.code());
     Ok(match (status, reply.code()) {
         (504, _) | (409, "idempotency_in_flight") => CallResult::Unknown(why),
+        // The payment attempt has failed, and its key repeats this response.
+        (503, "payments_unavailable") => CallResult::Definite(reply),
         (429 | 503, _) => CallResult::Again(why),
         _ => CallResult::Definite(reply),
     })

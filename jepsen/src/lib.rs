@@ -13,6 +13,7 @@ pub mod logs;
 pub mod namespaces;
 pub mod nemesis;
 pub mod net;
+pub mod provider;
 pub mod queue;
 pub mod recorder;
 pub mod report;

@@ -37,6 +37,7 @@ enum Command {
     /// Run a workload on a new cluster, inject faults, and check the history.
     #[command(after_help = "Examples:\n  jepsen run --workload seat --faults kill-leader,pause-leader --time 60 --seed 7\n  \
                             jepsen run --workload sale --faults kill,provider-faults --time 120 --nodes 5\n  \
+                            jepsen run --workload sale --faults kill-leader,halves,provider-errors,failed-refunds,disputes\n  \
                             jepsen run --workload ticket --faults kill,isolate-leader\n  \
                             jepsen run --workload search --faults kill,pause,lose-index\n  \
                             jepsen run --workload live --faults kill,rolling-restart\n  \

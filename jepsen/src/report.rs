@@ -12,13 +12,13 @@ const EDGE: f64 = 50.0;
 /// The maximum number of operations in the timeline.
 const TIMELINE_MAX: usize = 2000;
 
-/// The name, start and end of each fault, in nanoseconds.
+/// The name, start and end of each fault that does not last for the whole run, in nanoseconds.
 fn windows(records: &[Record]) -> Vec<(String, u64, u64)> {
     let mut found: Vec<(String, u64, u64)> = Vec::new();
     for record in records.iter().filter(|record| record.process == NEMESIS) {
         if let Some(name) = record.f.strip_prefix("start ") {
             found.push((name.to_owned(), record.time, u64::MAX));
-        } else if let Some(window) = found.last_mut() {
+        } else if let Some(window) = found.last_mut().filter(|_| record.f.starts_with("stop ")) {
             window.2 = record.time;
         }
     }

@@ -16,6 +16,7 @@ use crate::cluster::{Cluster, Options, is_test_build};
 use crate::disk::Disk;
 use crate::draw::Draw;
 use crate::history::{Kind, NEMESIS, Record};
+use crate::nemesis::money::MoneyFaults;
 use crate::nemesis::{Fault, InjectedFault, Nemesis};
 use crate::net::Net;
 use crate::recorder::Recorder;
@@ -109,6 +110,7 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
         lasts: plan.fault_lasts,
         lost: Vec::new(),
         disks,
+        provider_settings: json!({}),
     };
     let stop = Arc::new(AtomicBool::new(false));
     let begun = recorder.now();
@@ -201,8 +203,25 @@ async fn inject_faults(
     faults: &[Fault],
 ) -> anyhow::Result<(Vec<InjectedFault>, Vec<u64>, Vec<Disk>)> {
     let end = tokio::time::Instant::now() + plan.time;
-    let mut struck = Vec::new();
     tokio::time::sleep(CALM.min(plan.time)).await;
+    let (of_money, others): (Vec<Fault>, Vec<Fault>) = faults.iter().partition(|fault| fault.is_of_money());
+    let mut money = MoneyFaults::start(nemesis.cluster, nemesis.recorder, of_money, Draw::of(plan.seed, "money", 0)).await?;
+    nemesis.provider_settings = money.settings.clone();
+    let in_turn = tokio::select! {
+        struck = inject_in_turn(plan, &mut nemesis, &others, end) => struck?,
+        never = money.act() => match never {},
+    };
+    Ok(([money.stop().await?, in_turn].concat(), nemesis.lost, nemesis.disks))
+}
+
+/// Injects one fault after the other until `end`.
+async fn inject_in_turn(
+    plan: &Plan,
+    nemesis: &mut Nemesis<'_>,
+    faults: &[Fault],
+    end: tokio::time::Instant,
+) -> anyhow::Result<Vec<InjectedFault>> {
+    let mut struck = Vec::new();
     let mut turn: Vec<Fault> = Vec::new();
     while faults.iter().any(|fault| nemesis.can_inject(*fault)) && tokio::time::Instant::now() + plan.fault_lasts < end {
         if turn.is_empty() {
@@ -214,7 +233,7 @@ async fn inject_faults(
         tokio::time::sleep(plan.fault_pause).await;
     }
     tokio::time::sleep_until(end).await;
-    Ok((struck, nemesis.lost, nemesis.disks))
+    Ok(struck)
 }
 
 fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, struck: &[InjectedFault], skipped: Vec<String>) -> Outcome {

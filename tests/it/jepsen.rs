@@ -89,6 +89,24 @@ async fn orders_match_the_providers_ledger_after_kills_and_faults_of_the_provide
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
+async fn money_and_tickets_follow_the_provider_through_errors_refunds_disputes_and_failovers() {
+    let _permit = permit();
+    let money = [Fault::ProviderErrors, Fault::ForgottenKeys, Fault::FailedRefunds, Fault::ProviderRefunds, Fault::Disputes];
+    let (_folder, plan) = plan(Workload::Sale, &[&money[..], &[Fault::KillLeader, Fault::Halves]].concat(), None);
+    let plan = Plan { time: Duration::from_secs(32), clients: 24, fault_pause: Duration::from_secs(5), ..plan };
+    let outcome = run(&plan).await.expect("the run comes to its end");
+    assert_good(&outcome, &plan);
+    for name in plan.faults.iter().map(|fault| fault.name()) {
+        let has_no_effect = outcome.void.iter().any(|why| why.starts_with(&name));
+        assert!(outcome.faults.iter().any(|fault| fault["fault"] == name) && !has_no_effect, "{name}: {outcome:#?}");
+    }
+    let count = |name: &str| outcome.verdict.counts[name];
+    assert!(count("refunds by buyers and staff") > 20 && count("failed refunds that staff tried again") > 0, "{outcome:#?}");
+    assert!(count("milliseconds of the longest pin") <= 40_000, "30 s and a failover: {outcome:#?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn everything_acknowledged_survives_a_power_cut() {
     if let Some(why) = Disk::why_unavailable() {
         return cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed"));

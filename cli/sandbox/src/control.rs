@@ -69,6 +69,7 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
             Ok(body) => provider.change(|draft| refunds::set_status(draft, &body.refund, body.status)).await.into(),
             Err(error) => error.into(),
         },
+        ("GET", "counts") => Reply::json(200, &json!(provider.counts())),
         ("GET", "ledger") => {
             let body = provider.read_durable(|books| books.intents().all().map(|intent| line(books, intent)).collect::<String>()).await;
             Reply { status: 200, kind: "application/x-ndjson", header: None, body: body.into() }
@@ -119,5 +120,6 @@ fn refund_entry(refund: &Refund) -> Value {
         "refund": refund.metadata.get("refund"),
         "created_ms": refund.created_ms,
         "failed_ms": refund.failed_ms,
+        "settles_ms": refund.settles_ms,
     })
 }

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use base64::Engine;
 use parking_lot::Mutex;
+use serde::Serialize;
 use tokio::sync::Notify;
 
 use super::api_error::ApiError;
@@ -33,6 +34,19 @@ struct Inner {
     /// The number of requests with each key, for drawing faults.
     tries: HashMap<String, u32>,
     down_until: Option<Instant>,
+    counts: Counts,
+}
+
+/// The numbers of requests that met a fault which leaves no trace in the ledger, since the start.
+#[derive(Clone, Copy, Default, Serialize)]
+pub struct Counts {
+    error_before: u64,
+    error_after: u64,
+    error_late: u64,
+    /// The response was a stored 500.
+    error_replayed: u64,
+    /// The request's key had expired.
+    key_forgotten: u64,
 }
 
 impl Inner {
@@ -74,7 +88,7 @@ impl Inner {
 impl Provider {
     /// A provider with this state. `site` is its URL, without a slash at the end.
     pub fn new(books: ProviderState, journal: Journal, key: String, site: String) -> Self {
-        let inner = Inner { books, line: 0, tries: HashMap::new(), down_until: None };
+        let inner = Inner { books, line: 0, tries: HashMap::new(), down_until: None, counts: Counts::default() };
         Self { inner: Mutex::new(inner), journal, key, site, bell: Notify::new() }
     }
 
@@ -91,6 +105,10 @@ impl Provider {
     /// Whether an outage is simulated.
     pub fn is_down(&self) -> bool {
         self.inner.lock().down_until.is_some_and(|until| Instant::now() < until)
+    }
+
+    pub fn counts(&self) -> Counts {
+        self.inner.lock().counts
     }
 
     /// Simulates an outage for this time.
@@ -162,8 +180,10 @@ impl Provider {
             } else {
                 ApiError::key_reused().into()
             };
+            inner.counts.error_replayed += u64::from(reply.status == 500);
             return (reply, ResponseMode::Respond, inner.line);
         }
+        let is_forgotten = key.is_some_and(|key| inner.books.has_forgotten(key, now_ms));
         let mut draft = Draft::new(&inner.books, &self.site, now_ms);
         let of_method = form.get("payment_method").and_then(methods::find).and_then(|method| method.quirk);
         let error = key.and_then(|key| inner.books.faults().error(key, nth, of_method));
@@ -177,6 +197,10 @@ impl Provider {
             let body = String::from_utf8_lossy(&reply.body).into_owned();
             records.push(Record::Key(Key { key: key.clone(), fingerprint, at_ms: now_ms, status: reply.status, body }));
         }
+        inner.counts.key_forgotten += u64::from(is_forgotten);
+        inner.counts.error_before += u64::from(error == Some(Quirk::ErrorBefore));
+        inner.counts.error_after += u64::from(error == Some(Quirk::ErrorAfter));
+        inner.counts.error_late += u64::from(error == Some(Quirk::ErrorLate));
         let line = inner.write(&self.journal, records);
         (reply, after, line)
     }

@@ -124,6 +124,11 @@ impl ProviderState {
         self.keys.get(key).filter(|known| now_ms.saturating_sub(known.at_ms) < self.faults.key_ttl_ms)
     }
 
+    /// Whether a key has expired since the last restart or change of the settings.
+    pub fn has_forgotten(&self, key: &str, now_ms: u64) -> bool {
+        self.keys.contains_key(key) && self.key(key, now_ms).is_none()
+    }
+
     /// At most `most` events that are due for delivery, the most overdue first.
     pub fn due_events(&self, now_ms: u64, most: usize) -> Vec<Event> {
         let due = self.undelivered.iter().take_while(|(due_ms, _)| *due_ms <= now_ms).take(most);

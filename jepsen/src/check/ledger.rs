@@ -1,4 +1,5 @@
-//! The cluster's own check: `boxoffice check ledger` verifies the invariants of the ledger on every replica.
+//! The cluster's own checks: `boxoffice check ledger` verifies the invariants of the ledger on every replica, and
+//! `boxoffice check payments` compares the ledger with the provider.
 
 use serde_json::Value;
 
@@ -18,6 +19,23 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
         }
         Err(error) => Verdict { unknown: vec![format!("check ledger: {error:#}")], ..Verdict::default() },
     }
+}
+
+/// Runs `boxoffice check payments`.
+pub async fn check_payments(cluster: &Cluster) -> Verdict {
+    let mut verdict = Verdict::default();
+    match cluster.command(&["check", "payments"]).await {
+        Ok(output) => {
+            let said = crate::cluster::tail(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat()));
+            match output.status.code() {
+                Some(0) => {}
+                Some(VIOLATION) => verdict.anomalies.push(Anomaly::new("check_payments", said, Vec::new())),
+                code => verdict.unknown.push(format!("check payments has no verdict: exit code {code:?}: {said}")),
+            }
+        }
+        Err(error) => verdict.unknown.push(format!("check payments: {error:#}")),
+    }
+    verdict
 }
 
 fn verdict_of(code: Option<i32>, report: &Value, said: &str) -> Verdict {

@@ -5,19 +5,20 @@ mod crash;
 mod damage;
 mod disk;
 mod members;
+pub mod money;
 mod network;
 
 use std::time::Duration;
 
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use clap::ValueEnum;
 use serde_json::{Value, json};
 
-use crate::client;
 use crate::cluster::Cluster;
 use crate::disk::Disk;
 use crate::draw::Draw;
 use crate::links::Link;
+use crate::provider::Provider;
 use crate::recorder::Recorder;
 
 /// A kind of fault.
@@ -91,6 +92,16 @@ pub enum Fault {
     Provider,
     /// The payment provider loses responses and webhooks, is slow and declines payments.
     ProviderFaults,
+    /// The payment provider responds with 500 and replays it, whether it executes the request at once, later or never.
+    ProviderErrors,
+    /// The payment provider forgets idempotency keys after seconds, while refunds are pending and responses are missing.
+    ForgottenKeys,
+    /// Refunds fail, at once or after they have succeeded.
+    FailedRefunds,
+    /// Payments are refunded at the provider, in part or in full.
+    ProviderRefunds,
+    /// Payments are disputed, and the disputes are won or lost.
+    Disputes,
     /// Crash a node at a named point: before or after a write, a sync, a rename or a step of a payment.
     CrashPoint,
     /// Separate a node from all clients and from the payment provider, but not from other nodes.
@@ -118,6 +129,8 @@ pub struct Nemesis<'a> {
     pub lost: Vec<u64>,
     /// The nodes' own disks, if there are any.
     pub disks: Vec<Disk>,
+    /// The provider's settings for the faults of money. Other faults of the provider add to them.
+    pub provider_settings: Value,
 }
 
 /// A fault that was injected.
@@ -170,6 +183,11 @@ impl Fault {
     /// Whether the cluster is restored from a backup afterwards. Positions from before are not valid any more.
     pub fn needs_a_restore(self) -> bool {
         self == Self::FlipAllLogs
+    }
+
+    /// Whether it is a fault of [`money`]: it needs the workload `sale`, and lasts for the whole run.
+    pub fn is_of_money(self) -> bool {
+        matches!(self, Self::ProviderErrors | Self::ForgottenKeys | Self::FailedRefunds | Self::ProviderRefunds | Self::Disputes)
     }
 
     /// Whether it affects the links between the nodes.
@@ -238,6 +256,9 @@ impl Nemesis<'_> {
             Fault::RollingRestart => self.rolling_restart().await,
             Fault::Provider => self.stop_provider().await,
             Fault::ProviderFaults => self.inject_provider_faults().await,
+            Fault::ProviderErrors | Fault::ForgottenKeys | Fault::FailedRefunds | Fault::ProviderRefunds | Fault::Disputes => {
+                anyhow::bail!("it lasts for the whole run, and does not take turns with other faults")
+            }
             Fault::CrashPoint => self.crash(victim).await,
             Fault::GrowAndShrink => self.grow_and_shrink(victim).await,
             Fault::ReplaceKilled => self.replace_killed(victim).await,
@@ -308,18 +329,10 @@ impl Nemesis<'_> {
             "processing": 0.05, "capture_fails": 0.05, "duplicate_webhook": 0.2, "late_webhook": 0.2, "lost_webhook": 0.2,
             "out_of_order_webhook": 0.2, "down": 0.05, "dispute": 0.1, "refund_pending": 0.1,
         });
-        let is_real = self.post_to_provider(&faults).await;
+        let provider = Provider::of(self.cluster)?;
+        let is_real = provider.control("faults", &money::merged(self.provider_settings.clone(), &faults)).await.is_ok();
         self.rest().await;
-        let undone = self.post_to_provider(&json!({})).await;
-        ensure!(undone, "the provider's faults could not be switched off");
+        provider.control("faults", &self.provider_settings).await.context("the provider's faults could not be switched off")?;
         Ok((is_real, faults.to_string()))
-    }
-
-    async fn post_to_provider(&self, faults: &Value) -> bool {
-        let (base, key) = self.cluster.provider();
-        let http = client::builder().build();
-        let Ok(http) = http else { return false };
-        let sent = http.post(format!("{base}/sandbox/faults")).bearer_auth(key).json(faults).send().await;
-        sent.is_ok_and(|response| response.status().is_success())
     }
 }

@@ -34,7 +34,7 @@ pub enum Workload {
     Seat,
     /// Like `seat`, with every write sent several times to different nodes. It must have one effect and one result.
     Idempotency,
-    /// Purchases with payments. Money, tickets and seats must match.
+    /// Purchases with payments, and refunds. Money, tickets and seats must match.
     Sale,
     /// Buy, transfer and scan tickets. Each ticket has one owner and admits once, and old codes stop working.
     Ticket,

@@ -1,7 +1,11 @@
 //! Purchases with payments: many clients buy seats of one event with cards that succeed, are declined, need the bank's consent, respond
-//! slowly or lose responses. At the end, the provider's ledger, the orders, the tickets and the seats are compared.
+//! slowly or lose responses, and refund some of them. At the end, the provider's ledger, the orders, the tickets and the seats are
+//! compared.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod refunds;
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -15,14 +19,22 @@ use super::buyer::{Buyer, Outcome, Shared, Write};
 use super::seat::{Behaviour, value};
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
-use crate::check::payments::{self, CARD_WITH_BANK};
-use crate::check::{Anomaly, Verdict};
+use crate::check::payments::{self, Books, CARD_WITH_BANK, PRICE, Ticket};
+use crate::check::{self, Anomaly, Verdict};
 use crate::client::{self, CallResult, Reply, Request};
 use crate::draw::Draw;
+use crate::history::operations;
+use crate::nemesis::Fault;
+use crate::provider::{Intent, Provider};
 use crate::run::Plan;
+use refunds::Purchases;
 
-/// The price of a seat, in cents.
-const PRICE: u64 = 2_500;
+/// Each of these cards pays for one hold in `CARD_DRAWS`. The other holds are paid with a card that works.
+const CARDS: [&str; 6] =
+    ["pm_test_declined", "pm_test_insufficient_funds", "pm_test_slow", "pm_test_lost_answer", CARD_WITH_BANK, CARD_WITH_BANK];
+/// Further cards for the fault `provider-errors`. They get a 500 every time, also after their key is forgotten.
+const CARDS_WITH_ERRORS: [&str; 3] = ["pm_test_error", "pm_test_error_after", "pm_test_error_late"];
+const CARD_DRAWS: u64 = 24;
 /// The timeout until payments settle after the faults are over.
 const SETTLE: Duration = Duration::from_secs(120);
 /// How often a buyer looks for the address of the bank's page, and the pause in between.
@@ -54,38 +66,55 @@ pub struct Shop {
     coordinator: String,
     /// The holds that buyers tried to pay: the path and the buyer's token.
     tried: Mutex<Vec<(String, String)>>,
-    /// The orders that buyers got as the result of a payment.
-    acknowledged: Mutex<BTreeSet<String>>,
+    /// The cards that do not simply pay.
+    cards: Vec<&'static str>,
+    /// The file that keeps both sides for people who examine an anomaly.
+    books_file: PathBuf,
 }
 
 impl Shop {
-    /// Puts an event on sale that has enough seats for the run.
+    /// Puts an event on sale that has enough seats for the run, and lets buyers refund.
     pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
-        let coordinator = shared.cluster.token("coordinator", None)?;
+        let (cluster, http) = (&shared.cluster, &shared.http);
+        let coordinator = cluster.token("coordinator", None)?;
         let seats = ((plan.time.as_secs_f64() * plan.rate) as u64).clamp(50, 900);
-        let event = setup::event(&shared.cluster, &shared.http, &coordinator, "The Whole House", seats, PRICE).await?;
+        let venue = setup::venue(cluster, http, &coordinator, "The Whole House", seats).await?;
+        let mut body = setup::event_body("The Whole House", &venue, PRICE);
+        body["refunds"] = json!({"who": "buyer"});
+        let event = setup::id(&setup::post_until_definite(cluster, http, Some(&coordinator), "/event", "event on sale", &body).await?)?;
         let mut people = Vec::new();
         for number in 0..plan.clients {
-            people.push(setup::person(&shared.cluster, &shared.http, &format!("buyer-{number}")).await?);
+            people.push(setup::person(cluster, http, &format!("buyer-{number}")).await?);
         }
-        Ok(Self { event, seats, people, coordinator, tried: Mutex::default(), acknowledged: Mutex::default() })
+        let with_errors = CARDS_WITH_ERRORS.into_iter().filter(|_| plan.faults.contains(&Fault::ProviderErrors));
+        let cards = CARDS.into_iter().chain(with_errors).collect();
+        Ok(Self { event, seats, people, coordinator, tried: Mutex::default(), cards, books_file: plan.store.join("books.json") })
     }
 
     /// Runs one client until it is stopped.
     async fn shop(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
         let person = &self.people[number as usize];
+        let mut purchases = Purchases::new(&person.token, &self.coordinator);
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
-            self.buy(&mut buyer, person, format!("{number}-{turn}")).await;
+            let name = format!("{number}-{turn}");
+            if let Some(order) = self.buy(&mut buyer, person, &name).await {
+                purchases.add(&order);
+            }
+            if buyer.draw.chance(50) {
+                purchases.refund(&mut buyer, &name).await;
+            }
+            purchases.retry(&mut buyer, &name).await;
             habits.wait_for_turn(&mut buyer.draw).await;
         }
     }
 
-    async fn buy(&self, buyer: &mut Buyer, person: &Person, name: String) {
+    /// Returns the order, if the response to the payment has it.
+    async fn buy(&self, buyer: &mut Buyer, person: &Person, name: &str) -> Option<Value> {
         let event = &self.event;
-        let quantity = 1 + buyer.draw.below(2);
+        let quantity = 1 + buyer.draw.below(3);
         let write = |f: &'static str, asked: Value, method: Method, path: String, body: Value| Write {
             f,
             asked,
@@ -99,18 +128,16 @@ impl Shop {
         };
         let best = json!({"best": {"quantity": quantity, "split": true}});
         let hold = write("hold", json!({"quantity": quantity}), Method::POST, format!("/event/{event}/hold"), best);
-        let Some(held) = ask(buyer, hold).await else { return };
+        let held = ask(buyer, hold).await?;
         let id = held["id"].as_str().unwrap_or_default();
         let path = format!("/event/{event}/hold/{id}");
         let asked = json!({"hold": id});
         if buyer.draw.chance(10) {
             let _ = ask(buyer, write("release", asked, Method::DELETE, path, Value::Null)).await;
-            return;
+            return None;
         }
         self.tried.lock().unwrap_or_else(PoisonError::into_inner).push((path.clone(), person.token.clone()));
-        let cards =
-            ["pm_test_declined", "pm_test_insufficient_funds", "pm_test_slow", "pm_test_lost_answer", CARD_WITH_BANK, CARD_WITH_BANK];
-        let card = cards.get(buyer.draw.below(16) as usize).copied().unwrap_or("pm_test_ok");
+        let card = self.cards.get(buyer.draw.below(CARD_DRAWS) as usize).copied().unwrap_or("pm_test_ok");
         let pay = |card: &str| write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": card}));
         let mut paid = ask(buyer, pay(card)).await;
         if paid.is_none() && buyer.draw.chance(50) {
@@ -118,56 +145,61 @@ impl Shop {
         } else if card == CARD_WITH_BANK && buyer.draw.chance(70) {
             visit_bank(buyer, &path, &person.token).await;
         }
-        let Some(order) = paid.filter(|paid| paid["object"] == "order") else { return };
-        self.acknowledged.lock().unwrap_or_else(PoisonError::into_inner).extend(order["id"].as_str().map(str::to_owned));
-        if buyer.draw.chance(10) {
-            let path = format!("/order/{}/refund", order["id"].as_str().unwrap_or_default());
-            let _ = ask(buyer, write("void", asked, Method::POST, path, json!({"reason": "changed plans"}))).await;
-        }
+        paid.filter(|paid| paid["object"] == "order")
     }
 
-    /// Waits until no payment is in progress, and compares money, orders, tickets and seats.
+    /// Compares money, orders, tickets and seats, until nothing is in progress at the provider and both sides agree.
     pub async fn balance(&self, shared: &Shared) -> anyhow::Result<Verdict> {
-        let since = Instant::now();
+        let (since, provider) = (Instant::now(), Provider::of(&shared.cluster)?);
+        let ops = operations(&shared.recorder.records());
         loop {
-            let books = self.books(shared).await?;
-            let mut verdict = self.compare(&books);
-            let acknowledged = self.acknowledged.lock().unwrap_or_else(PoisonError::into_inner).clone();
-            verdict.add(payments::check_money(&books.orders, &acknowledged, &books.intents));
-            // Orders show wall time, which the cluster corrects by hours after some faults of clocks.
-            if !shared.cluster.can_skew_clocks() {
-                verdict.add(payments::check_pins(&books.orders, &books.intents));
-            }
-            if verdict.is_valid() || since.elapsed() > SETTLE {
-                return Ok(verdict);
+            let is_overdue = since.elapsed() > SETTLE;
+            let intents = provider.ledger().await?;
+            let is_quiet = intents.iter().flat_map(|intent| &intent.refunds).all(|refund| refund.settles_ms.is_none());
+            if is_quiet || is_overdue {
+                let books = Books { intents, orders: self.orders(shared).await?, tickets: self.tickets(shared).await? };
+                let mut verdict = self.compare_seats(shared, &books).await?;
+                verdict.add(payments::check_money(&books, &ops));
+                // Orders show wall time, which the cluster corrects by hours after some faults of clocks.
+                if !shared.cluster.can_skew_clocks() {
+                    verdict.add(payments::check_pins(&books));
+                }
+                if verdict.is_valid() || is_overdue {
+                    std::fs::write(&self.books_file, serde_json::to_string_pretty(&books)?)?;
+                    verdict.add(check::ledger::check_payments(&shared.cluster).await);
+                    return Ok(verdict);
+                }
             }
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
     }
 
-    async fn books(&self, shared: &Shared) -> anyhow::Result<Books> {
-        let (base, key) = shared.cluster.provider();
-        let http = client::builder().build()?;
-        let text = http.get(format!("{base}/sandbox/ledger")).bearer_auth(key).send().await?.text().await?;
-        let intents =
-            text.lines().map(serde_json::from_str).collect::<Result<Vec<Value>, _>>().context("cannot read the provider's ledger")?;
-        let mut tickets = BTreeMap::new();
+    /// The tickets of all buyers.
+    async fn tickets(&self, shared: &Shared) -> anyhow::Result<Vec<Ticket>> {
+        let gate = read(shared, &format!("/event/{}/gate", self.event), Some(&self.coordinator)).await?.body;
+        let revoked = gate["revoked"].as_array().context("the gates have no list of revoked codes")?;
+        let revoked: BTreeSet<&str> = revoked.iter().filter(|code| code[1].is_null()).filter_map(|code| code[0].as_str()).collect();
+        let mut tickets = Vec::new();
         for person in &self.people {
             let mut path = "/user/ticket?limit=100".to_owned();
             loop {
                 let page = read(shared, &path, Some(&person.token)).await?;
                 for ticket in page.body["data"].as_array().into_iter().flatten().filter(|ticket| ticket["event"] == self.event.as_str()) {
-                    let id = ticket["id"].as_str().unwrap_or_default().to_owned();
-                    tickets.insert(id, (ticket["seat"]["index"].as_u64(), ticket["state"] == "issued"));
+                    let [id, order] = ["id", "order"].map(|name| ticket[name].as_str().unwrap_or_default().to_owned());
+                    let seat = ticket["seat"]["index"].as_u64().context("a ticket has no seat")?;
+                    tickets.push(Ticket {
+                        is_valid: ticket["state"] == "issued",
+                        is_revoked: revoked.contains(id.as_str()),
+                        id,
+                        order,
+                        seat,
+                    });
                 }
                 let Some(next) = page.body["next_cursor"].as_str() else { break };
                 path = format!("/user/ticket?limit=100&cursor={next}");
             }
         }
-        let map = read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None).await?;
-        let states = super::seat::states(&map.body).context("the seat map has no states")?;
-        let sale = read(shared, &format!("/event/{}/sale", self.event), Some(&self.coordinator)).await?;
-        Ok(Books { intents, orders: self.orders(shared).await?, tickets, states, sale: sale.body })
+        Ok(tickets)
     }
 
     /// The orders of all holds that buyers tried to pay, as staff see them.
@@ -182,13 +214,14 @@ impl Shop {
         Ok(orders)
     }
 
-    fn compare(&self, books: &Books) -> Verdict {
+    /// The sold seats are those of the valid tickets.
+    async fn compare_seats(&self, shared: &Shared, books: &Books) -> anyhow::Result<Verdict> {
+        let map = read(shared, &format!("/event/{}/seat?consistency=linearizable", self.event), None).await?;
+        let states = super::seat::states(&map.body).context("the seat map has no states")?;
         let mut verdict = Verdict::default();
         let mut wrong = |name: &str, detail: String| verdict.anomalies.push(Anomaly::new(name, detail, Vec::new()));
-        let sum = |field: &str| books.intents.iter().filter_map(|intent| intent[field].as_u64()).sum::<u64>();
-        let (captured, refunded) = (sum("captured"), sum("refunded") + sum("refund_pending"));
-        let good: Vec<u64> = books.tickets.values().filter(|(_, issued)| *issued).filter_map(|(seat, _)| *seat).collect();
-        let sold: BTreeSet<u64> = (0_u64..).zip(&books.states).filter(|(_, state)| **state == 2).map(|(seat, _)| seat).collect();
+        let good: Vec<u64> = books.tickets.iter().filter(|ticket| ticket.is_valid).map(|ticket| ticket.seat).collect();
+        let sold: BTreeSet<u64> = (0_u64..).zip(&states).filter(|(_, state)| **state == 2).map(|(seat, _)| seat).collect();
         let of_tickets: BTreeSet<u64> = good.iter().copied().collect();
         if of_tickets.len() != good.len() {
             wrong("double_sale", format!("{} valid tickets for {} seats", good.len(), of_tickets.len()));
@@ -197,32 +230,23 @@ impl Shop {
             let (is_sold, has_ticket) = (sold.contains(seat), of_tickets.contains(seat));
             wrong("tickets_are_not_the_seats", format!("seat {seat}: sold = {is_sold}, has a valid ticket = {has_ticket}"));
         }
-        let worth = good.len() as u64 * PRICE;
-        if captured.saturating_sub(refunded) != worth {
-            wrong("money_is_not_the_tickets", format!("captured {captured}, refunded {refunded}, but the valid tickets are worth {worth}"));
+        let paid = books.intents.iter().filter(|intent| intent.captured > 0);
+        let paid: BTreeSet<&str> = paid.map(|intent| intent.order.as_str()).collect();
+        for ticket in books.tickets.iter().filter(|ticket| ticket.is_valid && !paid.contains(ticket.order.as_str())) {
+            wrong("ticket_without_money", format!("{} is valid, but nothing was captured for {}", ticket.id, ticket.order));
         }
-        if books.states.len() as u64 != self.seats {
-            wrong("seats_are_missing", format!("{} of {}", books.states.len(), self.seats));
+        if states.len() as u64 != self.seats {
+            wrong("seats_are_missing", format!("{} of {}", states.len(), self.seats));
         }
         for (name, count) in [("seats sold", sold.len()), ("valid tickets", good.len()), ("payment intents", books.intents.len())] {
             verdict.counts.insert(name.into(), count as u64);
         }
-        verdict.counts.insert("cents captured".into(), captured);
-        verdict.counts.insert("cents refunded".into(), refunded);
-        let stuck = books.sale["refunds"]["refused"].as_u64().unwrap_or(0);
-        verdict.counts.insert("refunds refused by the provider".into(), stuck);
-        verdict
+        let sum = |of: fn(&Intent) -> u64| books.intents.iter().map(of).sum();
+        verdict.counts.insert("cents captured".into(), sum(|intent| intent.captured));
+        verdict.counts.insert("cents refunded".into(), sum(Intent::refunded));
+        verdict.counts.insert("cents charged back".into(), sum(|intent| intent.charged_back));
+        Ok(verdict)
     }
-}
-
-/// The data to compare.
-struct Books {
-    intents: Vec<Value>,
-    orders: Vec<Value>,
-    /// Seat, and whether the ticket is valid, by ticket id.
-    tickets: BTreeMap<String, (Option<u64>, bool)>,
-    states: Vec<u64>,
-    sale: Value,
 }
 
 /// Sends a GET request to one node after the other until one responds.
@@ -272,11 +296,12 @@ async fn ask(buyer: &mut Buyer, write: Write) -> Option<Value> {
     }
 }
 
-/// The result for the history. In addition to [`value`], a payment can be declined or in progress.
+/// The result for the history. In addition to [`value`], a payment can fail or be in progress, and a refund has an id.
 pub fn paid_value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     match (write.f, reply.status) {
         ("confirm", 202) => Ok(json!({"state": "paying"})),
-        (_, 402) => Err((reply.code().to_owned(), Value::Null)),
+        ("confirm", 402 | 503) => Err((reply.code().to_owned(), json!({"payment": "failed"}))),
+        ("refund", 201) => Ok(json!({"refund": reply.body["id"]})),
         _ => value(write, reply),
     }
 }

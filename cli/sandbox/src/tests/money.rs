@@ -21,6 +21,7 @@ async fn a_forgotten_key_is_executed_again() {
     bench.set_faults(json!({"key_ttl_ms": 0})).await;
     let second = bench.sell("key", "pm_test_ok").await;
     assert_ne!(first, second);
+    assert_eq!(json!(bench.provider.counts())["key_forgotten"], 1);
     bench.set_faults(json!({})).await;
     let bench = bench.restarted();
     let third = bench.sell("key", "pm_test_ok").await;
@@ -35,6 +36,7 @@ async fn a_500_is_replayed_until_its_key_is_forgotten() {
         bench.set_faults(json!({fault: 1.0, "late_ms": DAY_MS})).await;
         let (status, error) = bench.pay("key", "pm_test_ok").await;
         assert_eq!((status, &error["error"]["type"]), (500, &json!("api_error")));
+        assert_eq!(json!(bench.provider.counts())[fault], 1);
         bench.set_faults(json!({})).await;
         let bench = bench.restarted();
         let reply = bench.try_post("/v1/payment_intents", "key", &form("pm_test_ok")).await.unwrap();
