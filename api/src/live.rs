@@ -19,6 +19,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::request_tag::RequestTag;
+use boxoffice_cluster_config::vital;
 use boxoffice_ledger::change::Change;
 use boxoffice_ledger::ids::EventId;
 use parking_lot::RwLock;
@@ -172,7 +173,7 @@ impl Hub {
 
     fn start(self: &Arc<Self>) {
         if !self.ticking.swap(true, Ordering::SeqCst) {
-            tokio::spawn(tick(Arc::downgrade(self)));
+            tokio::spawn(vital::task(tick(Arc::downgrade(self))));
         }
     }
 
@@ -189,7 +190,7 @@ impl Hub {
             if stale && feed.begin_refresh() {
                 let hub = Arc::clone(self);
                 let feed = Arc::clone(&feed);
-                tokio::spawn(async move { feed.end_refresh(hub.load(feed.event).await) });
+                tokio::spawn(vital::task(async move { feed.end_refresh(hub.load(feed.event).await) }));
             }
             if feed.idle_ticks() >= IDLE_TICKS {
                 idle.push(feed.event);

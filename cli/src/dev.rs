@@ -5,7 +5,7 @@ mod certificates;
 pub mod cluster;
 mod provider;
 
-use std::io::IsTerminal;
+use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -102,11 +102,9 @@ async fn claim_link(config: &Config, urls: &[String]) -> anyhow::Result<Option<S
 
 impl Ready<'_> {
     fn print(&self, took: Duration) {
-        if std::io::stdout().is_terminal() {
-            self.print_for_people(took);
-        } else {
-            println!("{}", self.json());
-        }
+        let text = if std::io::stdout().is_terminal() { self.for_people(took) } else { self.json() };
+        // The cluster runs even if standard output is full or closed.
+        std::thread::spawn(move || writeln!(std::io::stdout(), "{text}"));
     }
 
     fn json(&self) -> String {
@@ -139,37 +137,41 @@ impl Ready<'_> {
         )
     }
 
-    fn print_for_people(&self, took: Duration) {
+    fn for_people(&self, took: Duration) -> String {
         let (first, data, provider) = (&self.urls[0], self.cluster.data.display(), self.cluster.provider.url());
-        println!(
+        let mut lines = vec![format!(
             "boxoffice {}  development cluster: 3 nodes, 13 Raft groups, data in {data} (kept between starts; --fresh deletes it)\n",
             env!("CARGO_PKG_VERSION")
-        );
-        println!("  Web    {first}/    open it and pick seats on the live map");
+        )];
+        lines.push(format!("  Web    {first}/    open it and pick seats on the live map"));
         for url in self.urls {
-            println!("  Node   {url}");
+            lines.push(format!("  Node   {url}"));
         }
         if let Some(link) = self.claim {
-            println!("  Admin  {link}\n         open it to become the first admin; it works once");
+            lines.push(format!("  Admin  {link}\n         open it to become the first admin; it works once"));
         }
-        println!("  Mail   {data}/mail    e-mails are stored here as files");
-        println!();
+        lines.push(format!("  Mail   {data}/mail    e-mails are stored here as files"));
+        lines.push(String::new());
         for event in self.events {
-            println!("  Event {}  {}, {} seats", event.id, event.name, event.seats);
+            lines.push(format!("  Event {}  {}, {} seats", event.id, event.name, event.seats));
         }
         if !self.events.is_empty() {
-            println!("  {}", demo::DATES_NOTE);
+            lines.push(format!("  {}", demo::DATES_NOTE));
         }
-        println!("\n  Try:  curl -s {first}/event");
-        println!("        curl -s {first}/event/search/final");
-        println!("        curl -s {first}/problem/seat_unavailable");
-        println!("  Payments use the sandbox provider at {provider}; no money moves. Payment methods:");
+        lines.push(format!("\n  Try:  curl -s {first}/event"));
+        lines.push(format!("        curl -s {first}/event/search/final"));
+        lines.push(format!("        curl -s {first}/problem/seat_unavailable"));
+        lines.push(format!("  Payments use the sandbox provider at {provider}; no money moves. Payment methods:"));
         for method in METHODS.iter().filter(|method| method.token.starts_with("pm_test_")) {
-            println!("        {:<29} {}", method.token, method.note);
+            lines.push(format!("        {:<29} {}", method.token, method.note));
         }
-        println!("  Its ledger:  curl -s -H \"Authorization: Bearer $(cat {data}/provider/key)\" {provider}/sandbox/ledger");
-        println!("  To create events, send `Authorization: Bearer TOKEN`. To get a token:");
-        println!("        boxoffice token --config {data}/n1.toml --role coordinator");
-        println!("\nready in {:.1} s, Ctrl-C stops everything. Logs: {data}/n1.log, n2.log, n3.log, provider.log", took.as_secs_f64());
+        lines.push(format!("  Its ledger:  curl -s -H \"Authorization: Bearer $(cat {data}/provider/key)\" {provider}/sandbox/ledger"));
+        lines.push("  To create events, send `Authorization: Bearer TOKEN`. To get a token:".into());
+        lines.push(format!("        boxoffice token --config {data}/n1.toml --role coordinator"));
+        lines.push(format!(
+            "\nready in {:.1} s, Ctrl-C stops everything. Logs: {data}/n1.log, n2.log, n3.log, provider.log",
+            took.as_secs_f64()
+        ));
+        lines.join("\n")
     }
 }

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use boxoffice_api::client::ClientError;
+use boxoffice_node::stderr;
 
 /// Printed at the end of `boxoffice --help`.
 pub const EXIT_CODES: &str = "\
@@ -39,8 +40,22 @@ pub fn on_failed_output() {
     }));
 }
 
+/// Prints the error of a command, if there is one, and returns the exit code. A server does not wait long for its last lines to be read.
+pub fn report(result: anyhow::Result<ExitCode>, is_server: bool) -> ExitCode {
+    let text = result.as_ref().err().map(|error| error.chain().map(ToString::to_string).collect::<Vec<_>>().join("\n  caused by: "));
+    match text {
+        Some(text) if is_server => stderr::print(&format!("error: {text}")),
+        Some(text) => eprintln!("error: {text}"),
+        None => {}
+    }
+    if is_server {
+        stderr::flush();
+    }
+    result.unwrap_or_else(|error| of(&error))
+}
+
 /// The exit code of a failed command.
-pub fn of(error: &anyhow::Error) -> ExitCode {
+fn of(error: &anyhow::Error) -> ExitCode {
     let Some(error) = error.chain().find_map(|cause| cause.downcast_ref::<ClientError>()) else { return ExitCode::FAILURE };
     ExitCode::from(match error {
         ClientError::Refused { status, .. } => of_status(*status),

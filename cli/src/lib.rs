@@ -132,6 +132,7 @@ pub fn main() -> ExitCode {
     if cfg!(debug_assertions) && matches!(cli.command, Command::Bench(_) | Command::Rush(_)) {
         eprintln!("warning: this build is not optimised and is many times slower; to measure, use `cargo run --release`");
     }
+    let is_server = matches!(cli.command, Command::Dev(_) | Command::Serve(_) | Command::SandboxProvider(_));
     let result = match cli.command {
         Command::Dev(args) => dev::run(args),
         Command::Serve(args) => serve::run(&args),
@@ -163,13 +164,7 @@ pub fn main() -> ExitCode {
         Command::ExitCodes => print_line(exit::EXIT_CODES),
         Command::Version => print_line(concat!("boxoffice ", env!("CARGO_PKG_VERSION"))),
     };
-    result.unwrap_or_else(|error| {
-        eprintln!("error: {error}");
-        for cause in error.chain().skip(1) {
-            eprintln!("  caused by: {cause}");
-        }
-        exit::of(&error)
-    })
+    exit::report(result, is_server)
 }
 
 fn print_line(text: &str) -> anyhow::Result<ExitCode> {

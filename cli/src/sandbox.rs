@@ -59,6 +59,8 @@ pub fn run(args: SandboxArgs) -> anyhow::Result<ExitCode> {
         key: secret::read_text(&args.key_file)?,
     };
     let until_stdin_closes = args.until_stdin_closes;
-    super::runtime(2)?.block_on(async { boxoffice_sandbox::run(options, super::serve::stop(until_stdin_closes)).await })?;
+    let runtime = super::runtime(2)?;
+    super::serve::ignore_hangups(&runtime)?;
+    runtime.block_on(async { boxoffice_sandbox::run(options, super::serve::stop(until_stdin_closes)).await })?;
     Ok(ExitCode::SUCCESS)
 }

@@ -6,7 +6,10 @@ use std::process::ExitCode;
 
 use anyhow::Context;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::vital;
 use clap::Args;
+use tokio::runtime::Runtime;
+use tokio::signal::unix::{SignalKind, signal};
 
 /// Arguments of `serve`.
 #[derive(Args)]
@@ -39,15 +42,29 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::backup::restore::check_complete(&config.data_dir)?;
     boxoffice_node::scheduling::favour_throughput();
     boxoffice_node::files::raise_limit();
-    let until_stdin_closes = args.until_stdin_closes;
-    boxoffice_node::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::scheduling::cores()).http)?
-        .block_on(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes))))?;
+    let runtime = boxoffice_node::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::scheduling::cores()).http)?;
+    ignore_hangups(&runtime)?;
+    runtime.block_on(vital::task(boxoffice_node::start::run(config, Box::pin(stop(args.until_stdin_closes)))))?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Keeps the process running after SIGHUP, which log rotation and closed terminals send.
+///
+/// # Errors
+/// When the system refuses the handler.
+pub fn ignore_hangups(runtime: &Runtime) -> anyhow::Result<()> {
+    let _entered = runtime.enter();
+    let mut hangups = signal(SignalKind::hangup()).context("cannot listen for signals")?;
+    runtime.spawn(async move {
+        while hangups.recv().await.is_some() {
+            tracing::info!("SIGHUP ignored");
+        }
+    });
+    Ok(())
 }
 
 /// Completes on Ctrl-C, on SIGTERM and, with `until_stdin_closes`, when standard input is closed. A later Ctrl-C exits the process at once.
 pub async fn stop(until_stdin_closes: bool) {
-    use tokio::signal::unix::{SignalKind, signal};
     let (sender, receiver) = tokio::sync::oneshot::channel();
     if until_stdin_closes {
         std::thread::spawn(move || {

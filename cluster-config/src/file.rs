@@ -29,7 +29,7 @@ pub struct Config {
     pub http: String,
     /// Address to listen on for other nodes, `host:port`.
     pub peer: String,
-    /// Separate address for probes (`/healthz`, `/readyz`, `/metrics`), `host:port`. It responds even when `http` is overloaded.
+    /// Separate address for probes (`/healthz`, `/readyz`, `/readyz/reads`, `/metrics`), `host:port`. It responds under any load.
     #[serde(default)]
     pub probes: Option<String>,
     /// A file with the cluster's secret: 64 hexadecimal digits, the same on every node. Tokens are signed with it.
@@ -346,6 +346,7 @@ impl Config {
         found.extend(self.backup.errors());
         found.extend(self.beacon.errors());
         found.extend(self.tls_errors());
+        found.extend(self.address_errors());
         found
     }
 }

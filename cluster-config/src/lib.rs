@@ -1,5 +1,6 @@
-//! The configuration of a node, the assignment of slots to groups, and limits that several crates share. Does no I/O.
+//! The configuration of a node, the assignment of slots to groups, and limits and rules that several crates share. Does no I/O.
 
+mod addresses;
 pub mod backup;
 pub mod beacon;
 pub mod changes;
@@ -11,3 +12,4 @@ pub mod media;
 pub mod payment;
 pub mod request_tag;
 pub mod tls;
+pub mod vital;

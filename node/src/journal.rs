@@ -20,6 +20,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
 
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::vital;
 use boxoffice_ledger::change::{Change, ChangeId};
 use boxoffice_ledger::journal::{JournalRow, is_public};
 use boxoffice_ledger::time::Timestamp;
@@ -87,7 +88,7 @@ impl Journal {
         }
         let (queue, items) = sync_channel(WAITING_MAX);
         let (waker, news) = watch::channel(0);
-        std::thread::Builder::new().name("journal".into()).spawn(move || writer::run(&items, &journals, &waker))?;
+        std::thread::Builder::new().name("journal".into()).spawn(move || vital::run(|| writer::run(&items, &journals, &waker)))?;
         Ok(Self { queue, lanes, news })
     }
 

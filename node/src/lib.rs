@@ -35,6 +35,7 @@ mod shared_settings;
 #[cfg(feature = "sim")]
 pub mod sim;
 pub mod start;
+pub mod stderr;
 pub mod telemetry;
 mod tickets;
 mod webhooks;

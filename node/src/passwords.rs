@@ -2,6 +2,7 @@
 //! other requests nor the cluster's heartbeats. The API server limits the share of each client address.
 
 use std::cell::RefCell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
@@ -85,7 +86,8 @@ fn work(jobs: &Mutex<Receiver<Job>>) {
         // The lock is held while waiting for a job, not while doing it.
         let next = jobs.lock().recv();
         match next {
-            Ok(job) => job(),
+            // A panic fails only the request that this job belongs to.
+            Ok(job) => drop(catch_unwind(AssertUnwindSafe(job))),
             Err(_) => return,
         }
     }
@@ -129,6 +131,15 @@ mod tests {
         assert!(passwords.verify("correct horse".into(), Some(hash.clone())).await.unwrap());
         assert!(!passwords.verify("wrong horse".into(), Some(hash)).await.unwrap());
         assert!(!passwords.verify("no account has this password".into(), None).await.unwrap());
+    }
+
+    #[tokio::test]
+    async fn a_panic_costs_no_thread() {
+        let passwords = Passwords::new().unwrap();
+        for _ in 0..crate::scheduling::cores() {
+            assert!(passwords.run::<()>(|| panic!("a bug")).await.is_err());
+        }
+        assert_eq!(passwords.run(|| 7).await.unwrap(), 7);
     }
 
     #[test]

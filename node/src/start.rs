@@ -11,6 +11,7 @@ use boxoffice_api::live::Hub;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::vital;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::level::Level;
@@ -94,7 +95,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     let api = Api::new(service as Arc<dyn Backend>, api, hub).context("cannot set up the HTTP API")?;
     if let Some(address) = &config.probes {
         let listener = tokio::net::TcpListener::bind(address).await.with_context(|| format!("cannot listen for probes on {address}"))?;
-        tokio::spawn(boxoffice_api::server::serve_probes(listener, api.clone()));
+        tokio::spawn(vital::task(boxoffice_api::server::serve_probes(listener, api.clone())));
     }
     let listener = door.listen(WAITING_MAX).with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     tracing::info!(node = %config.node, http = %config.http, peer = %config.peer, "serving");

@@ -24,7 +24,7 @@ pub fn hit(name: &str) {
     if let Some(file) = SETTING.as_deref().and_then(|setting| setting.strip_prefix('@')) {
         if std::fs::read_to_string(file).is_ok_and(|point| point == name) && std::fs::remove_file(file).is_ok() {
             tracing::error!(point = name, "crash point reached, aborting");
-            std::process::abort();
+            boxoffice_cluster_config::vital::abort(name);
         }
         return;
     }
@@ -33,7 +33,7 @@ pub fn hit(name: &str) {
         && HITS.fetch_add(1, Ordering::Relaxed) + 1 == *on_hit
     {
         tracing::error!(point = name, "crash point reached, aborting");
-        std::process::abort();
+        boxoffice_cluster_config::vital::abort(name);
     }
 }
 

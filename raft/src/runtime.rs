@@ -8,6 +8,7 @@ use std::io;
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use boxoffice_cluster_config::vital;
 use openraft::OptionalSend;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use openraft_rt_tokio::{TokioInstant, TokioRuntime};
@@ -49,7 +50,7 @@ impl AsyncRuntime for Aligned {
         T: Future + OptionalSend + 'static,
         T::Output: OptionalSend + 'static,
     {
-        TokioRuntime::spawn(future)
+        TokioRuntime::spawn(vital::task(future))
     }
 
     fn sleep(duration: Duration) -> Self::Sleep {

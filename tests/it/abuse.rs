@@ -71,8 +71,9 @@ async fn only_buyers_who_hold_seats_cause_requests_to_the_payment_provider() {
     };
     let _ = pay(&eve, "pm_of_eve").await.problem(404, "not_found");
     assert_eq!(pay(&ada, "pm_of_ada").await.status, 202);
-    let log = cluster.log(1);
-    assert!(log.contains("pm_of_ada") && !log.contains("pm_of_eve"), "{log}");
+    let logged = async || Some(cluster.log(1)).filter(|log| log.contains("pm_of_ada"));
+    let log = shop::eventually("the request in the log", boxoffice_tests::http::TIMEOUT, logged).await;
+    assert!(!log.contains("pm_of_eve"), "{log}");
 }
 
 /// 9 and 10: other people's holds are not visible, and a hold that has ended cannot be paid.

@@ -27,6 +27,7 @@ mod idempotent_retry;
 mod jepsen;
 mod keys;
 mod listings;
+mod logging;
 mod media;
 mod members;
 mod metrics;

@@ -105,8 +105,8 @@ async fn nobody_but_a_node_of_this_cluster_reaches_the_port_of_the_nodes() {
         assert!(!is_http2(&speak(signed.node(node), &named).await), "{named}");
         counted(reason, before).await;
     }
-    let log = cluster().log(1);
-    assert!(log.contains("TLS handshake with a node failed") && log.contains("call from a peer refused"), "refused connections are logged");
+    let is_logged = |log: String| log.contains("TLS handshake with a node failed") && log.contains("call from a peer refused");
+    shop::eventually("refused connections in the log", TIMEOUT, async || is_logged(cluster().log(1)).then_some(())).await;
 }
 
 fn is_http2(response: &[u8]) -> bool {

@@ -13,6 +13,8 @@ pub enum Signal {
     Kill,
     /// Asks a process to stop.
     Terminate,
+    /// Tells a process that its terminal has closed, or that its log was rotated.
+    Hangup,
     /// Pauses a process.
     Pause,
     /// Resumes a process.
@@ -24,6 +26,7 @@ pub fn signal(child: &Child, signal: Signal) {
     let number = match signal {
         Signal::Kill => libc::SIGKILL,
         Signal::Terminate => libc::SIGTERM,
+        Signal::Hangup => libc::SIGHUP,
         Signal::Pause => libc::SIGSTOP,
         Signal::Resume => libc::SIGCONT,
     };

@@ -15,6 +15,7 @@ use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_cluster_config::media::Media;
 use boxoffice_cluster_config::tls::Tls;
+use boxoffice_node::stderr;
 
 use super::certificates;
 use super::provider::Provider;
@@ -154,7 +155,7 @@ fn free_ports(first: u16) -> anyhow::Result<Vec<u16>> {
         let held: Vec<TcpListener> = (base..base + count).filter_map(bind).collect();
         if held.len() == usize::from(count) {
             if block > 0 {
-                eprintln!("ports {first} to {} are in use; using {base} to {}", first + count - 1, base + count - 1);
+                stderr::print(&format!("ports {first} to {} are in use; using {base} to {}", first + count - 1, base + count - 1));
             }
             return Ok((base..base + count).collect());
         }
@@ -228,10 +229,10 @@ impl Nodes {
                 _ = tick.tick() => {
                     if let Some(status) = self.provider.try_wait().ok().flatten().filter(|_| has_provider) {
                         has_provider = false;
-                        eprintln!("the sandbox provider exited ({status}); payments stay pending. See provider.log in the data directory.");
+                        stderr::print(&format!("the sandbox provider exited ({status}); payments stay pending. See its log, provider.log."));
                     }
                     if let Some((node, status)) = self.first_exited() {
-                        eprintln!("node {} exited ({status}); the other nodes keep running. See its log in the data directory.", node.0);
+                        stderr::print(&format!("node {} exited ({status}); the other nodes keep running. See its log, {node}.log.", node.0));
                         self.children.retain(|(id, _)| *id != node);
                         if self.children.is_empty() {
                             bail!("all nodes have exited; see their logs in the data directory");

@@ -235,6 +235,7 @@ fn of_process() -> Vec<Measure> {
         Measure::gauge("process_cpu_seconds", "Processor time of the process, user and system", process.cpu_us as f64 / 1e6),
         Measure::gauge("process_resident_memory_bytes", "Resident memory of the process", process.resident_bytes as f64),
         Measure::gauge("process_open_fds", "Open files and sockets", process.open_files as f64),
+        Measure::counter("process_log_lines_dropped", "Log lines that standard error did not accept in time", crate::stderr::dropped()),
         Measure::gauge(
             "process_max_fds",
             "Limit of open files and sockets",

@@ -11,9 +11,9 @@ pub async fn run(service: Arc<Service>) {
             Ok(true) => return,
             Ok(false) => {
                 let (links, token) = (&service.links, service.credentials.first_admin());
-                eprintln!(
+                crate::stderr::print(&format!(
                     "This cluster has no admin yet. To become the first one, open this link; it works once:\n  {links}/#/claim/{token}"
-                );
+                ));
                 return;
             }
             Err(_) => tokio::time::sleep(PAUSE).await,

@@ -34,9 +34,10 @@ use boxoffice_api::backend::{BackendResult, Context, Freshness};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::RequestTag;
+use boxoffice_cluster_config::vital;
 use boxoffice_ledger::command::Mail;
 use boxoffice_ledger::machine::Machine;
-use tokio::task::JoinSet;
+use tokio::task::{JoinError, JoinSet};
 
 use crate::certificates;
 use crate::service::{Applied, LinkRequest, Service};
@@ -44,22 +45,23 @@ use crate::service::{Applied, LinkRequest, Service};
 /// The pause after a failure, and the polling interval without a notification.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// Starts all workers of this node.
+/// Starts all workers of this node. If one of them panics, the process ends.
 pub fn start(service: &Arc<Service>, links: tokio::sync::mpsc::Receiver<LinkRequest>) {
-    of_ledgers(service).detach_all();
-    tokio::spawn(indexer::run(Arc::clone(service)));
-    tokio::spawn(media::run(Arc::clone(service)));
-    tokio::spawn(backups::run(Arc::clone(service)));
-    tokio::spawn(beacons::run(Arc::clone(service)));
-    tokio::spawn(first_admin::run(Arc::clone(service)));
-    tokio::spawn(certificates::watch(Arc::clone(&service.certificates)));
-    tokio::spawn(links::run(Arc::clone(service), links));
+    let mut workers = of_ledgers(service);
+    workers.spawn(indexer::run(Arc::clone(service)));
+    workers.spawn(media::run(Arc::clone(service)));
+    workers.spawn(backups::run(Arc::clone(service)));
+    workers.spawn(beacons::run(Arc::clone(service)));
+    workers.spawn(first_admin::run(Arc::clone(service)));
+    workers.spawn(certificates::watch(Arc::clone(&service.certificates)));
+    workers.spawn(links::run(Arc::clone(service), links));
     for group in service.followable_groups() {
-        tokio::spawn(webhooks::run(Arc::clone(service), group));
+        workers.spawn(webhooks::run(Arc::clone(service), group));
     }
     for group in service.counts.user_groups() {
-        tokio::spawn(emails::run(Arc::clone(service), group));
+        workers.spawn(emails::run(Arc::clone(service), group));
     }
+    tokio::spawn(vital::task(pass_on_panics(workers)));
 }
 
 /// Starts the workers that only use ledgers, join lists and the payment provider. They have no threads or network connections of their own.
@@ -88,6 +90,15 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
         workers.spawn(queues::run(Arc::clone(service), group));
     }
     workers
+}
+
+/// Waits for the workers, and panics as soon as one of them has.
+async fn pass_on_panics(mut workers: JoinSet<()>) {
+    while let Some(ended) = workers.join_next().await {
+        if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) {
+            std::panic::resume_unwind(panic);
+        }
+    }
 }
 
 /// The context of a worker's write.

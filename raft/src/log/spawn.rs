@@ -4,6 +4,8 @@ use std::io;
 use std::pin::Pin;
 use std::thread;
 
+use boxoffice_cluster_config::vital;
+
 /// Starts the loops of the log.
 pub trait Spawn {
     /// Runs a loop until it returns. It blocks on disk I/O and uses `tokio::time`.
@@ -20,7 +22,7 @@ pub struct Threads;
 impl Spawn for Threads {
     fn spawn(&self, name: &'static str, work: Pin<Box<dyn Future<Output = ()> + Send>>) -> io::Result<()> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build()?;
-        thread::Builder::new().name(name.into()).spawn(move || runtime.block_on(work))?;
+        thread::Builder::new().name(name.into()).spawn(move || runtime.block_on(vital::task(work)))?;
         Ok(())
     }
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::vital;
 use bytes::Bytes;
 
 use crate::histogram::Durations;
@@ -112,8 +113,8 @@ impl LogOptions {
             stalled_after: Duration::from_secs(10),
             space_check: Duration::from_millis(250),
             on_fatal: Arc::new(|error| {
-                tracing::error!(%error, "log failed, aborting; only a restart can determine what is on the disk");
-                std::process::abort();
+                tracing::error!(%error, "log failed");
+                vital::abort("only a restart can determine what is on the disk");
             }),
         }
     }

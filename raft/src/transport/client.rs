@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::vital;
 use parking_lot::{Mutex, RwLock};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, mpsc, oneshot, watch};
@@ -136,7 +137,7 @@ impl Link {
         if !self.connecting.swap(true, Ordering::SeqCst) {
             self.state.send_replace(State::Connecting);
             let link = self.clone();
-            runtime.spawn(async move { link.run().await });
+            runtime.spawn(vital::task(link.run()));
         }
         loop {
             match &*changes.borrow_and_update() {

@@ -100,6 +100,19 @@ fn cluster_decisions_do_not_use_a_local_clock() {
     none(&complaints);
 }
 
+/// These macros wait for a full pipe, and panic on a closed one.
+#[test]
+fn servers_do_not_print() {
+    let mut complaints = Vec::new();
+    for (path, text) in ["raft/src", "node/src", "api/src", "search/src", "tls/src"].iter().flat_map(|folder| files(folder, &["rs"])) {
+        let code = production_code(&text);
+        if !path.contains("/tests") && ["print!(", "println!("].iter().any(|word| code.contains(word)) {
+            complaints.push(format!("{path}: prints; log with tracing, or use stderr::print"));
+        }
+    }
+    none(&complaints);
+}
+
 #[test]
 fn the_ledger_is_pure() {
     let mut complaints = Vec::new();

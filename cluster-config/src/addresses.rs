@@ -1,0 +1,67 @@
+//! Finds addresses in a configuration that are well-formed, but cannot work.
+
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
+
+use crate::file::Config;
+
+impl Config {
+    /// The mistakes, each with its remedy.
+    pub(crate) fn address_errors(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        let has_port = self.peer.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+        if has_port && self.peer.parse::<SocketAddr>().is_err() {
+            found.push(format!("peer = {:?}: write an IP address to listen on, such as 0.0.0.0:7580 or [::]:7580", self.peer));
+        }
+        if let Some(own) = self.members.iter().find(|member| member.node == self.node) {
+            found.extend(family_error("peer", &self.peer, &own.peer));
+            found.extend(family_error("http", &self.http, without_scheme(&own.http)));
+        }
+        if let Some(links) = self.mail.links.as_ref().filter(|links| without_scheme(links).contains(['/', '?', '#'])) {
+            found.push(format!("mail.links = {links:?}: write https://host, without a path; the page works only at the root of a host"));
+        }
+        found
+    }
+}
+
+/// The mistake if a node listens on all IPv4 interfaces, but is called at that port with an IPv6 address.
+fn family_error(name: &str, listen: &str, called: &str) -> Option<String> {
+    let port = called.parse::<SocketAddrV6>().ok()?.port();
+    let is_deaf = listen.parse() == Ok(SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, port));
+    is_deaf.then(|| format!("{name} = {listen:?} is IPv4 only, but members has {called} for this node: write [::]:{port}"))
+}
+
+/// A URL without its scheme and its trailing slashes.
+fn without_scheme(url: &str) -> &str {
+    url.split_once("://").map_or(url, |(_, rest)| rest).trim_end_matches('/')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The mistakes of a node that listens on these addresses, and is called at an IPv6 address.
+    fn mistakes(peer: &str, http: &str, links: &str) -> Vec<String> {
+        let text = format!(
+            "cluster = 'a'\nnode = 1\ndata_dir = 'data'\nsecret_file = 'secret'\npeer = '{peer}'\nhttp = '{http}'\n\
+             members = [{{ node = 1, peer = '[fd00::1]:7580', http = 'http://[fd00::1]:7480' }}]\n\
+             tls = {{ insecure_peers = true }}\nmail = {{ links = '{links}' }}\n"
+        );
+        Config::parse(&text).err().map(|error| error.0).unwrap_or_default()
+    }
+
+    #[test]
+    fn addresses_that_cannot_work_are_refused() {
+        assert_eq!(mistakes("[::]:7580", "[::]:7480", "https://example.net/"), [""; 0]);
+        assert_eq!(mistakes("[::]:7580", "127.0.0.1:7480", "https://example.net:8443"), [""; 0], "behind a proxy");
+        for (peer, http, links, remedy) in [
+            ("0.0.0.0:7580", "[::]:7480", "https://example.net", "write [::]:7580"),
+            ("[::]:7580", "0.0.0.0:7480", "https://example.net", "write [::]:7480"),
+            ("box1:7580", "[::]:7480", "https://example.net", "write an IP address"),
+            ("[::]:7580", "[::]:7480", "https://example.net/tickets", "without a path"),
+            ("[::]:7580", "[::]:7480", "https://example.net?shop", "without a path"),
+        ] {
+            let found = mistakes(peer, http, links);
+            assert!(found.len() == 1 && found[0].contains(remedy), "{remedy}: {found:?}");
+        }
+    }
+}
