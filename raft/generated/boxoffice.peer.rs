@@ -33,6 +33,9 @@ pub struct Request {
     /// The newest feature level that the sender's build knows.
     #[prost(uint32, tag = "9")]
     pub level: u32,
+    /// What the receiver has reported as synced of the group, as far as the sender remembers.
+    #[prost(message, optional, tag = "40")]
+    pub remembered: ::core::option::Option<Synced>,
     #[prost(
         oneof = "request::Body",
         tags = "10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23"
@@ -85,6 +88,9 @@ pub struct Reply {
     /// As of a request.
     #[prost(uint32, tag = "5")]
     pub level: u32,
+    /// What the receiver has reported as synced of the group, as far as the sender remembers.
+    #[prost(message, optional, tag = "40")]
+    pub remembered: ::core::option::Option<Synced>,
     #[prost(
         oneof = "reply::Body",
         tags = "9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22"
@@ -175,6 +181,9 @@ pub struct Append {
     pub vote: ::core::option::Option<Vote>,
     #[prost(message, optional, tag = "2")]
     pub previous: ::core::option::Option<LogId>,
+    /// The CRC-32C of that entry, unless the receiver has just acknowledged it.
+    #[prost(fixed32, optional, tag = "6")]
+    pub previous_checksum: ::core::option::Option<u32>,
     #[prost(message, repeated, tag = "3")]
     pub entries: ::prost::alloc::vec::Vec<Entry>,
     #[prost(message, optional, tag = "4")]

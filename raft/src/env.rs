@@ -25,6 +25,9 @@ pub struct Env {
     pub inline_blocking: bool,
     /// Runs the loops of the log. `None`: on their own threads, or with `inline_blocking` as tasks of the caller's runtime.
     pub log_loops: Option<Arc<dyn Spawn + Send + Sync>>,
+    /// Continues this start, as [`RaftNode::boot`](crate::node::RaftNode::boot) names it, and goes on leading in the same terms. Peers then
+    /// see no restart. This is unsafe, and only for tests of a machine that is reverted with its memory.
+    pub resumed_boot: Option<(u64, u64)>,
 }
 
 impl Env {
@@ -38,6 +41,7 @@ impl Env {
             on_log_failure: None,
             inline_blocking: false,
             log_loops: None,
+            resumed_boot: None,
         }
     }
 }

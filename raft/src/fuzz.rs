@@ -122,7 +122,8 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
     let (vote, last) = (proto::Vote { term: 3, node: 2, committed: true }, proto::LogId { term: 3, node: 2, index: 41 });
     let entry = |index, payload: &[u8]| proto::Entry { term: 3, node: 2, index, payload: Bytes::copy_from_slice(payload) };
     let entries = vec![entry(42, &batch.0), entry(43, &changed), entry(44, &[1])];
-    let append = proto::Append { vote: Some(vote), previous: Some(last), entries, committed: Some(last), quorum_age_ms: 7 };
+    let append =
+        proto::Append { vote: Some(vote), previous: Some(last), entries, committed: Some(last), quorum_age_ms: 7, previous_checksum: None };
     let forwarded = proto::ForwardedCommand {
         command: Bytes::from_static(b"command"),
         deadline_ms: 5000,

@@ -27,6 +27,7 @@ use crate::peers::{PeerClient, refusal};
 use crate::proto::{self, appended, refused::Reason, reply, request};
 use crate::queue::{Collector, Proposal};
 use crate::read::{READERS_NAMED_MAX, read_point};
+use crate::reverts;
 use crate::time::ClusterTime;
 use crate::types::Config;
 
@@ -44,12 +45,12 @@ type HandlerResult = Result<reply::Body, proto::Refused>;
 #[async_trait]
 impl PeerService for Handler {
     async fn handle(&self, request: PeerRequest) -> PeerReply {
-        let group = request.0.group;
+        let proto::Request { from, from_start, group, .. } = request.0;
         let response = match self.peers.admit(&request.0) {
             Ok(()) => self.dispatch(request.0).await,
             Err(refused) => Err(refused),
         };
-        self.peers.reply(group, response.unwrap_or_else(reply::Body::Refused))
+        self.peers.reply(from, from_start, group, response.unwrap_or_else(reply::Body::Refused))
     }
 }
 
@@ -100,6 +101,7 @@ impl Handler {
             return Err(refusal(Reason::DiskFull, "the disk is full"));
         }
         let raft = core.running()?;
+        reverts::check_append(core, &append)?;
         let report = report_of(&append);
         let entries: Result<Vec<_>, _> = append.entries.into_iter().map(codec::from_peer).collect();
         let request = AppendEntriesRequest::<Config> {

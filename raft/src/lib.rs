@@ -66,6 +66,7 @@ mod read;
 mod readers;
 mod refusals;
 pub mod rescue;
+mod reverts;
 mod runtime;
 mod snapshot;
 pub mod stamp;

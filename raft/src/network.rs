@@ -13,10 +13,12 @@ use openraft::raft::{TransferLeaderError, TransferLeaderRequest, TransferLeaderR
 use crate::codec;
 use crate::core::GroupCore;
 use crate::env::Lane;
+use crate::log::EntryId;
 use crate::peers::CallError;
 use crate::proto::{self, appended, reply, request};
+use crate::reverts;
 use crate::snapshot::store::Snapshot;
-use crate::types::{Config, RaftVote};
+use crate::types::{Config, RaftVote, entry_id};
 
 type RpcError = RPCError<Config>;
 type RaftSnapshot = openraft::alias::SnapshotOf<Config, Snapshot>;
@@ -35,7 +37,7 @@ impl Network {
     }
 
     fn to(&self, target: u64, lane: Lane) -> Connection {
-        Connection { core: self.core.clone(), target, lane }
+        Connection { core: self.core.clone(), target, lane, acknowledged: None }
     }
 }
 
@@ -60,6 +62,8 @@ pub struct Connection {
     core: Arc<GroupCore>,
     target: u64,
     lane: Lane,
+    /// The last entry of the last append, if that succeeded. The follower is known to have the same content, see `reverts`.
+    acknowledged: Option<EntryId>,
 }
 
 fn unreachable_peer(error: &CallError) -> RpcError {
@@ -105,14 +109,20 @@ impl RaftNetworkV2<Config> for Connection {
         }
         let timeout = if self.lane == Lane::Heartbeat { option.hard_ttl() } else { option.hard_ttl().max(APPEND_MAX) };
         let quorum_age = self.core.contact_age().unwrap_or(Duration::MAX);
+        let previous = append.prev_log_id.as_ref().map(entry_id);
+        let last = append.entries.last().map(|entry| entry_id(&entry.log_id)).or(previous);
+        // Heartbeats follow an entry that the follower has acknowledged on the other lane.
+        let uncompared = previous.filter(|_| self.lane == Lane::Data && previous != self.acknowledged);
         let body = request::Body::Append(proto::Append {
             vote: Some((&append.vote).into()),
-            previous: append.prev_log_id.as_ref().map(Into::into),
+            previous: previous.map(Into::into),
+            previous_checksum: uncompared.and_then(|id| reverts::checksum(&self.core.group_log, id)),
             entries: append.entries.into_iter().map(codec::to_peer).collect(),
             committed: append.leader_commit.as_ref().map(Into::into),
             quorum_age_ms: u32::try_from(quorum_age.as_millis()).unwrap_or(u32::MAX),
         });
         let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else { return Err(wrong_response()) };
+        self.acknowledged = last.filter(|_| appended.result() == appended::Result::Success);
         Ok(match appended.result() {
             appended::Result::Success => AppendEntriesResponse::Success,
             appended::Result::Partial => AppendEntriesResponse::PartialSuccess(appended.matched.map(Into::into)),

@@ -7,6 +7,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_cluster_config::vital;
 use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio::net::TcpListener;
@@ -24,7 +25,7 @@ use crate::error::{ProposeError, StartError};
 use crate::files::snapshot_dir;
 use crate::group::Group;
 use crate::handler::Handler;
-use crate::identity::Identity;
+use crate::identity::{Boot, Identity};
 use crate::incarnation::Incarnation;
 use crate::log::{Log, LogOptions};
 use crate::options::{Listen, RaftOptions};
@@ -238,7 +239,7 @@ impl Inner {
         let transport = env.peers.clone().unwrap_or_else(|| Arc::new(GrpcPeers::new(options.node, acceptor.clone(), Handle::current())));
         #[cfg(feature = "crash-points")]
         let (env, transport) = crate::planted::plant(env, transport);
-        let config = supervise::raft_config(&options.tuning, &options.cluster.0).map_err(StartError::Options)?;
+        let config = supervise::raft_config(&options.tuning, &options.cluster.0, &env).map_err(StartError::Options)?;
         env.disk.create_dir_all(&options.data_dir).map_err(StartError::io("create the data directory"))?;
         let identity = Identity::claim(&env.disk, &options.data_dir, &options.cluster, options.node, env.random.as_ref())?;
         let book = open_book(&options, &env)?;
@@ -286,7 +287,7 @@ impl Inner {
             let served = serve(listener, acceptor, inner.handler.clone(), std::future::pending());
             inner.spawn(async move {
                 if let Err(error) = served.await {
-                    tracing::error!(%error, "peers can no longer reach this node");
+                    vital::abort(&format!("peers can no longer reach this node: {error}"));
                 }
             });
         }
@@ -323,7 +324,7 @@ impl Inner {
     }
 
     fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
-        self.running.tasks.lock().push(tokio::spawn(task).abort_handle());
+        self.running.tasks.lock().push(tokio::spawn(vital::task(task)).abort_handle());
     }
 
     async fn stop(&self) {
@@ -444,12 +445,13 @@ fn synced_at_start(log: &Log, snapshots: &BTreeMap<GroupId, Arc<Store>>) -> Sync
 fn open_peers(
     options: &RaftOptions,
     env: &Env,
-    identity: Identity,
+    mut identity: Identity,
     book: Arc<StoredAddressBook>,
     transport: Arc<dyn Peers>,
     acceptor: &PeerAcceptor,
     synced: SyncedGroups,
 ) -> Result<PeerClient, StartError> {
+    identity.boot = env.resumed_boot.map_or(identity.boot, |(number, nonce)| Boot { number, nonce });
     let records = PeerRecords::open(env.disk.clone(), &options.data_dir, env.inline_blocking);
     let records = Arc::new(records.map_err(StartError::io("read the records of peers"))?);
     Ok(PeerClient::new(transport, identity, book, records, synced, acceptor.refusals.clone()))

@@ -11,7 +11,7 @@
 //! start that it is meant for. If the receiver does not know the first or is not the second, it does nothing and returns `UnknownStart`.
 //! The node that does not know the other one's start then pings it *at its address* and gets its introduction: the id of the directory, the
 //! number of the start, and the vote and last entry of each group as they were on the disk. So of two processes with copies of one
-//! directory, only the one at the node's address takes part.
+//! directory, only the one at the node's address takes part. `reverts` describes the checks of a node that is already running.
 //!
 //! **What is refused**: another directory; a start whose number is not greater than that of the last one (two starts from the same copy);
 //! and a group with a smaller pair than the recorded one.
@@ -148,6 +148,13 @@ impl PeerRecords {
                 state.changed = true;
             }
         }
+    }
+
+    /// The most that this start of a node is known to have synced of a group.
+    pub fn remembered(&self, node: u64, start: u64, group: u32) -> Option<proto::Synced> {
+        let state = self.state.lock();
+        let record = state.records.get(&node).filter(|record| record.boot.nonce == start)?;
+        record.synced.get(&group).map(|synced| (*synced).into())
     }
 
     /// Checks a start, and stores it durably before it may take part.

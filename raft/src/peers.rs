@@ -177,6 +177,7 @@ impl PeerClient {
             group,
             incarnation: self.incarnation.to_wire(),
             synced: self.synced.of(group),
+            remembered: self.records.remembered(to, to_start, group),
             level: self.builds.own,
             body: Some(body),
         };
@@ -192,6 +193,8 @@ impl PeerClient {
         if reply.from == to {
             self.incarnation.adopt(reply.incarnation);
         }
+        // The peer may have executed the call.
+        self.check_remembered(reply.from, group, reply.remembered).map_err(CallError::Lost)?;
         let build = self.builds.admit(NodeId(to), reply.level, self.book.current().level);
         match reply.body {
             _ if reply.from != to => Err(CallError::Refused(Reason::WrongNode, format!("n{} responded instead of n{to}", reply.from))),
@@ -215,16 +218,29 @@ impl PeerClient {
         match refused.reason() {
             Reason::UnknownStart => self.records.request_ping(from),
             Reason::Removed | Reason::OldBuild => self.expel(format!("n{from} refuses this node: {}", refused.detail)),
-            Reason::StaleNode => {
-                let replace = format!("replace it with `boxoffice cluster remove {}` and `boxoffice cluster add`", self.node);
-                let reason = format!("n{from} refuses this node: {}; {replace}", refused.detail);
-                if let Err(error) = self.identity.record_refusal(&reason) {
-                    tracing::warn!(%error, "failed to record the refusal in the data directory");
-                }
-                self.expel(reason);
-            }
+            Reason::StaleNode => self.expel_as_stale(from, &refused.detail),
             _ => {}
         }
+    }
+
+    /// Checks that this node still has what a peer remembers of it, and expels it otherwise. See `reverts`.
+    fn check_remembered(&self, peer: u64, group: u32, remembered: Option<proto::Synced>) -> Result<(), String> {
+        if remembered.is_some_and(|remembered| self.synced.has_less_than(group, remembered.into())) {
+            let detail = format!("n{} was reverted to an earlier state: g{group} lacks votes or entries that it acknowledged", self.node);
+            self.expel_as_stale(peer, &detail);
+            return Err(detail);
+        }
+        Ok(())
+    }
+
+    /// Expels this node for good, also after a restart, because a peer has shown that it lost data.
+    pub fn expel_as_stale(&self, peer: u64, detail: &str) {
+        let replace = format!("replace it with `boxoffice cluster remove {}` and `boxoffice cluster add`", self.node);
+        let reason = format!("n{peer} refuses this node: {detail}; {replace}");
+        if let Err(error) = self.identity.record_refusal(&reason) {
+            tracing::warn!(%error, "failed to record the refusal in the data directory");
+        }
+        self.expel(reason);
     }
 
     /// Checks whether a call may be handled.
@@ -287,7 +303,7 @@ impl PeerClient {
             (Admission::Yes, _) => {
                 let synced = request.synced.map(|synced| (request.group, synced.into()));
                 self.records.record_synced(from, start, synced.into_iter());
-                Ok(())
+                self.check_remembered(from, request.group, request.remembered).map_err(|detail| refusal(Reason::NotReady, &detail))
             }
         }
     }
@@ -310,10 +326,11 @@ impl PeerClient {
         }
     }
 
-    /// Adds the identity of this node to a response.
-    pub fn reply(&self, group: u32, body: reply::Body) -> PeerReply {
+    /// Adds the identity of this node to a response for this start of a peer.
+    pub fn reply(&self, to: u64, to_start: u64, group: u32, body: reply::Body) -> PeerReply {
         let (synced, incarnation, level) = (self.synced.of(group), self.incarnation.to_wire(), self.builds.own);
-        PeerReply(proto::Reply { from: self.node, synced, incarnation, level, body: Some(body) })
+        let remembered = self.records.remembered(to, to_start, group);
+        PeerReply(proto::Reply { from: self.node, synced, remembered, incarnation, level, body: Some(body) })
     }
 
     /// Records that a peer responded to a ping.

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::adapter::Adapter;
 use crate::adapter::Raft;
 use crate::core::GroupCore;
-use crate::env::Random;
+use crate::env::{Env, Random};
 use crate::error::ProposeError;
 use crate::install::fetch_from_any;
 use crate::log_store::LogStore;
@@ -37,11 +37,11 @@ pub struct Opener {
     pub config: Arc<openraft::Config>,
 }
 
-/// openraft's settings. `enable_leader_restore` must be off, so that a restarted leader does not reuse log ids.
+/// openraft's settings. `enable_leader_restore` must be off unless a test resumes a node, so that a restarted leader does not reuse log ids.
 ///
 /// # Errors
 /// If the intervals contradict each other.
-pub fn raft_config(tuning: &Tuning, cluster: &str) -> Result<Arc<openraft::Config>, String> {
+pub fn raft_config(tuning: &Tuning, cluster: &str, env: &Env) -> Result<Arc<openraft::Config>, String> {
     let config = openraft::Config {
         cluster_name: cluster.to_owned(),
         heartbeat_interval: tuning.heartbeat_ms,
@@ -50,7 +50,7 @@ pub fn raft_config(tuning: &Tuning, cluster: &str) -> Result<Arc<openraft::Confi
         election_timeout_min: tuning.election_min_ms,
         election_timeout_max: tuning.election_max_ms,
         enable_pre_vote: Some(true),
-        enable_leader_restore: Some(false),
+        enable_leader_restore: Some(env.resumed_boot.is_some()),
         allow_log_reversion: Some(false),
         max_payload_entries: 64,
         max_append_entries: Some(256),
@@ -66,9 +66,7 @@ pub fn raft_config(tuning: &Tuning, cluster: &str) -> Result<Arc<openraft::Confi
         notification_channel_size: Some(8192),
         ..Default::default()
     };
-    let config = config.validate().map_err(|error| error.to_string())?;
-    assert!(config.enable_leader_restore == Some(false), "a restored leader would reuse log ids");
-    Ok(Arc::new(config))
+    config.validate().map(Arc::new).map_err(|error| error.to_string())
 }
 
 /// Opens a group: reconciles log and snapshots, replays the committed entries, and starts the core.

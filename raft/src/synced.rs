@@ -54,6 +54,11 @@ impl SyncedGroups {
         self.0.get(&group).map(|group| group.now().into())
     }
 
+    /// Whether this node has lost something that a peer remembers it to have had of a group.
+    pub fn has_less_than(&self, group: u32, remembered: Synced) -> bool {
+        self.0.get(&group).is_some_and(|group| group.now().max(group.at_start) < remembered)
+    }
+
     /// The current state of all groups.
     pub fn all(&self) -> Vec<proto::GroupSynced> {
         self.0.iter().map(|(group, synced)| to_wire(*group, synced.now())).collect()

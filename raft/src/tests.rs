@@ -12,6 +12,7 @@ mod members;
 mod propose;
 mod reads;
 mod rescue;
+mod reverts;
 mod security;
 mod snapshots;
 mod status;

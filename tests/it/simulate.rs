@@ -3,6 +3,7 @@
 use std::process::Command;
 
 use boxoffice_tests::budget::permit;
+use boxoffice_tests::sim::options::Options;
 
 /// Runs the simulator. Returns its output.
 fn simulate(arguments: &[&str]) -> String {
@@ -36,6 +37,21 @@ fn every_planted_bug_is_found() {
     let text = simulate(&["--planted"]);
     println!("{text}");
     assert!(!text.contains("NOT FOUND"), "{text}");
+}
+
+/// Takes the first seed in which the seat is sold twice if nobody notices the revert, so that the test is known to reach that point.
+#[test]
+fn a_node_that_is_reverted_with_its_memory_sells_no_seat_twice() {
+    let sells_twice_if_unnoticed = |seed: &String| {
+        let _permit = permit();
+        let arguments = ["--seed", seed, "--secs", "1", "--plant", "revert-unnoticed"];
+        let output = Command::new(env!("CARGO_BIN_EXE_simulate")).args(arguments).output().expect("it was built with this test");
+        String::from_utf8_lossy(&output.stdout).contains("sold before the revert: true, after it: true")
+    };
+    let seeds = (1..).filter(|seed| Options::draw(*seed, 1).revert).take(20);
+    let seed = seeds.map(|seed| seed.to_string()).find(sells_twice_if_unnoticed).expect("a seed that sells twice");
+    let text = simulate(&["--seed", &seed, "--secs", "1"]);
+    assert!(text.contains("sold before the revert: true, after it: false"), "{text}");
 }
 
 /// The disk was full when a group's first snapshot was written. Its Raft core died, and the log was replayed onto state that already

@@ -6,6 +6,8 @@
 //! | `read-without-quorum` | a leader takes a follower's silence for its support, and serves reads after it was replaced |
 //! | `refused-vote-counts` | a candidate counts refused votes, and leads although its log lacks committed entries |
 //! | `unknown-is-refused` | a command counts as refused if the leader does not respond soon, although it may be committed |
+//! | `ping-panics` | the task that pings the peers dies |
+//! | `revert-unnoticed` | a running node that was reverted is not refused, and its entries count as acknowledged |
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +18,7 @@ use tokio::time::timeout;
 use super::has;
 use crate::address_book::AddressBook;
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
-use crate::proto::{self, forward_outcome, reply, request::Body};
+use crate::proto::{self, forward_outcome, refused::Reason, reply, request::Body};
 
 /// How long a leader waits for the response to a heartbeat. Less than the interval between two heartbeats.
 const HEARTBEAT_MAX: Duration = Duration::from_millis(50);
@@ -50,6 +52,8 @@ impl Peers for PlantedPeers {
                 }
                 Ok(reply)
             }
+            Some(Body::Ping(_)) if has("ping-panics") => panic!("planted in the task that pings"),
+            _ if has("revert-unnoticed") => self.call_without_memory(lane, request).await,
             _ => self.0.call(lane, request).await,
         }
     }
@@ -60,6 +64,18 @@ impl Peers for PlantedPeers {
 }
 
 impl PlantedPeers {
+    /// Calls a peer as if neither node remembered anything of the other.
+    async fn call_without_memory(&self, lane: Lane, mut request: PeerRequest) -> Result<PeerReply, PeerError> {
+        let is_append = matches!(request.0.body, Some(Body::Append(_)));
+        request.0.remembered = None;
+        let mut reply = self.0.call(lane, request).await?;
+        reply.0.remembered = None;
+        if is_append && matches!(&reply.0.body, Some(reply::Body::Refused(refused)) if refused.reason() == Reason::StaleNode) {
+            reply.0.body = Some(reply::Body::Appended(proto::Appended::default()));
+        }
+        Ok(reply)
+    }
+
     /// Calls a peer. Returns `otherwise` if the call fails or takes longer than `time_limit`.
     async fn call_or(&self, otherwise: PeerReply, time_limit: Duration, lane: Lane, request: PeerRequest) -> PeerReply {
         match timeout(time_limit, self.0.call(lane, request)).await {
@@ -72,5 +88,5 @@ impl PlantedPeers {
 /// A response that looks as if the receiver of the request had sent it.
 fn forged_response(request: &PeerRequest, body: reply::Body) -> PeerReply {
     let proto::Request { to, incarnation, level, .. } = request.0;
-    PeerReply(proto::Reply { from: to, synced: None, incarnation, level, body: Some(body) })
+    PeerReply(proto::Reply { from: to, synced: None, remembered: None, incarnation, level, body: Some(body) })
 }

@@ -210,7 +210,13 @@ impl Cluster {
     }
 
     pub fn try_start(&mut self, node: u64) -> Result<(), StartError> {
+        self.try_resume(node, None)
+    }
+
+    /// Starts a node, or continues one of its starts.
+    pub fn try_resume(&mut self, node: u64, resumed_boot: Option<(u64, u64)>) -> Result<(), StartError> {
         let env = Env {
+            resumed_boot,
             disk: Arc::new(self.disks[&node].clone()),
             peers: Some(Arc::new(self.wires.clone())),
             on_log_failure: Some(Arc::new(|_| {})),

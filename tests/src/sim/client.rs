@@ -215,7 +215,8 @@ async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option
     response.filter(|_| !rng.per_mille(20))
 }
 
-async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> BackendResult<(Done, Revision)> {
+/// Executes a request at a node.
+pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> BackendResult<(Done, Revision)> {
     let (caller, request) = (Caller { user: intent.user, role: Role::Customer }, intent.request);
     let written = match intent.op {
         Op::Hold(event, seats, sale_round) => {

@@ -89,20 +89,20 @@ impl Nemesis {
         self.world.durable(node) != before
     }
 
-    async fn wait(&mut self, most_ms: u64) {
+    pub(super) async fn wait(&mut self, most_ms: u64) {
         let for_ms = self.rng.range(most_ms / 2, most_ms);
         self.wait_until(Instant::now() + Duration::from_millis(for_ms)).await;
     }
 
     /// Kills nodes. They stay down until `restart`.
-    fn kill(&mut self, nodes: &[u64]) {
+    pub(super) fn kill(&mut self, nodes: &[u64]) {
         for node in nodes {
             self.down.remove(node);
             self.world.crash(*node, Crash::Kill);
         }
     }
 
-    async fn restart(&self, nodes: &[u64]) {
+    pub(super) async fn restart(&self, nodes: &[u64]) {
         for node in nodes {
             self.world.disks[node].restart();
             if let Err(error) = self.world.start(*node).await {
@@ -111,7 +111,7 @@ impl Nemesis {
         }
     }
 
-    async fn expect_refusal(&mut self, node: u64) {
+    pub(super) async fn expect_refusal(&mut self, node: u64) {
         let until = Instant::now() + REFUSED_MAX;
         while self.world.inspect(node, |live| live.raft().status().expelled.is_some()) != Some(true) {
             if Instant::now() > until {

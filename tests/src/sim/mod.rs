@@ -5,6 +5,7 @@
 //!   |  stage, client, history   events on sale; requests of clients, their responses, and immediate checks
 //!   |  queue                     people who join the queue of an event and enter
 //!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit; a node that loses acknowledged data
+//!   |  revert                   a running node goes back to an earlier state, with its memory
 //!   |  watch, verdict, cuts     checks during the run, at its end, and after a restore to any time
 //!  world       the nodes: `boxoffice_node::sim::Node`, the real product
 //!   |  network, disk, clock, provider   the simulated environment
@@ -23,6 +24,7 @@ pub mod network;
 pub mod options;
 pub mod provider;
 pub mod queue;
+pub mod revert;
 pub mod rng;
 pub mod run;
 pub mod stage;

@@ -114,6 +114,10 @@ impl Nemesis {
                 self.inject().await;
             }
         }
+        if self.world.options.revert && !self.world.trace.is_broken() {
+            self.count += 1;
+            self.revert().await;
+        }
     }
 
     /// Removes the offset that all clocks share.

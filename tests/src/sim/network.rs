@@ -27,6 +27,8 @@ struct State {
     nodes: BTreeMap<u64, (u64, Arc<dyn PeerService>)>,
     /// The current boot of each node, running or not.
     boots: BTreeMap<u64, u64>,
+    /// The earlier boots that reverted nodes have returned to.
+    resumed: BTreeMap<u64, u64>,
     /// Blocked directions: from, to.
     cut: BTreeSet<(u64, u64)>,
     loss: u64,
@@ -38,7 +40,7 @@ impl Net {
     /// A network without partitions.
     pub fn new(rng: Rng, trace: Trace, loss: u64, repeat: u64, delay_us: (u64, u64)) -> Self {
         let (nodes, boots, cut) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
-        let state = Mutex::new(State { nodes, boots, cut, loss, repeat, delay_us });
+        let state = Mutex::new(State { nodes, boots, resumed: BTreeMap::new(), cut, loss, repeat, delay_us });
         Self(Arc::new(Inner { rng, trace, state }))
     }
 
@@ -46,9 +48,16 @@ impl Net {
     pub fn begin_boot(&self, node: u64) -> u64 {
         let mut state = self.0.state.lock();
         state.nodes.remove(&node);
+        state.resumed.remove(&node);
         let boot = state.boots.entry(node).or_default();
         *boot += 1;
         *boot
+    }
+
+    /// Returns a node to an earlier boot, and makes it reachable.
+    pub fn resume_boot(&self, node: u64, boot: u64, service: Arc<dyn PeerService>) {
+        self.0.state.lock().resumed.insert(node, boot);
+        self.register(node, boot, service);
     }
 
     /// The connection of a node to the network, in this boot.
@@ -76,7 +85,8 @@ impl Net {
     }
 
     fn is_current(&self, node: u64, boot: u64) -> bool {
-        self.0.state.lock().boots.get(&node) == Some(&boot)
+        let state = self.0.state.lock();
+        state.resumed.get(&node).or(state.boots.get(&node)) == Some(&boot)
     }
 
     /// Whether a message in this direction is lost.

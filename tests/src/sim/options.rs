@@ -44,6 +44,8 @@ pub struct Options {
     pub flip: bool,
     /// Whether a node comes back without data that it has acknowledged.
     pub data_loss: bool,
+    /// Whether the last fault reverts a running node, memory included.
+    pub revert: bool,
     /// The number of entries between two snapshots.
     pub snapshot_every: u64,
     /// The number of entries that stay in the log after a snapshot.
@@ -99,6 +101,7 @@ impl Options {
             declined: of(&[0, 100]),
             queue: false,
             data_loss: false,
+            revert: false,
             all_ahead_h: rng.pick(&[0, 0, 0, 0, 0, 0, -8, 8]).unwrap_or_default(),
             verbose: false,
         };
@@ -106,6 +109,8 @@ impl Options {
         options.data_loss = !options.flip && rng.per_mille(250) && secs >= DATA_LOSS_SECS_MIN;
         // If the clocks were corrected by hours, early joining would end hours later.
         options.queue = options.all_ahead_h == 0 && rng.per_mille(300);
+        // Join lists are real files, which are not reverted.
+        options.revert = !options.flip && !options.data_loss && !options.queue && rng.per_mille(400);
         options
     }
 }

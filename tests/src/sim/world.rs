@@ -51,6 +51,14 @@ struct Live {
     calls: Vec<AbortHandle>,
 }
 
+/// A running node as it was saved. It is cut off from peers and clients until [`World::revert`].
+pub struct Saved {
+    node: u64,
+    live: Live,
+    /// The disk of its stand-in.
+    copy: SimDisk,
+}
+
 pub struct World {
     pub options: Options,
     pub trace: Trace,
@@ -139,11 +147,39 @@ impl World {
 
     /// Starts a node, and checks that it has everything that it had reported as durable.
     pub async fn start(&self, node: u64) -> anyhow::Result<()> {
+        self.start_on(node, self.disks[&node].clone(), None).await
+    }
+
+    /// Saves a running node with its memory. Tasks cannot be copied, so the node itself is set aside, and a stand-in lives through the time
+    /// that will be lost. The stand-in has a copy of the disk, and the same start and leaderships, so no peer sees a difference.
+    pub async fn save(&self, node: u64) -> anyhow::Result<Saved> {
+        let live = self.live.lock().remove(&node).context("the node is down")?;
+        let copy = self.disks[&node].fork();
+        copy.kill();
+        copy.restart();
+        self.start_on(node, copy.clone(), Some(live.node.raft().boot())).await?;
+        Ok(Saved { node, live, copy })
+    }
+
+    /// Reverts a node: its stand-in vanishes with everything that it did, and the saved node continues.
+    pub fn revert(&self, Saved { node, live, copy }: Saved) {
+        self.net.resume_boot(node, live.boot, live.node.raft().peer_service());
+        copy.kill();
+        let stand_in = self.live.lock().insert(node, live);
+        if let Some(mut stand_in) = stand_in {
+            stand_in.calls.iter().for_each(AbortHandle::abort);
+            stand_in.node.end_workers();
+        }
+        self.trace.log(|| format!("node {node} is reverted"));
+    }
+
+    async fn start_on(&self, node: u64, disk: SimDisk, resumed_boot: Option<(u64, u64)>) -> anyhow::Result<()> {
         let boot = self.net.begin_boot(node);
         let rng = Rng::new(self.options.seed ^ boot << 32, &format!("node {node}"));
         let failed = self.failed.clone();
         let env = Env {
-            disk: Arc::new(self.disks[&node].clone()),
+            disk: Arc::new(disk),
+            resumed_boot,
             clock: self.clocks[&node].clone(),
             random: Arc::new(rng.clone()),
             peers: Some(self.net.port(node, boot)),

@@ -6,7 +6,7 @@ use super::batch::{self, Job};
 
 /// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes. A change of the code can make it miss:
 /// the search then goes on with other seeds. `raft/src/planted` and `node/src/planted` describe the bugs.
-pub const BUGS: [(&str, u64); 24] = [
+pub const BUGS: [(&str, u64); 25] = [
     ("skip-fsync", 3),
     ("ack-before-flush", 6),
     ("snapshot-not-synced", 48),
@@ -15,6 +15,7 @@ pub const BUGS: [(&str, u64); 24] = [
     ("read-without-quorum", 11),
     ("refused-vote-counts", 4),
     ("unknown-is-refused", 4),
+    ("revert-unnoticed", 24),
     ("follower-skips", 2),
     ("snapshot-leaves-out", 3),
     ("local-clock", 2),
