@@ -9,11 +9,13 @@ use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, Response, header};
 use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
 use futures::FutureExt;
+use hyper::body::Body as _;
 
 use crate::backend::{Context, Freshness};
 use crate::cors;
 use crate::endpoint::{Class, Verb};
 use crate::error::{Code, HttpProblem};
+use crate::headers::set_vary;
 use crate::state::{AppState, REQUEST_ID};
 
 type Outcome = Result<Response<Body>, HttpProblem>;
@@ -64,6 +66,10 @@ impl Exchange {
         {
             tracing::info!(request_id = ?id, ?method, %path, status, us = took.as_micros(), left_out, "request failed or was slow");
         }
+        if response.body().size_hint().exact().is_none() {
+            // A stream. Without this, nginx holds its messages back until a buffer is full.
+            response.headers_mut().insert("x-accel-buffering", HeaderValue::from_static("no"));
+        }
         set_headers(app, response.headers_mut(), id);
         cors::allow(response.headers_mut(), origin);
         response
@@ -79,5 +85,9 @@ pub fn set_headers(app: &AppState, headers: &mut HeaderMap, id: HeaderValue) {
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert(header::X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
     headers.entry(header::REFERRER_POLICY).or_insert(HeaderValue::from_static("no-referrer"));
-    headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("private, no-store"));
+    if headers.contains_key(header::CACHE_CONTROL) {
+        set_vary(headers);
+    } else {
+        headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-store"));
+    }
 }

@@ -23,6 +23,8 @@ pub const BEARER: HeaderValue = HeaderValue::from_static("Bearer");
 pub const CACHE_BRIEFLY: HeaderValue = HeaderValue::from_static("public, max-age=1, stale-while-revalidate=5");
 /// For what never changes.
 pub const CACHE_FOREVER: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
+/// The `Vary` of a handler whose path has several representations. [`set_vary`] completes it.
+pub const VARY_ACCEPT: HeaderValue = HeaderValue::from_static("accept");
 /// Content security policy of an image that is opened as a page: it can load and run nothing.
 pub const SANDBOX: HeaderValue = HeaderValue::from_static("default-src 'none'; sandbox");
 
@@ -73,6 +75,16 @@ pub fn set_revision(headers: &mut HeaderMap, revision: Revision) {
 /// Sets the ETag to this version, in quotes. The middleware responds to a GET with 304 if the client already has it.
 pub fn set_etag(headers: &mut HeaderMap, version: impl fmt::Display) {
     headers.extend(short_value(format_args!("\"{version}\"")).map(|tag| (header::ETAG, tag)));
+}
+
+/// Sets `Vary` on a response that a cache may keep, or on its 304. It names every request header that can change the response of any route,
+/// also if this request lacks it: the cache must not serve the response to one that has it. Cookies are not among them, because they only
+/// change responses that no cache may keep. It is one line, because some caches read only the last.
+pub fn set_vary(headers: &mut HeaderMap) {
+    const USUAL: HeaderValue = HeaderValue::from_static("accept-encoding, origin, authorization, boxoffice-min-revision");
+    const WITH_ACCEPT: HeaderValue = HeaderValue::from_static("accept, accept-encoding, origin, authorization, boxoffice-min-revision");
+    let names = if headers.get(header::VARY) == Some(&VARY_ACCEPT) { WITH_ACCEPT } else { USUAL };
+    headers.insert(header::VARY, names);
 }
 
 /// A version for content that has none: the start of its hash.

@@ -39,14 +39,6 @@ impl PageKind {
             Self::Calendar => "text/calendar; charset=utf-8",
         })
     }
-
-    /// The `Vary` header: what selects a representation of the same path.
-    pub fn vary(self) -> HeaderValue {
-        HeaderValue::from_static(match self {
-            Self::Map => "accept-encoding",
-            _ => "accept, accept-encoding",
-        })
-    }
 }
 
 /// A page that was just rendered.

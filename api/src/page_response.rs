@@ -69,7 +69,9 @@ fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: ReadPo
     headers.insert(header::CONTENT_TYPE, kind.media());
     headers.extend(variant.coding.header().map(|coding| (header::CONTENT_ENCODING, coding)));
     headers.insert(header::ETAG, variant.tag.clone());
-    headers.insert(header::VARY, kind.vary());
+    if kind != PageKind::Map {
+        headers.insert(header::VARY, headers::VARY_ACCEPT);
+    }
     if matches!(kind, PageKind::Event(_)) && page.public {
         page.event.view();
     }

@@ -24,6 +24,7 @@ mod pages;
 mod prices;
 mod problems;
 mod promos;
+mod proxies;
 mod queues;
 mod roles;
 mod routes;

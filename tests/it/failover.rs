@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::check;
+use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::process::Signal;
 use boxoffice_tests::shop::{self, Terms};
@@ -55,6 +56,14 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     assert!(age >= Some(2_000), "the map says how old it may be: {age:?}");
     let many = somebody.post("/event/availability", &json!({"events": [event]})).await.expect(200);
     assert_eq!((&many["data"][0]["event"], &many["data"][0]["availability"]), (&event.as_str().into(), &"available".into()));
+    // A load balancer can tell that the node still serves reads, even after a restart without a quorum.
+    let _ = somebody.get("/readyz").await.problem(503, "not_ready");
+    let _ = somebody.get("/readyz/reads").await.expect(200);
+    cluster.kill(1);
+    cluster.spawn(1).expect("the node starts again");
+    let serves_reads = async || somebody.try_get("/readyz/reads").await.ok().filter(|reply| reply.status == 200);
+    let _ = shop::eventually("node 1 serves reads again", TIMEOUT, serves_reads).await;
+    let _ = somebody.get(&format!("/event/{event}")).await.expect(200);
     cluster.spawn(2).expect("the node starts again");
     let _ =
         shop::post_until_definite(&somebody, &[cluster.url(1)], &format!("/event/{event}/hold"), &json!({"seats": [2]})).await.expect(201);
@@ -88,4 +97,13 @@ async fn a_paused_leader_resumes_safely() {
     let refused = shop::hold(&cluster.client(leader, Role::Customer), &event, &[seat]).await;
     let _ = refused.problem(409, "seat_unavailable");
     check::replicas_agree(&cluster).await.unwrap_or_else(|complaints| panic!("{complaints:#?}"));
+}
+
+#[tokio::test]
+async fn a_node_without_data_serves_no_reads() {
+    let cluster = Cluster::prepare(Options { takes_payments: false, ..Options::default() }).expect("the files are written");
+    cluster.spawn(1).expect("the node starts");
+    let visitor = cluster.anonymous_client(1);
+    let probed = shop::eventually("the node to listen", TIMEOUT, async || visitor.try_get("/readyz/reads").await.ok()).await;
+    let _ = probed.problem(503, "not_ready");
 }

@@ -75,6 +75,8 @@ async fn joins(cluster: &mut Cluster, event: &str) {
 /// Removes a node while it is dead. When it comes back, it learns about its removal and stays unready.
 async fn a_dead_node_is_taken_out(cluster: &Cluster, event: &str) {
     cluster.kill(3);
+    let (code, text) = complaint(cluster, &["cluster", "status"]);
+    assert!(code == 8 && text.contains("n3 does not respond"), "{code}: {text}");
     let output = cluster.command(&["cluster", "remove", "3"]);
     assert!(!output.status.success() && String::from_utf8_lossy(&output.stderr).contains("--yes"), "nobody can be asked here");
     let dry = cluster.command(&["cluster", "remove", "3", "--dry-run"]);
@@ -94,6 +96,7 @@ async fn a_dead_node_is_taken_out(cluster: &Cluster, event: &str) {
     };
     shop::eventually("node 3 to say so", SOON, told).await;
     assert!(!cluster.is_ready(3));
+    let _ = cluster.anonymous_client(3).get("/readyz/reads").await.problem(503, "not_ready");
     let refused = shop::try_hold(&cluster.client(3, Role::Customer), event, &[3]).await.expect("a response");
     assert_eq!(refused.status, 503, "{}", refused.text);
     let _ = shop::buy(&cluster.client(1, Role::Customer), event, 3).await;

@@ -34,4 +34,6 @@ pub trait Diagnostics: Send + Sync + 'static {
     }
     /// Whether this node should get traffic: its groups have leaders, and its search index is up to date. Otherwise returns the reason.
     fn ready(&self) -> Result<(), String>;
+    /// Whether this node can serve reads from its own replicas, with or without a quorum. Otherwise returns the reason.
+    fn ready_for_reads(&self) -> Result<(), String>;
 }

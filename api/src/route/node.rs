@@ -42,6 +42,14 @@ pub fn routes(routes: &mut Routes) {
         .local()
         .response(200, "The node is ready.")
         .problems(&[NotReady]);
+    routes
+        .get("/readyz/reads", PUBLIC, NO_SCOPE, read_readiness)
+        .probe()
+        .summary("getReadReadiness", "Check whether this node can serve reads")
+        .description("Unlike `/readyz`, this needs no quorum. A load balancer falls back to it when no node is ready for bookings.")
+        .local()
+        .response(200, "The node can serve reads. They may be old.")
+        .problems(&[NotReady]);
 }
 
 async fn status(State(app): State<App>) -> JsonResponse<NodeView> {
@@ -65,6 +73,11 @@ async fn metrics(State(app): State<App>, caller: Option<Caller>, ClientAddress(f
 
 async fn readiness(State(app): State<App>) -> JsonResult<ReadyOut> {
     app.backend.ready().map_err(|why| HttpProblem::new(Code::NotReady, why).after_ms(1_000))?;
+    Ok(JsonResponse::new(ReadyOut::default()))
+}
+
+async fn read_readiness(State(app): State<App>) -> JsonResult<ReadyOut> {
+    app.backend.ready_for_reads().map_err(|why| HttpProblem::new(Code::NotReady, why).after_ms(1_000))?;
     Ok(JsonResponse::new(ReadyOut::default()))
 }
 

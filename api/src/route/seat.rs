@@ -106,7 +106,9 @@ async fn map_with_list(app: &AppState, cx: Context, event: EventId, query: &Seat
     let list = list_seats(query, paging, &found.value, &layout)?;
     let next = list.next_cursor().map(str::to_owned);
     let response = JsonResponse::read(&found, out(&found.value, &layout, Some(list)));
-    Ok(response.next_page(paging, next.as_deref()).etag(found.revision).cacheable())
+    // Time changes the stage without a new revision.
+    let version = format!("{}-{}", found.revision, found.value.stage.0.into_str());
+    Ok(response.next_page(paging, next.as_deref()).etag(version).cacheable())
 }
 
 fn list_seats<'a>(query: &SeatQuery, paging: &Paging, map: &SeatMap, layout: &'a Layout) -> HttpResult<ListOut<SeatOut<'a>>> {

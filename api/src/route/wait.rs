@@ -138,7 +138,6 @@ async fn show(_: Path<EventId>, coding: Coding) -> Response {
     let mut response = PAGE.response(variant.bytes.clone().into());
     let headers = response.headers_mut();
     headers.insert(header::CACHE_CONTROL, CACHED);
-    headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
     if let Some(coding) = variant.coding.header() {
         headers.insert(header::CONTENT_ENCODING, coding);
     }

@@ -261,7 +261,8 @@ async fn other_sites_may_call_only_if_configured_and_never_with_cookies() {
     let stranger = app.send("OPTIONS", "/event", &[ask[0], "origin: https://evil.example"], "").await;
     assert_eq!((stranger.status.as_u16(), stranger.header("access-control-allow-origin")), (405, ""));
     let read = app.send("GET", "/event", &["origin: https://shop.example"], "").await;
-    assert_eq!((read.header("access-control-allow-origin"), read.header("vary")), ("https://shop.example", "origin"));
+    assert_eq!(read.header("access-control-allow-origin"), "https://shop.example");
+    assert!(read.header("vary").contains("origin"));
     assert_eq!(app.send("GET", "/event", &["origin: https://evil.example"], "").await.header("access-control-allow-origin"), "");
     let none = TestApp::new().send("GET", "/event", &["origin: https://shop.example"], "").await;
     assert_eq!((none.header("access-control-allow-origin"), none.header("x-frame-options")), ("", "DENY"));

@@ -22,7 +22,8 @@ async fn a_page_is_rendered_once_per_version_in_every_coding() {
         let accept = format!("accept-encoding: {accept}");
         let page = app.send("GET", &path, &[&accept], "").await;
         assert_eq!((page.status.as_u16(), page.header("content-encoding")), (200, coding));
-        assert_eq!((page.header("vary"), page.header("content-type")), ("accept, accept-encoding", "application/json"));
+        assert_eq!(page.header("content-type"), "application/json");
+        assert!(page.header("vary").starts_with("accept, accept-encoding"));
         assert_eq!(page.header("boxoffice-revision"), "0:100,3:100", "the catalog's and the event's");
         let tag = page.header("etag").to_owned();
         let same = app.send("GET", &path, &[&accept, &format!("if-none-match: W/\"x\", {tag}")], "").await;

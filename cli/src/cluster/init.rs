@@ -127,12 +127,13 @@ fn authority(url: &str) -> &str {
     url.split_once("://").map_or(url, |(_, rest)| rest)
 }
 
-/// The address to listen on, so that `address` reaches the node: loopback if `address` is, otherwise all interfaces.
+/// The address to listen on, so that `address` reaches the node: loopback if `address` is, otherwise all interfaces of its family.
 fn listen(address: &str) -> Option<String> {
     let (host, port) = address.rsplit_once(':')?;
     let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
     let near = match ip {
         Ok(ip) if ip.is_loopback() => host,
+        Ok(IpAddr::V6(_)) => "[::]",
         _ if host == "localhost" => "127.0.0.1",
         _ => "0.0.0.0",
     };
@@ -206,6 +207,8 @@ mod tests {
         for (address, expected) in cases {
             assert_eq!(listen(address).as_deref(), Some(expected));
         }
+        assert_eq!(listen("[fd00::1]:4").as_deref(), Some("[::]:4"));
+        assert_eq!(listen("[::1]:5").as_deref(), Some("[::1]:5"));
         assert_eq!(listen("box1"), None);
         assert_eq!(authority("https://box1:7480"), "box1:7480");
     }

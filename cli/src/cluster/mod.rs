@@ -33,7 +33,7 @@ pub enum ClusterCommand {
                       --node box2:7580,http://box2:7480 --node box3:7580,http://box3:7480 --at /etc/boxoffice --data /var/lib/boxoffice\n  \
                       boxoffice cluster init --dir try --cluster try --node 127.0.0.1:7580,http://127.0.0.1:7480")]
     Init(init::InitArgs),
-    /// Show the status of every node: reachability, leaders, replication lag, disk space, version.
+    /// Show the status of every node: reachability, leaders, replication lag, disk space, version. Fails while a node is dead.
     #[command(
         after_help = "Examples:\n  boxoffice cluster status\n  boxoffice cluster status -o json | jq '.nodes[] | select(.answers | not)'"
     )]

@@ -11,12 +11,13 @@ use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::NodesArgs;
+use crate::exit;
 use crate::output::{Output, level, table};
 
 /// The timeout of each node. A slower one counts as not responding.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Queries all nodes, and prints their status.
+/// Queries all nodes, and prints their status. The exit code is that of a violation if a node does not respond or is expelled.
 ///
 /// # Errors
 /// When no node of the cluster responds.
@@ -32,20 +33,28 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let newest = newest(&responses);
     let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &newest)).collect();
     let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
+    let problems: Vec<String> = lines.iter().filter_map(problem).collect();
     match args.output {
         Output::Table => {
             println!("cluster {cluster}, {} nodes, {} reachable", lines.len(), responses.iter().flatten().count());
             println!("{}", backup_line(&backup));
             let rows: Vec<Vec<String>> = lines.iter().map(row).collect();
             print!("{}", table(&COLUMNS, &rows));
-            for line in lines.iter().filter(|line| line["expelled"].is_string()) {
-                eprintln!("n{}: {}", line["node"], line["expelled"].as_str().unwrap_or_default());
-            }
         }
         Output::Json => args.output.print_json(&json!({"object": "cluster", "cluster": cluster, "backup": backup, "nodes": lines})),
         Output::Jsonl => args.output.print_json(&Value::from(lines)),
     }
-    Ok(ExitCode::SUCCESS)
+    problems.iter().for_each(|problem| eprintln!("{problem}"));
+    Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
+}
+
+/// Why a node takes no part in the cluster, if that is so.
+fn problem(line: &Value) -> Option<String> {
+    let node = &line["node"];
+    if line["answers"] != true {
+        return Some(format!("n{node} does not respond: start it, or replace it with `boxoffice cluster remove {node}`"));
+    }
+    line["expelled"].as_str().map(|reason| format!("n{node}: {reason}"))
 }
 
 /// The age of the last successful backup.

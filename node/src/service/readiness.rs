@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use boxoffice_raft::settings::Comparison;
-use boxoffice_raft::status::GroupStatus;
+use boxoffice_raft::status::{GroupStatus, NodeStatus, Role};
 
 use super::Service;
 use crate::shared_settings::ESSENTIAL;
@@ -18,18 +18,34 @@ impl Service {
     /// When it should not. The error is the reason.
     pub fn ready(&self) -> Result<(), String> {
         let status = self.raft.status();
+        self.check_member(&status)?;
+        if !status.writable {
+            return Err("the log of this node accepts no entries: its disk is full or too slow".into());
+        }
+        status.groups.iter().try_for_each(of_group)?;
+        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
+    }
+
+    /// Whether this node can serve reads from its own replicas. That needs no quorum, and the replicas may be of any age.
+    ///
+    /// # Errors
+    /// When it cannot. The error is the reason.
+    pub fn ready_for_reads(&self) -> Result<(), String> {
+        let status = self.raft.status();
+        self.check_member(&status)?;
+        status.groups.iter().try_for_each(of_replica)?;
+        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
+    }
+
+    /// Checks that this node belongs to the cluster, and is not about to leave.
+    fn check_member(&self, status: &NodeStatus) -> Result<(), String> {
         if let Some(reason) = &status.expelled {
             return Err(format!("the cluster refuses this node: {reason}"));
         }
         if self.raft.is_stopping() {
             return Err("this node is shutting down".into());
         }
-        if !status.writable {
-            return Err("the log of this node accepts no entries: its disk is full or too slow".into());
-        }
-        status.settings.iter().try_for_each(of_setting)?;
-        status.groups.iter().try_for_each(of_group)?;
-        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
+        status.settings.iter().try_for_each(of_setting)
     }
 }
 
@@ -40,6 +56,25 @@ fn of_setting(compared: &Comparison) -> Result<(), String> {
     }
     let others: Vec<String> = differ.iter().map(ToString::to_string).collect();
     Err(format!("{setting} in the configuration differs from its value on {}, but must be the same on all nodes", others.join(", ")))
+}
+
+/// Checks that the replica of a group can be read.
+fn of_replica(status: &GroupStatus) -> Result<(), String> {
+    let group = status.group;
+    if let Some(reason) = &status.halted {
+        return Err(format!("group {group} has halted on this node: {reason}"));
+    }
+    if status.role == Role::Stopped {
+        return Err(format!("this node is loading group {group} again"));
+    }
+    if status.applied_index == 0 {
+        return Err(format!("this node has no data of group {group} yet"));
+    }
+    // Without a leader, what the node has is the best that there is.
+    if status.leader.is_some() && status.age.is_none() {
+        return Err(format!("this node has not caught up with group {group} since it started"));
+    }
+    Ok(())
 }
 
 fn of_group(status: &GroupStatus) -> Result<(), String> {

@@ -54,6 +54,10 @@ impl Diagnostics for Service {
     fn ready(&self) -> Result<(), String> {
         self.ready()
     }
+
+    fn ready_for_reads(&self) -> Result<(), String> {
+        self.ready_for_reads()
+    }
 }
 
 /// Resources that the process uses, from /proc. All zero on other systems.

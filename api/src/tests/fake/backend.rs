@@ -411,4 +411,8 @@ impl Diagnostics for Fake {
     fn ready(&self) -> Result<(), String> {
         if self.inner.lock().failure.is_some() { Err("no leader for group 3".into()) } else { Ok(()) }
     }
+
+    fn ready_for_reads(&self) -> Result<(), String> {
+        Ok(())
+    }
 }
