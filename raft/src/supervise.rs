@@ -37,7 +37,7 @@ pub struct Opener {
     pub config: Arc<openraft::Config>,
 }
 
-/// openraft's settings. `enable_leader_restore` must be off unless a test resumes a node, so that a restarted leader does not reuse log ids.
+/// openraft's settings. `enable_leader_restore` is off unless a test resumes a node, because a restarted leader would reuse log ids.
 ///
 /// # Errors
 /// If the intervals contradict each other.

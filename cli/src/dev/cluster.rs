@@ -229,10 +229,10 @@ impl Nodes {
                 _ = tick.tick() => {
                     if let Some(status) = self.provider.try_wait().ok().flatten().filter(|_| has_provider) {
                         has_provider = false;
-                        stderr::print(&format!("the sandbox provider exited ({status}); payments stay pending. See its log, provider.log."));
+                        stderr::print(&format!("the sandbox provider exited ({status}); payments stay pending. See provider.log."));
                     }
                     if let Some((node, status)) = self.first_exited() {
-                        stderr::print(&format!("node {} exited ({status}); the other nodes keep running. See its log, {node}.log.", node.0));
+                        stderr::print(&format!("node {} exited ({status}); the other nodes keep running. See {node}.log.", node.0));
                         self.children.retain(|(id, _)| *id != node);
                         if self.children.is_empty() {
                             bail!("all nodes have exited; see their logs in the data directory");

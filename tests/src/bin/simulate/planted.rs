@@ -12,7 +12,7 @@ pub const BUGS: [(&str, u64); 25] = [
     ("snapshot-not-synced", 48),
     ("snapshot-names-not-synced", 48),
     ("stale-reads", 2),
-    ("read-without-quorum", 11),
+    ("read-without-quorum", 27),
     ("refused-vote-counts", 4),
     ("unknown-is-refused", 4),
     ("revert-unnoticed", 24),
