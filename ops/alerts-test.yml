@@ -20,6 +20,35 @@ tests:
   - {alertname: BoxofficeGroupWithoutLeader, eval_time: 4m}
   - {alertname: BoxofficeNoQuorum, eval_time: 4m}
 
+- name: e-mails wait and a webhook fails
+  interval: 1m
+  input_series:
+  - {series: 'boxoffice_email_unsent_age_seconds{instance="n1",queue="transactional"}', values: '0+60x20 0x200'}
+  - {series: 'boxoffice_email_unsent_age_seconds{instance="n2",queue="transactional"}', values: '0+60x20 0x200'}
+  - {series: 'boxoffice_email_unsent_age_seconds{instance="n1",queue="bulk"}', values: '0+60x220'}
+  - {series: 'boxoffice_webhooks{instance="n1",state="working"}', values: '3x220'}
+  - {series: 'boxoffice_webhooks{instance="n1",state="failing"}', values: '1x40 0x180'}
+  alert_rule_test:
+  - {alertname: BoxofficeEmailUnsent, eval_time: 9m}
+  - alertname: BoxofficeEmailUnsent
+    eval_time: 15m
+    exp_alerts:
+    - exp_labels: {severity: warn, queue: transactional}
+      exp_annotations: {summary: the oldest e-mail in the queue transactional has been unsent for 15m 0s}
+  - {alertname: BoxofficeEmailUnsent, eval_time: 60m}
+  - alertname: BoxofficeEmailUnsent
+    eval_time: 190m
+    exp_alerts:
+    - exp_labels: {severity: warn, queue: bulk}
+      exp_annotations: {summary: the oldest e-mail in the queue bulk has been unsent for 3h 10m 0s}
+  - {alertname: BoxofficeWebhookFailing, eval_time: 20m}
+  - alertname: BoxofficeWebhookFailing
+    eval_time: 35m
+    exp_alerts:
+    - exp_labels: {severity: warn}
+      exp_annotations: {summary: webhooks of organisers have been failing for 30 minutes}
+  - {alertname: BoxofficeWebhookFailing, eval_time: 60m}
+
 - name: n3 is cut off but still scraped, so warn about peers and do not page
   interval: 15s
   input_series:

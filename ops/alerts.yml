@@ -121,6 +121,21 @@ groups:
       severity: warn
     annotations:
       summary: "group {{ $labels.group }}: sold tickets do not appear in their owners' lists"
+  # E-mails to all ticket holders (bulk) are sent at a limited rate, so they may wait longer.
+  - alert: BoxofficeEmailUnsent
+    expr: max by (queue) (boxoffice_email_unsent_age_seconds{queue!="bulk"} > 600 or boxoffice_email_unsent_age_seconds > 3 * 3600)
+    for: 1m
+    labels:
+      severity: warn
+    annotations:
+      summary: "the oldest e-mail in the queue {{ $labels.queue }} has been unsent for {{ $value | humanizeDuration }}"
+  - alert: BoxofficeWebhookFailing
+    expr: max(boxoffice_webhooks{state="failing"}) > 0
+    for: 30m
+    labels:
+      severity: warn
+    annotations:
+      summary: "webhooks of organisers have been failing for 30 minutes"
   - alert: BoxofficeSearch
     expr: boxoffice_search_lag_seconds > 5
     for: 1m

@@ -43,7 +43,7 @@ function show(kind, rest, text) {
   if (kind === "event") return showEvent(app, rest);
   if (kind === "queue") return showQueue(app, rest);
   if (kind === "tickets") return showTickets(app, rest);
-  if (["account", "forgot", "reset", "email", "claim", "guest", "keep", "join"].includes(kind)) return showAccount(app, kind, rest);
+  if (["account", "forgot", "reset", "email", "undo", "claim", "guest", "keep", "join"].includes(kind)) return showAccount(app, kind, rest);
   return showHome(app, text);
 }
 

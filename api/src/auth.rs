@@ -3,7 +3,7 @@
 //!
 //! Signing keys have epochs. The newest key signs, and older keys stay valid until their last token has expired. The key after the newest
 //! is already valid, so a node that has not learned of a rotation accepts tokens from the nodes that have. One more key is for holders of
-//! the cluster's secret (the command line). It is never rotated.
+//! the cluster's secret (the command line), who do not know the epoch. Its tokens end with the next rotation, by their time of issue.
 //!
 //! The signature of a token is verified once. The result is cached until the token expires, so the hot path costs one hash and one look-up.
 
@@ -27,6 +27,9 @@ pub use self::ring::KeyError;
 use self::ring::{Ring, SigningKey};
 use crate::backend::{Caller, Grant};
 
+/// The longest lifetime of a token. Tokens with a longer one are refused.
+pub const TTL_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
+
 /// Longest token that is checked, in bytes.
 const TOKEN_BYTES_MAX: usize = 1024;
 const SHARDS: usize = 32;
@@ -39,7 +42,7 @@ const CLOCK_SKEW_S: u64 = 60;
 pub struct Tokens {
     cluster: String,
     secret: [u8; 32],
-    /// The key for holders of the cluster's secret. It is never rotated.
+    /// The key for holders of the cluster's secret.
     standing: SigningKey,
     ring: RwLock<Arc<Ring>>,
     validation: Validation,
@@ -51,6 +54,8 @@ pub struct Tokens {
 struct VerifiedToken {
     grant: Grant,
     expires_s: u64,
+    /// When it was issued, in milliseconds since the Unix epoch, if it ends with a rotation.
+    issued_ms: Option<u64>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -60,6 +65,9 @@ struct Claims {
     sub: String,
     role: String,
     iat: u64,
+    /// `iat` in milliseconds, to tell the tokens from just before a rotation from those just after it.
+    #[serde(default)]
+    iat_ms: u64,
     nbf: u64,
     exp: u64,
     jti: String,
@@ -105,7 +113,7 @@ impl Tokens {
     }
 
     /// Issues a token for this caller, signed with the key for holders of the cluster's secret. It is valid for `ttl` from `now_us`
-    /// (microseconds since the Unix epoch). The account need not exist.
+    /// (microseconds since the Unix epoch), or until the next rotation. The account need not exist.
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
         self.sign(&self.standing, &Grant { caller, version: None, session: None }, ttl, now_us)
     }
@@ -127,8 +135,9 @@ impl Tokens {
             sub: grant.caller.user.to_string(),
             role: grant.caller.role.into_str().into(),
             iat: now_s,
+            iat_ms: now_us / 1000,
             nbf: now_s,
-            exp: now_s + ttl.as_secs(),
+            exp: now_s.saturating_add(ttl.as_secs()),
             jti: BASE64.encode(name),
             ver: grant.version,
             sid: grant.session.map(|session| session.to_string()),
@@ -136,7 +145,8 @@ impl Tokens {
         Ok(jsonwebtoken::encode(&header, &claims, &key.signing)?)
     }
 
-    /// The grant of a token at `now_us`. `None` if the token is malformed, expired, not valid yet, or not from this cluster.
+    /// The grant of a token at `now_us`. `None` if the token is malformed, expired, ended by a rotation, not valid yet, or not from this
+    /// cluster.
     pub fn check(&self, token: &str, now_us: u64) -> Option<Grant> {
         if token.is_empty() || token.len() > TOKEN_BYTES_MAX {
             return None;
@@ -145,11 +155,12 @@ impl Tokens {
         let mut hash = [0_u8; 16];
         hash.copy_from_slice(&blake3::keyed_hash(&self.cache_key, token.as_bytes()).as_bytes()[..16]);
         let shard = &self.seen[usize::from(hash[0]) % SHARDS];
-        if let Some(seen) = shard.lock().get(&hash).copied() {
-            return (seen.expires_s > now_s).then_some(seen.grant);
+        let cached = shard.lock().get(&hash).copied();
+        if let Some(seen) = cached {
+            return self.is_valid(&seen, now_s).then_some(seen.grant);
         }
         let seen = self.verify(token, now_us)?;
-        if seen.expires_s <= now_s {
+        if !self.is_valid(&seen, now_s) {
             return None;
         }
         let mut shard = shard.lock();
@@ -176,6 +187,15 @@ impl Tokens {
         ring.keys().chain([&self.standing]).map(SigningKey::public).collect()
     }
 
+    fn is_valid(&self, token: &VerifiedToken, now_s: u64) -> bool {
+        // A rotation in the future was made while clocks were ahead. It must not lock out the operator who corrects them.
+        let is_rotated = |issued_ms: u64| {
+            let rotated_ms = self.ring.read().rotated_at().as_millis();
+            issued_ms < rotated_ms && rotated_ms / 1000 <= now_s + CLOCK_SKEW_S
+        };
+        now_s < token.expires_s && !token.issued_ms.is_some_and(is_rotated)
+    }
+
     fn verify(&self, token: &str, now_us: u64) -> Option<VerifiedToken> {
         let header = jsonwebtoken::decode_header(token).ok()?;
         if header.alg != Algorithm::EdDSA {
@@ -183,19 +203,24 @@ impl Tokens {
         }
         let kid = header.kid?;
         let ring = Arc::clone(&self.ring.read());
-        let (key, until_us) = if kid == self.standing.id { (&self.standing, None) } else { ring.find(&kid)? };
+        let is_standing = kid == self.standing.id;
+        let (key, until_us) = if is_standing { (&self.standing, None) } else { ring.find(&kid)? };
         if until_us.is_some_and(|until| until <= now_us) {
             return None;
         }
         let claims = jsonwebtoken::decode::<Claims>(token, &key.checking, &self.validation).ok()?.claims;
-        if claims.nbf > now_us / 1_000_000 + CLOCK_SKEW_S {
+        if claims.nbf > now_us / 1_000_000 + CLOCK_SKEW_S || claims.exp.saturating_sub(claims.nbf) > TTL_MAX.as_secs() {
             return None;
         }
         let caller = Caller { user: UserId::parse(&claims.sub).ok()?, role: claims.role.parse().ok()? };
         let session = claims.sid.map(|sid| SessionId::parse(&sid)).transpose().ok()?;
         // The result is cached no longer than the key is valid.
         let expires_s = until_us.map_or(claims.exp, |until| claims.exp.min(until / 1_000_000));
-        Some(VerifiedToken { grant: Grant { caller, version: claims.ver, session }, expires_s })
+        Some(VerifiedToken {
+            grant: Grant { caller, version: claims.ver, session },
+            expires_s,
+            issued_ms: is_standing.then_some(claims.iat_ms),
+        })
     }
 }
 

@@ -63,14 +63,15 @@ pub struct AppState {
 }
 
 impl AppState {
-    /// The grant of an access token. `None` if the token is not valid. If the check fails, the signing keys are read again from the
-    /// backend, and the check is repeated if they have changed.
+    /// The grant of an access token. `None` if the token is not valid. Unless it is a valid token of a session, the result depends on the
+    /// last rotation, so the signing keys are read again from the backend.
     pub fn grant_of(&self, token: &str) -> Option<Grant> {
         let now = self.config.now_us();
-        self.tokens.check(token, now).or_else(|| {
-            let changed = self.follow_keys();
-            if changed { self.tokens.check(token, now) } else { None }
-        })
+        match self.tokens.check(token, now) {
+            Some(grant) if grant.version.is_some() => Some(grant),
+            first if self.follow_keys() || first.is_some() => self.tokens.check(token, now),
+            _ => None,
+        }
     }
 
     /// The current time, by the cluster's clock.

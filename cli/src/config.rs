@@ -55,6 +55,10 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     let config = read_config(path)?;
     boxoffice_node::secret::read(&config.secret_file)?;
     boxoffice_node::payment::open(&config)?;
+    boxoffice_node::open_mailer(&config)?;
+    for exposed in boxoffice_node::permissions::exposed(&config) {
+        eprintln!("note: {exposed}, so other users have access: run chmod go= on it");
+    }
     for note in boxoffice_node::certificates::check(&config)? {
         eprintln!("note: {note}");
     }

@@ -11,6 +11,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use boxoffice_api::auth::TTL_MAX;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
 use clap::Args;
@@ -59,8 +60,8 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
     let outcome = runtime.block_on(async {
         cluster.wait_until_ready().await?;
         let (urls, config) = (cluster.urls(), &cluster.configs[0]);
-        let coordinator = token::sign(config, Role::Coordinator, None, Duration::from_secs(30 * 24 * 3600))?;
-        let operator = token::sign(config, Role::Operator, None, Duration::from_secs(30 * 24 * 3600))?;
+        let coordinator = token::sign(config, Role::Coordinator, None, TTL_MAX)?;
+        let operator = token::sign(config, Role::Operator, None, TTL_MAX)?;
         let crowd = Crowd::new(config, &urls)?;
         let events = if args.empty { Vec::new() } else { demo::seed(&cluster.data, &urls, &coordinator, &crowd).await? };
         let claim = claim_link(config, &urls).await?;
@@ -95,9 +96,7 @@ struct Ready<'a> {
 /// The link to become the first admin, if there is none yet.
 async fn claim_link(config: &Config, urls: &[String]) -> anyhow::Result<Option<String>> {
     let claim = boxoffice_api::client::Client::new(urls.to_vec(), None)?.get("/admin/claim").await?;
-    let secret = boxoffice_node::secret::read(&config.secret_file)?;
-    let link = || format!("{}/#/claim/{}", urls[0], boxoffice_node::first_admin_token(&secret));
-    Ok((claim["claimed"] == false).then(link))
+    (claim["claimed"] == false).then(|| super::user::admin_link(config)).transpose()
 }
 
 impl Ready<'_> {

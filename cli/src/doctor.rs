@@ -1,6 +1,7 @@
 //! `boxoffice doctor`: finds problems on this machine and in the cluster before they do harm, and says how to fix each one.
 
 mod cluster;
+mod deliveries;
 mod machine;
 
 use std::path::PathBuf;
@@ -29,7 +30,8 @@ const FILES_ADVICE: &str = "raise LimitNOFILE of its service: each client connec
 pub struct DoctorArgs {
     #[command(flatten)]
     connection: Connection,
-    /// A node's configuration, to check this machine, too. Writes only small files to the configured directories, and removes them.
+    /// A node's configuration, to check this machine and its mail server, too. Sends no e-mail. Writes only small files to the configured
+    /// directories, and removes them.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
     config: Option<PathBuf>,
     /// How to print the report.

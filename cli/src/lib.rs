@@ -55,7 +55,7 @@ enum Command {
     /// Print an access token signed with the cluster secret.
     Token(token::TokenArgs),
     /// Print a new cluster secret.
-    #[command(after_help = "Example:\n  boxoffice secret > /etc/boxoffice/secret && chmod 600 /etc/boxoffice/secret")]
+    #[command(after_help = "Example:\n  boxoffice secret > /etc/boxoffice/secret")]
     Secret,
     /// Check a cluster or a data directory for broken invariants.
     #[command(subcommand)]
@@ -127,12 +127,16 @@ enum Command {
 
 /// Runs the command that the arguments name, and returns its exit code.
 pub fn main() -> ExitCode {
+    boxoffice_node::permissions::create_privately();
     exit::on_failed_output();
     let cli = Cli::parse();
     if cfg!(debug_assertions) && matches!(cli.command, Command::Bench(_) | Command::Rush(_)) {
         eprintln!("warning: this build is not optimised and is many times slower; to measure, use `cargo run --release`");
     }
     let is_server = matches!(cli.command, Command::Dev(_) | Command::Serve(_) | Command::SandboxProvider(_));
+    if matches!(cli.command, Command::Secret | Command::Token(_)) {
+        boxoffice_node::permissions::print_privately();
+    }
     let result = match cli.command {
         Command::Dev(args) => dev::run(args),
         Command::Serve(args) => serve::run(&args),

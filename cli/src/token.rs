@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use boxoffice_api::auth::Tokens;
+use boxoffice_api::auth::{TTL_MAX, Tokens};
 use boxoffice_api::backend::Caller;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
@@ -26,8 +26,8 @@ pub struct TokenArgs {
     /// The account to act as. Default: a fixed account for the role.
     #[arg(long)]
     user: Option<UserId>,
-    /// How long it is valid, in hours.
-    #[arg(long, default_value_t = 1)]
+    /// How long it is valid, in hours: at most 720, which is 30 days. A rotation of the signing key ends it earlier.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=TTL_MAX.as_secs() / 3600))]
     hours: u64,
 }
 
@@ -53,7 +53,7 @@ pub fn run(args: &TokenArgs) -> anyhow::Result<ExitCode> {
         RoleArg::Operator => Role::Operator,
         RoleArg::Admin => Role::Admin,
     };
-    println!("{}", sign(&config, role, args.user, Duration::from_secs(args.hours.saturating_mul(3600)))?);
+    println!("{}", sign(&config, role, args.user, Duration::from_secs(args.hours * 3600))?);
     Ok(ExitCode::SUCCESS)
 }
 

@@ -1,7 +1,9 @@
 //! `boxoffice user`: manages accounts. Passwords come from files or standard input, never from the command line.
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
+use boxoffice_cluster_config::file::Config;
 use clap::{Args, Subcommand};
 use serde_json::json;
 
@@ -25,6 +27,9 @@ pub enum UserCommand {
     /// Change the role of an account. Needs an admin's token.
     #[command(after_help = "Example:\n  boxoffice user role usr_01k8... coordinator")]
     Role(RoleArgs),
+    /// Print the link that creates the first admin. It works only until the cluster has had one.
+    #[command(after_help = "Example:\n  boxoffice user admin-link --config /etc/boxoffice/node.toml")]
+    AdminLink(AdminLinkArgs),
 }
 
 #[derive(Args)]
@@ -91,6 +96,14 @@ pub struct RoleArgs {
     role: String,
 }
 
+/// Arguments of `user admin-link`.
+#[derive(Args)]
+pub struct AdminLinkArgs {
+    /// A configuration file of the cluster.
+    #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
+    config: PathBuf,
+}
+
 /// Runs a command.
 pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
     super::runtime(1)?.block_on(async {
@@ -117,7 +130,17 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
                 print_object(args.common.output, &done);
                 eprintln!("{} now has the role {}; access tokens issued earlier can no longer write", args.user, cell(&done["role"]));
             }
+            UserCommand::AdminLink(args) => println!("{}", admin_link(&super::serve::read_config(&args.config)?)?),
         }
         Ok(ExitCode::SUCCESS)
     })
+}
+
+/// The link that creates the first admin.
+///
+/// # Errors
+/// When the cluster's secret cannot be read.
+pub fn admin_link(config: &Config) -> anyhow::Result<String> {
+    let secret = boxoffice_node::secret::read(&config.secret_file)?;
+    Ok(format!("{}/#/claim/{}", config.public_url_base(), boxoffice_node::first_admin_token(&secret)))
 }

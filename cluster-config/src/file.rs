@@ -11,6 +11,7 @@ use crate::beacon::Beacon;
 use crate::changes::{Changes, Webhooks};
 use crate::groups::GroupCounts;
 use crate::ids::{ClusterId, NodeId};
+use crate::mail::{Mail, is_site};
 use crate::media::Media;
 use crate::payment::Payment;
 use crate::tls::Tls;
@@ -78,41 +79,6 @@ pub struct Config {
     /// Certificates for connections to other nodes and to clients.
     #[serde(default)]
     pub tls: Tls,
-}
-
-/// E-mails to users: links to set a password, and notices.
-#[derive(Clone, Debug, Deserialize, Serialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct Mail {
-    /// The mail server, such as `smtps://mail.example` or `smtp://mail.example?tls=required`. Without one, e-mails are written to files.
-    pub smtp: Option<String>,
-    /// The user name at the mail server.
-    pub smtp_user: Option<String>,
-    /// A file with the password at the mail server.
-    pub smtp_password_file: Option<PathBuf>,
-    /// E-mails about orders and changes that each user group can send per minute. Other e-mails do not wait for them.
-    pub emails_per_minute: u32,
-    /// The directory for e-mails as `.eml` files if there is no mail server. Default: `mail` in `data_dir`.
-    pub dir: Option<PathBuf>,
-    /// The sender's address.
-    pub from: String,
-    /// The public address of the page for links in e-mails, such as `https://tickets.example`. Default: this node's address. With
-    /// https, cookies are marked `Secure`, and responses have the header `Strict-Transport-Security`.
-    pub links: Option<String>,
-}
-
-impl Default for Mail {
-    fn default() -> Self {
-        Self {
-            smtp: None,
-            smtp_user: None,
-            smtp_password_file: None,
-            emails_per_minute: 1_000,
-            dir: None,
-            from: "boxoffice@localhost".into(),
-            links: None,
-        }
-    }
 }
 
 /// The keys that sign tickets. Each epoch has its own key, derived from the cluster's secret.
@@ -308,17 +274,6 @@ impl Config {
         for (name, count) in [("events", self.groups.events), ("users", self.groups.users)] {
             check((1..=64).contains(&count), format!("groups.{name} = {count}: use 1 to 64"));
         }
-        let line = |text: &str| !text.chars().any(|letter| letter.is_control() || letter.is_whitespace());
-        let smtp = self.mail.smtp.as_deref().is_none_or(|url| (url.starts_with("smtp://") || url.starts_with("smtps://")) && line(url));
-        check(smtp, format!("mail.smtp = {:?}: write smtps://host, or smtp://host?tls=required", self.mail.smtp));
-        let pair = self.mail.smtp_user.is_some() == self.mail.smtp_password_file.is_some();
-        check(pair, "mail: set both smtp_user and smtp_password_file, or neither".into());
-        check(self.mail.emails_per_minute > 0, "mail.emails_per_minute = 0: use at least 1".into());
-        check(self.mail.from.contains('@') && line(&self.mail.from), format!("mail.from = {:?}: write name@host", self.mail.from));
-        let is_site = |text: &str| (text.starts_with("http://") || text.starts_with("https://")) && line(text);
-        if let Some(links) = &self.mail.links {
-            check(is_site(links), format!("mail.links = {links:?}: write https://host"));
-        }
         for origin in &self.allowed_origins {
             let plain = is_site(origin) && origin.split("://").nth(1).is_some_and(|host| !host.contains('/'));
             check(plain, format!("allowed_origins: {origin:?}: write https://host, without a path"));
@@ -340,6 +295,7 @@ impl Config {
             check(count <= 256, format!("threads.{name} = {count}: use at most 256, or 0 to derive it from the number of cores"));
         }
         check(raft.snapshot_entries >= 10, format!("raft.snapshot_entries = {}: use at least 10", raft.snapshot_entries));
+        found.extend(self.mail.errors());
         found.extend(self.changes.error());
         found.extend(self.payment.errors());
         found.extend(self.media.errors());

@@ -8,6 +8,7 @@ pub mod file;
 pub mod groups;
 pub mod ids;
 pub mod limits;
+pub mod mail;
 pub mod media;
 pub mod payment;
 pub mod request_tag;

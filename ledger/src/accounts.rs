@@ -8,6 +8,7 @@ mod emails;
 mod guests;
 mod holdings;
 mod keys;
+mod notice_queues;
 mod notices;
 mod passwords;
 mod sessions;
@@ -35,15 +36,16 @@ use crate::snapshot::{FrameReader, FrameWriter, Header};
 use crate::tickets::TicketRecord;
 use crate::time::{Now, Steady, Timestamp};
 
-pub use account::{Account, EmailChange, EmailStep, Key, Reset, Session};
+pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Session};
 pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_BYTES_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
 pub use cluster::{ClusterIdentity, KEY_EPOCHS_MAX, KeyEpoch};
-pub use emails::EMAIL_LINK_TTL;
+pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
 pub use guests::{GUEST_LINK_TTL, GUEST_TTL};
 use holdings::Holdings;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
-pub use notices::{AccessEnded, News, Notice, Notices};
+pub use notice_queues::{Notices, QueuedNotice};
+pub use notices::{AccessEnded, News, Notice};
 pub use passwords::{RESET_TTL, RESETS_MAX};
 pub use sessions::{ROTATION_REPEAT, SESSION_TTL, SESSIONS_MAX};
 pub use wrong_passwords::{FREE_GUESSES, GuessLog};
@@ -65,7 +67,7 @@ const NOTICES: u8 = 25;
 const NOTICE: u8 = 26;
 const CLOCK: u32 = 15;
 
-/// The account of an e-mail address that is not the account's first address.
+/// The account that has, had or is about to get an e-mail address, unless the account still has its first address and this is it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Pointer {
     /// The account, which may be in another group.
@@ -296,8 +298,8 @@ impl AccountLedger {
                 ledger.queue_access_notice(*user, News::WebhookDisabled(*webhook));
                 Ok(AccountOutcome::Done)
             }),
-            AccountCommand::Mailed { mail, last } => {
-                self.notices.remove_upto(*mail, *last);
+            AccountCommand::Mailed { mail, numbers } => {
+                self.notices.remove(*mail, numbers);
                 reply_of(Ok(AccountOutcome::Done))
             }
             AccountCommand::Session { user, command } => self.session(*user, command, changes),
@@ -393,8 +395,8 @@ impl Machine for AccountLedger {
         self.audit.write_snapshot(&mut writer, AUDIT_ROOT, AUDIT_ENTRY);
         self.denied.write_snapshot(&mut writer, DENIED_ROOT, DENIED_ENTRY);
         self.guesses.records().for_each(|record| writer.record(GUESSES, &record));
-        writer.record(NOTICES, &self.notices.head());
-        self.notices.all().for_each(|(_, notice)| writer.record(NOTICE, &notice));
+        writer.record(NOTICES, &self.notices.next_number());
+        self.notices.all().for_each(|queued| writer.record(NOTICE, queued));
         self.requests.write_snapshot(&mut writer);
         writer.finish(self.digest());
     }

@@ -98,6 +98,9 @@ pub enum AuditAction {
     /// Staff created, paused, resumed or drained a queue, let someone bypass it, or entered the beacon's value.
     #[n(23)]
     QueueChanged,
+    /// A change of an account's e-mail address was undone with the link that was mailed to the old address.
+    #[n(30)]
+    EmailChangeUndone,
 }
 
 /// An entry of the audit trail.

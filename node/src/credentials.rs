@@ -29,6 +29,8 @@ pub enum Kind {
     Address,
     /// Part of the device cookie: proves that the account has logged in on this device. Its object is the account's version at that time.
     Device,
+    /// A link that undoes a change of the e-mail address. Its object identifies the change.
+    Undo,
 }
 
 /// The subject of a credential.
@@ -161,11 +163,6 @@ impl Credentials {
         blake3::hash(text.as_bytes()) == blake3::hash(self.first_admin.as_bytes())
     }
 
-    /// The token that creates the first admin.
-    pub fn first_admin(&self) -> &str {
-        &self.first_admin
-    }
-
     fn text(&self, kind: Kind, named: Named, secret: &[u8; 32]) -> String {
         let mut bytes = [0; BYTES];
         bytes[..16].copy_from_slice(&named.user.0.to_be_bytes());
@@ -192,7 +189,7 @@ fn prefix(kind: Kind) -> &'static str {
     match kind {
         Kind::Key => "bo_live_",
         Kind::Join => "bo_join_",
-        Kind::Refresh | Kind::Reset | Kind::Email | Kind::Address | Kind::Guest | Kind::Device => "",
+        Kind::Refresh | Kind::Reset | Kind::Email | Kind::Address | Kind::Guest | Kind::Device | Kind::Undo => "",
     }
 }
 

@@ -24,6 +24,7 @@ pub mod new_id;
 mod overload;
 mod passwords;
 pub mod payment;
+pub mod permissions;
 #[cfg(feature = "crash-points")]
 mod planted;
 mod replica;
@@ -43,5 +44,6 @@ mod workers;
 
 pub use credentials::first_admin_token;
 pub use event_lists::local_time;
+pub use mail::open as open_mailer;
 pub use service::fresh_backup_id;
 pub use workers::local_day;

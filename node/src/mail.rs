@@ -5,13 +5,19 @@ mod message;
 pub mod notices;
 mod retries;
 mod smtp;
+mod stats;
+
+use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::Failure;
+use boxoffice_cluster_config::file::Config;
 
-pub use files::FileMailer;
+use files::FileMailer;
+use message::Sender;
 pub use retries::Retries;
-pub use smtp::SmtpMailer;
+use smtp::SmtpMailer;
+pub use stats::MailStats;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Email {
@@ -25,12 +31,28 @@ pub struct Email {
 /// Why an e-mail was not sent.
 #[derive(Debug, thiserror::Error)]
 pub enum SendError {
-    /// The mail server refused it or could not be reached.
-    #[error(transparent)]
-    Refused(#[from] std::io::Error),
+    /// No e-mail can be sent at the moment: the mail server is unreachable, or refuses our password or our sender.
+    #[error("{0}")]
+    Unavailable(String),
+    /// The mail server refused this e-mail, and may accept others.
+    #[error("{0}")]
+    Refused(String, Refusal),
     /// It could not be written, such as without a quorum.
     #[error("the e-mail could not be written: {0:?}")]
     Unwritten(Failure),
+}
+
+/// What a refusal says about the chances of an e-mail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refusal {
+    /// The recipient does not exist, or the address cannot be used.
+    Undeliverable,
+    /// The server calls it permanent, but does not say whose fault it is.
+    Permanent,
+    /// The server asks for another try.
+    Temporary,
+    /// The server names a reason that an operator can remove, such as a quota, or that we may not relay.
+    Policy,
 }
 
 impl From<Failure> for SendError {
@@ -42,11 +64,22 @@ impl From<Failure> for SendError {
 #[async_trait]
 pub trait Mailer: Send + Sync {
     /// Sends an e-mail, or stores it for sending. Once this returns, a crash of this node does not lose it.
-    ///
-    /// # Errors
-    /// [`std::io::ErrorKind::InvalidInput`] when the address or a header is invalid, [`std::io::ErrorKind::PermissionDenied`] when the mail
-    /// server refuses permanently, and other kinds for failures that may be temporary.
-    async fn send(&self, email: Email) -> std::io::Result<()>;
+    async fn send(&self, email: Email) -> Result<(), SendError>;
+
+    /// Tests whether e-mails can be sent, without sending one. Returns where they go, for people.
+    async fn probe(&self) -> Result<String, SendError>;
+}
+
+/// The mailer that a configuration asks for. It does not connect yet.
+///
+/// # Errors
+/// When an address in `[mail]` is not valid, or the password file cannot be read.
+pub fn open(config: &Config) -> anyhow::Result<Arc<dyn Mailer>> {
+    let sender = Sender::new(&config.mail)?;
+    Ok(match config.mail.server() {
+        Some(server) => Arc::new(SmtpMailer::new(server, &config.mail, sender)?),
+        None => Arc::new(FileMailer::new(config.mail.dir.clone().unwrap_or_else(|| config.data_dir.join("mail")), sender)),
+    })
 }
 
 /// The texts of all e-mails except [`notices`].
@@ -87,6 +120,17 @@ pub mod templates {
              If it was not you, change your password now. Someone else knows it.\n"
         );
         Email { to, subject: "Your e-mail address is about to change".into(), text }
+    }
+
+    /// A notice to an account's old address that it was replaced, with the link that undoes that.
+    pub fn email_changed(to: String, new: &str, link: &str) -> Email {
+        let text = format!(
+            "The e-mail address of your account was changed to {new}.\n\n\
+             If it was not you, open this link. It restores your address, lets you set a new password, and logs everybody else out:\n\n\
+             {link}\n\n\
+             The link works once, for a week after the change. Do not share it. If it was you, delete this e-mail.\n"
+        );
+        Email { to, subject: "Your e-mail address was changed".into(), text }
     }
 
     /// Why a guest gets the link to their tickets.

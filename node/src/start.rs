@@ -36,7 +36,7 @@ use crate::event_lists::Popular;
 use crate::feed::Feed;
 use crate::join_list::{JoinLists, SharedFiles};
 use crate::journal::Journal;
-use crate::mail::{FileMailer, Mailer, SmtpMailer};
+use crate::mail::{self, MailStats};
 use crate::media::Library;
 use crate::overload::HoldLimiter;
 use crate::passwords::Passwords;
@@ -64,6 +64,9 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     check_may_start(&config)?;
     let secret = secret::read(&config.secret_file)?;
     std::fs::create_dir_all(&config.data_dir).with_context(|| format!("cannot create the data directory {}", config.data_dir.display()))?;
+    for exposed in crate::permissions::exposed(&config) {
+        tracing::warn!(%exposed, "other users have access: run chmod go= on it");
+    }
     let door = reserve(&config.http).await.with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     let certificates = Arc::new(Certificates::open(&config)?);
     let (provider, pacer) = payment::open(&config)?;
@@ -172,13 +175,6 @@ pub(crate) fn assemble(
     let shared_files = Arc::new(SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()) });
     raft.serve_blobs(Arc::downgrade(&shared_files) as Weak<dyn Blobs>);
     raft.announce_settings(shared_settings::fingerprints(config, secret));
-    let mailer: Arc<dyn Mailer> = match &config.mail.smtp {
-        Some(server) => Arc::new(SmtpMailer::new(server, &config.mail)?),
-        None => {
-            let dir = config.mail.dir.clone().unwrap_or_else(|| config.data_dir.join("mail"));
-            Arc::new(FileMailer::new(dir, config.mail.from.clone()))
-        }
-    };
     let (links_asked, asked) = tokio::sync::mpsc::channel(workers::links::WAITING_MAX);
     let service = Service {
         node: config.node,
@@ -204,7 +200,8 @@ pub(crate) fn assemble(
         keyring: outside.keyring,
         passwords: outside.passwords,
         credentials: Credentials::new(secret),
-        mailer,
+        mailer: mail::open(config)?,
+        mail_stats: MailStats::default(),
         emails_per_minute: config.mail.emails_per_minute,
         turns: AddressLocks::default(),
         cards: Cache::new(CARDS_MAX),

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, TIMEOUT, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD, as_person, link, log_in, new_email, register};
 use boxoffice_tests::shop;
 use serde_json::json;
@@ -36,6 +36,17 @@ async fn an_account_opened_at_one_node_logs_in_at_another() {
     assert_eq!((wrong.status, &wrong.body["code"], &wrong.body["detail"]), (401, &nobody.body["code"], &nobody.body["detail"]));
     let again = Client::at(&cluster().url(3)).post("/user", &body).await;
     let _ = again.problem(409, "email_taken");
+}
+
+#[tokio::test]
+async fn passwords_that_are_easy_to_guess_are_refused() {
+    let refused = |reply: Reply| assert_eq!(reply.problem(422, "validation_failed")["errors"][0]["code"], "too_common");
+    for password in ["Passw0rd!", "Zuleika1815"] {
+        refused(at(1).post("/user", &json!({"email": new_email("ada"), "name": "Zuleika", "password": password})).await);
+    }
+    // This request does not contain the name.
+    let person = as_person(&at(1), &log_in(&at(1), &register(&at(1), "zuleika").await.email, PASSWORD).await.expect(201));
+    refused(person.post("/user/password", &json!({"old_password": PASSWORD, "password": "Zuleika1815"})).await);
 }
 
 #[tokio::test]
@@ -98,10 +109,10 @@ async fn an_email_changes_though_it_decides_the_group() {
         let _ = log_in(&at(node), &address, PASSWORD).await.problem(401, "bad_credentials");
         let session = log_in(&at(node), &next, PASSWORD).await.expect(201);
         assert_eq!(session["user"]["id"], ada.id);
-        // The new address is taken, the old one is free.
+        // The new address is taken, and the old one stays reserved while the change can be undone.
         let open = |email: &str| json!({"email": email, "name": "Other", "password": PASSWORD});
         let _ = at(1).post("/user", &open(&next)).await.problem(409, "email_taken");
-        let _ = at(1).post("/user", &open(&address)).await.expect(201);
+        let _ = at(1).post("/user", &open(&address)).await.problem(409, "email_taken");
         address = next;
     }
 }
@@ -123,11 +134,13 @@ async fn a_taken_email_is_revealed_only_with_its_link() {
 }
 
 #[tokio::test]
-async fn the_first_admin_comes_from_the_printed_link() {
+async fn the_first_admin_comes_from_a_link_that_is_in_no_log() {
     let cluster = Cluster::start(Options::default()).expect("the cluster starts");
     let client = Client::at(&cluster.url(1));
     assert_eq!(client.get("/admin/claim").await.expect(200)["claimed"], false);
-    let token = shop::eventually("the link in the log", TIMEOUT, async || people::token(&cluster.log(2), "claim")).await;
+    let token = people::first_admin_token(&cluster);
+    shop::eventually("the advice in the log", TIMEOUT, async || cluster.log(2).contains("boxoffice user admin-link").then_some(())).await;
+    assert!((1..=3).all(|node| !cluster.log(node).contains(&token)), "many people read logs");
     let claim = |token: &str, email: &str| json!({"token": token, "email": email, "name": "Root", "password": PASSWORD});
     let _ = client.post("/admin/claim", &claim("guess", "root@example.com")).await.problem(410, "link_over");
     let key = new_key();
@@ -168,12 +181,12 @@ async fn the_first_admin_comes_from_the_printed_link() {
     assert!(trails.iter().all(|trail| *trail == trails[0]), "{trails:?}");
 }
 
-/// The link is also in old logs. It must not create an admin after there has been one, no matter how that one was appointed.
+/// The link may be in somebody's shell history. It must not create an admin after there has been one, no matter how that one was appointed.
 #[tokio::test]
 async fn the_first_admins_link_expires_once_there_was_an_admin() {
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
     let client = Client::at(&cluster.url(1));
-    let token = shop::eventually("the link in the log", TIMEOUT, async || people::token(&cluster.log(1), "claim")).await;
+    let token = people::first_admin_token(&cluster);
     let (ada, eve) = (register(&client, "ada").await, register(&client, "eve").await);
     // Like an operator with the cluster's secret: `boxoffice token --role admin`.
     let operator = cluster.client(1, Role::Admin);
@@ -217,8 +230,7 @@ async fn a_change_of_email_survives_a_crash_of_its_node() {
             async |email: &str| shop::post_until_definite(&two, &urls, "/session", &json!({"email": email, "password": PASSWORD})).await;
         assert_eq!(enter(&next).await.expect(201)["user"]["id"], ada.id);
         let _ = enter(&ada.email).await.problem(401, "bad_credentials");
-        let other = json!({"email": ada.email, "name": "Other", "password": PASSWORD});
-        assert_eq!(shop::post_until_definite(&two, &urls, "/user", &other).await.status, 201, "the old address is free");
+        link(&cluster, &ada.email, "undo").await;
         cluster.spawn(1).expect("the node starts");
         cluster.wait_ready().expect("the node gets ready");
     }

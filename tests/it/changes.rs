@@ -288,6 +288,11 @@ async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
     let before = times();
     let _ = staff.post(&format!("{path}/replay"), &json!({"after": format!("chg_{group}_0_0")})).await.expect(200);
     shop::eventually("it is delivered again", TIMEOUT, async || (times() > before).then_some(())).await;
+    receiver.set_status(500);
+    shop::buy(&buyer(1), &event, 2).await;
+    let (operator, failing) = (cluster().client(2, Role::Operator), format!("webhook_failing_seconds{{webhook=\"{}\"}}", shop::id(&made)));
+    shop::eventually("operators see failures", TIMEOUT, async || operator.get("/metrics").await.text.contains(&failing).then_some(()))
+        .await;
     let off = staff.patch(&path, &json!({"active": false})).await.expect(200);
     assert_eq!(off["active"], false);
     let gone = staff.delete(&path).await;

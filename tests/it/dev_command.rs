@@ -123,6 +123,8 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
     assert!(books.text.contains("\"order\":\"ord_"), "what the walk-through paid stands in the provider's books: {}", books.text);
     println!("first start: ready after {:?}", dev.took);
     dev.stop().await;
+    let exposed = Command::new("find").arg(folder.path().join("boxoffice-data")).args(["-perm", "/077"]).output().expect("find runs");
+    assert!(exposed.status.success() && exposed.stdout.is_empty(), "other users have access: {exposed:?}");
 
     let again = Dev::start(folder.path());
     assert_eq!(again.event_ids(), events, "the second start finds its data again");

@@ -137,6 +137,15 @@ async fn refused_e_mails_are_sent_again() {
     })
     .await;
     says(&message, &[&format!("To: {email}"), "Test Hall"]);
+    // Only the e-mail that is always refused stays in its queue, and operators see it.
+    let operator = cluster.client(1, Role::Operator);
+    let metrics = shop::eventually("one unsent e-mail", TIMEOUT, async || {
+        Some(operator.get("/metrics").await.text).filter(|text| text.contains("boxoffice_emails_unsent{queue=\"transactional\"} 1"))
+    })
+    .await;
+    let age = metrics.lines().find_map(|line| line.strip_prefix("boxoffice_email_unsent_age_seconds{queue=\"transactional\"} "));
+    assert!(age.and_then(|age| age.parse::<f64>().ok()) > Some(0.0), "{metrics}");
+    says(&metrics, &["boxoffice_email_tries_total{result=\"sent\"} 1"]);
 }
 
 /// The mail server is down while a ticket is offered and an account changes, and then the node crashes.
@@ -172,7 +181,7 @@ async fn no_e_mail_about_offers_and_accounts_is_lost() {
     }
 }
 
-/// A ticket is offered for a week.
+/// A ticket is offered for a week, and a former address stays reserved for as long.
 #[tokio::test]
 async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     if faketime::library().is_none() {
@@ -184,6 +193,8 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     let order = shop::buy(&ada, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket");
     let _ = ada.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
+    let (bob, former) = account(&cluster, 1).await;
+    people::confirm(&cluster, &bob, &new_email("bob-moved")).await;
     std::fs::write(cluster.config(1).with_file_name("clock"), "+8d").expect("the file can be written");
     let expired = shop::eventually("the e-mail to the friend", TIMEOUT, async || {
         // The node follows its clock after some seconds, and the group with its next entry, such as that of a log-in.
@@ -195,6 +206,7 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     says(&expired, &["Salome", "You can no longer accept it"]);
     let kept = cluster.email_with(&email, "Your ticket was not accepted").await.expect("an e-mail to the owner");
     says(&kept, &["Salome", "you keep it", &friend]);
+    let _ = cluster.anonymous_client(1).post("/user", &json!({"email": former, "name": "Other", "password": PASSWORD})).await.expect(201);
 }
 
 /// People ask for a link while the mail server is down. It is mailed when the server is back, without another request.

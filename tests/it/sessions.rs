@@ -6,7 +6,7 @@ use boxoffice_tests::people::{PASSWORD, as_person, link, log_in, new_email, refr
 use boxoffice_tests::shop;
 use serde_json::json;
 
-use crate::shared::cluster;
+use crate::shared::{cluster, own_cluster};
 
 fn at(node: u64) -> Client {
     Client::at(&cluster().url(node))
@@ -126,12 +126,20 @@ async fn a_mailed_link_sets_the_password_once() {
 }
 
 #[tokio::test]
-async fn after_a_key_rotation_old_tokens_stay_valid() {
+async fn a_key_rotation_ends_tokens_of_the_command_line_but_not_sessions() {
+    let cluster = own_cluster();
+    let at = |node: u64| Client::at(&cluster.url(node));
     let ada = register(&at(1), "ada").await;
     let old = log_in(&at(1), &ada.email, PASSWORD).await.expect(201);
-    let admin = cluster().client(2, Role::Admin);
-    let _ = cluster().client(2, Role::Operator).post("/admin/key/rotate", &json!({})).await.problem(403, "forbidden");
+    let (admin, operator) = (cluster.client(2, Role::Admin), cluster.client(2, Role::Operator));
+    let _ = operator.post("/admin/key/rotate", &json!({})).await.problem(403, "forbidden");
+    let _ = operator.moved_to(&cluster.url(3)).get("/status").await.expect(200);
     let rotated = admin.post("/admin/key/rotate", &json!({})).await.expect(200);
+    for node in 1..=3 {
+        let operator = operator.moved_to(&cluster.url(node));
+        shop::eventually("the end of the token", TIMEOUT, async || (operator.get("/status").await.status == 401).then_some(())).await;
+        let _ = cluster.client(node, Role::Operator).get("/status").await.expect(200);
+    }
     let new = shop::eventually("another key to sign", TIMEOUT, async || {
         Some(log_in(&at(2), &ada.email, PASSWORD).await.expect(201)).filter(|new| head(new) != head(&old))
     })

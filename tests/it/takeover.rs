@@ -2,7 +2,7 @@
 //! every node, and the owner gets an e-mail that lists what was ended.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, TIMEOUT};
+use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::people::{PASSWORD, as_person, confirm, link, log_in, new_email, organiser, refresh, register};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -92,6 +92,35 @@ async fn logging_out_everywhere_ends_every_way_in() {
     let thief = break_in(&ada.email).await;
     assert_eq!(owner.delete("/session?all=true").await.status, 204);
     thief.assert_locked_out(&ada.email).await;
+}
+
+#[tokio::test]
+async fn the_old_address_gets_the_account_back_from_a_thief_who_changed_it() {
+    let ada = register(&at(1), "ada").await;
+    let (first, second) = (new_email("thief"), new_email("thief"));
+    let person = as_person(&at(2), &log_in(&at(2), &ada.email, PASSWORD).await.expect(201));
+    confirm(cluster(), &person, &first).await;
+    confirm(cluster(), &person, &second).await;
+    let thief = break_in(&second).await;
+    assert_eq!(at(2).post("/user/password/reset", &json!({"email": second})).await.status, 202);
+    let (reset, own_undo) = (link(cluster(), &second, "reset").await, link(cluster(), &first, "undo").await);
+    let _ = at(2).post("/user", &json!({"email": ada.email, "name": "Eve", "password": PASSWORD})).await.problem(409, "email_taken");
+
+    let (token, key) = (link(cluster(), &ada.email, "undo").await, new_key());
+    let stolen = at(3).post("/user/email/undo", &json!({"token": token, "password": PASSWORD})).await.problem(422, "validation_failed");
+    assert_eq!(stolen["errors"][0]["code"], "unchanged");
+    for node in [3, 1] {
+        let undone = at(node).post_with("/user/email/undo", &key, &json!({"token": token, "password": NEW_PASSWORD})).await;
+        assert_eq!(undone.status, 204, "{}", undone.text);
+    }
+    for (path, token) in [("/user/email/undo", own_undo), ("/user/email/undo", token), ("/user/password/reset/confirm", reset)] {
+        let _ = at(2).post(path, &json!({"token": token, "password": "a thief's second attempt"})).await.problem(410, "link_over");
+    }
+    thief.assert_locked_out(&ada.email).await;
+    let _ = log_in(&at(2), &second, NEW_PASSWORD).await.problem(401, "bad_credentials");
+    assert_eq!(log_in(&at(2), &ada.email, NEW_PASSWORD).await.expect(201)["user"]["id"], ada.id);
+    // The thief's addresses are free again.
+    let _ = at(2).post("/user", &json!({"email": first, "name": "Eve", "password": PASSWORD})).await.expect(201);
 }
 
 /// A thief repeatedly requests new API keys on all nodes while the owner ends all access. Keys that are created meanwhile are revoked, too.

@@ -17,7 +17,7 @@ use boxoffice_bench::{load::Buyer, setup};
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
-use boxoffice_cluster_config::file::{Config, Limits, Mail, Member, RaftTuning, Threads, TicketKeys};
+use boxoffice_cluster_config::file::{Config, Limits, Member, RaftTuning, Threads, TicketKeys};
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_cluster_config::media::Media;
@@ -194,7 +194,7 @@ impl Cluster {
                     true => Payment { bank_time_s: options.bank_time_s, ..provider.payment() },
                     false => Payment::default(),
                 },
-                mail: Mail { dir: Some(folder.join("mail")), smtp: options.smtp.clone(), ..Mail::default() },
+                mail: emails::settings(&folder, options.smtp.clone()),
                 allowed_origins: Vec::new(),
                 media: options.media.clone(),
                 backup: options.backup.clone(),

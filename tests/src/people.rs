@@ -30,10 +30,15 @@ pub async fn register(client: &Client, name: &str) -> Person {
 
 /// Creates an account with the role of a coordinator, and logs in.
 pub async fn organiser(cluster: &Cluster, node: u64) -> (Client, Person) {
+    with_role(cluster, node, "coordinator").await
+}
+
+/// Creates an account with this role, and logs in.
+pub async fn with_role(cluster: &Cluster, node: u64, role: &str) -> (Client, Person) {
     let visitor = cluster.anonymous_client(node);
     let person = register(&visitor, "olga").await;
     let admin = cluster.client(node, Role::Admin);
-    let _ = admin.post(&format!("/user/{}/role", person.id), &json!({"role": "coordinator"})).await.expect(200);
+    let _ = admin.post(&format!("/user/{}/role", person.id), &json!({"role": role})).await.expect(200);
     (as_person(&visitor, &log_in(&visitor, &person.email, PASSWORD).await.expect(201)), person)
 }
 
@@ -59,12 +64,22 @@ pub fn device(log_in: &Reply) -> String {
     cookies.rfind(|cookie| cookie.starts_with("boxoffice_device=")).expect("a cookie for the device").to_owned()
 }
 
-/// Confirms an account's e-mail address with the link that is sent to it.
+/// Confirms an account's e-mail address, or changes it to a new one, with the link that is sent there.
 pub async fn confirm(cluster: &Cluster, person: &Client, email: &str) {
     let asked = person.post("/user/email", &serde_json::json!({"email": email, "password": PASSWORD})).await;
     assert_eq!(asked.status, 202, "{}", asked.text);
     let token = link(cluster, email, "email").await;
     let _ = person.post("/user/email/confirm", &serde_json::json!({"token": token})).await.expect(200);
+}
+
+/// The token of the link that `boxoffice user admin-link` prints.
+///
+/// # Panics
+/// When the command fails.
+pub fn first_admin_token(cluster: &Cluster) -> String {
+    let mut command = std::process::Command::new(crate::binary::boxoffice());
+    let output = command.args(["user", "admin-link", "--config"]).arg(cluster.config(1)).output().expect("the command runs");
+    token(&String::from_utf8_lossy(&output.stdout), "claim").unwrap_or_else(|| panic!("no link: {output:?}"))
 }
 
 /// Exchanges a refresh token.

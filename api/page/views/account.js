@@ -104,6 +104,17 @@ const forms = {
     submit: "Confirm",
     send: async () => `E-mail address confirmed: ${(await api.post("/user/email/confirm", { token })).email}`,
   }),
+  undo: ({ api, session }, token) => ({
+    title: "Get your account back",
+    lead: "This restores the e-mail address that received the link, and logs everybody out. Choose a password that you have not used before.",
+    fields: [newPassword("New password")],
+    submit: "Restore my address",
+    send: async ({ password }) => {
+      await api.post("/user/email/undo", { token, password });
+      await session.renew();
+      return "Your address is restored. Log in with it and your new password, and check your tickets.";
+    },
+  }),
   guest: ({ session }) => ({
     title: "Your tickets",
     lead: "You bought these tickets as a guest. Anyone with the link can use them, so do not share it.",

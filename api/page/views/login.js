@@ -26,7 +26,7 @@ export function openLogin(session, why = "") {
         fresh && field("Name", "name", "text", "name", { maxlength: 120 }),
         field("E-mail", "email", "email", "email", { maxlength: 254 }),
         !guest && field("Password", "password", "password", fresh ? "new-password" : "current-password", fresh ? { minlength: 8, maxlength: 128 } : { maxlength: 128 }),
-        fresh && h("p", { class: "hint" }, "At least 8 characters."),
+        fresh && h("p", { class: "hint" }, "At least 8 characters. Three unrelated words work well."),
         guest && h("p", { class: "hint" }, "We e-mail you a link to your tickets. You can create an account later."),
         status,
         submit,

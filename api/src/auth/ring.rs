@@ -3,6 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use boxoffice_ledger::accounts::KeyEpoch;
+use boxoffice_ledger::time::Timestamp;
 use jsonwebtoken::{DecodingKey, EncodingKey};
 use serde_json::{Value, json};
 
@@ -69,6 +70,11 @@ impl Ring {
 
     pub fn epochs(&self) -> &[KeyEpoch] {
         &self.epochs
+    }
+
+    /// The time of the last rotation; zero if there was none.
+    pub fn rotated_at(&self) -> Timestamp {
+        self.epochs.last().map_or(Timestamp(0), |epoch| epoch.since)
     }
 
     /// The key that signs.

@@ -31,8 +31,9 @@ fn forged(header: &str, claims: &str, sign: impl Fn(&str) -> String) -> String {
 
 fn claims() -> String {
     format!(
-        r#"{{"iss":"test","aud":"test","sub":"{}","role":"operator","iat":1,"nbf":1,"jti":"x","exp":{}}}"#,
+        r#"{{"iss":"test","aud":"test","sub":"{}","role":"operator","iat":1,"nbf":{},"jti":"x","exp":{}}}"#,
         caller().user,
+        NOW_US / 1_000_000,
         NOW_US / 1_000_000 + 60
     )
 }
@@ -122,7 +123,7 @@ fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     let (node, late) = (tokens(), tokens());
     let old = node.grant(&ada(), TTL, NOW_US).unwrap();
     let until = NOW_US + 900_000_000;
-    let epochs = [KeyEpoch { number: 0, until: Some(Timestamp(until)) }, KeyEpoch { number: 1, until: None }];
+    let epochs = [KeyEpoch { until: Some(Timestamp(until)), ..KeyEpoch::default() }, rotated(NOW_US)];
     assert!(node.use_keys(&epochs).unwrap() && !node.use_keys(&epochs).unwrap());
     let new = node.grant(&ada(), TTL, NOW_US + 1).unwrap();
     assert_eq!((node.check(&old, until - 1_000_000), node.check(&old, until)), (Some(ada()), None));
@@ -132,9 +133,38 @@ fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     let fresh = tokens();
     fresh.use_keys(&epochs[1..]).unwrap();
     assert_eq!((fresh.check(&old, NOW_US), fresh.check(&new, NOW_US + 1)), (None, Some(ada())));
-    // Tokens issued with the cluster's secret stay valid.
-    assert_eq!(fresh.check(&tokens().issue(caller(), TTL, NOW_US).unwrap(), NOW_US), Some(ada()));
     assert_eq!(node.public_keys().len(), 4);
+}
+
+/// The key of the first rotation, at this time.
+fn rotated(at_us: u64) -> KeyEpoch {
+    KeyEpoch { number: 1, until: None, since: Timestamp(at_us) }
+}
+
+#[test]
+fn tokens_of_the_command_line_end_with_a_rotation() {
+    let (node, fresh) = (tokens(), tokens());
+    let [before, after] = [NOW_US, NOW_US + 2000].map(|at| tokens().issue(caller(), TTL, at).unwrap());
+    assert_eq!(node.check(&before, NOW_US), Some(ada()), "now it is cached");
+    for node in [node, fresh] {
+        node.use_keys(&[rotated(NOW_US + 1000)]).unwrap();
+        assert_eq!([&before, &after].map(|token| node.check(token, NOW_US + 2000)), [None, Some(ada())]);
+    }
+}
+
+#[test]
+fn a_rotation_by_clocks_that_were_ahead_does_not_lock_operators_out() {
+    let node = tokens();
+    node.use_keys(&[rotated(NOW_US + 3600 * 1_000_000)]).unwrap();
+    assert_eq!(node.check(&node.issue(caller(), TTL, NOW_US).unwrap(), NOW_US), Some(ada()));
+}
+
+#[test]
+fn a_token_for_more_than_30_days_is_refused() {
+    let grant = |ttl, now_us| tokens().check(&tokens().issue(caller(), ttl, NOW_US).unwrap(), now_us);
+    assert_eq!(grant(TTL_MAX, NOW_US), Some(ada()));
+    let longer = TTL_MAX + Duration::from_secs(1);
+    assert_eq!([grant(longer, NOW_US), grant(longer, NOW_US + 5_000_000), grant(Duration::MAX, NOW_US)], [None; 3]);
 }
 
 #[test]
@@ -153,7 +183,7 @@ fn memory_is_bounded() {
     for number in 0..2 * SHARD_TOKENS_MAX as u128 {
         let mut hash = [0_u8; 16];
         hash[8..].copy_from_slice(&(number as u64).to_le_bytes());
-        shard.lock().insert(hash, VerifiedToken { grant: ada(), expires_s: u64::MAX });
+        shard.lock().insert(hash, VerifiedToken { grant: ada(), expires_s: u64::MAX, issued_ms: None });
         if shard.lock().len() >= SHARD_TOKENS_MAX {
             break;
         }

@@ -174,6 +174,9 @@ pub trait Identity: Send + Sync + 'static {
     async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()>;
     /// Changes the e-mail address, given the token of the mailed link.
     async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<Account>;
+    /// Goes back to a former address and sets a new password, given the token of the link that was mailed to that address. Returns the new
+    /// device credential.
+    async fn undo_email_change(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>>;
 
     /// Creates an API key for the caller.
     async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>>;
@@ -189,7 +192,7 @@ pub trait Identity: Send + Sync + 'static {
     async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>>;
     /// Whether the first admin of the cluster has been created.
     async fn claimed(&self, cx: Context) -> BackendResult<bool>;
-    /// Creates the first admin, given the token that the nodes print.
+    /// Creates the first admin, given the token of the link from `boxoffice user admin-link`.
     async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>>;
     /// Entries of an audit trail after a number. The default group is the one with the cluster's own trail.
     async fn audit(

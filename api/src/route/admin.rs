@@ -35,7 +35,7 @@ pub fn routes(routes: &mut Routes) {
         .post("/admin/claim", PUBLIC, NO_SCOPE, claim)
         .login_limits()
         .summary("claimCluster", "Create the first admin")
-        .description("Requires the token from the link that the nodes print.")
+        .description("Requires the token from the link that `boxoffice user admin-link` prints.")
         .request(json!({"token": "from-the-link", "email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
         .response(201, "The account.")
         .written()
@@ -43,7 +43,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/admin/key/rotate", ADMIN, NO_SCOPE, rotate_key)
         .summary("rotateSigningKey", "Rotate the signing key for access tokens")
-        .description("Tokens signed with the previous key stay valid until they expire.")
+        .description(
+            "All tokens from `boxoffice token` end, also the one that sends this request. Access tokens of sessions stay valid until they \
+             expire.",
+        )
         .response(200, "The new key.")
         .written()
         .problems(&[WrongState, TooSoon, TooOften]);

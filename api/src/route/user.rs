@@ -29,7 +29,7 @@ pub fn routes(routes: &mut Routes) {
         .post("/user", PUBLIC, NO_SCOPE, register)
         .login_limits()
         .summary("register", "Create an account")
-        .description("Common passwords are refused with the field error `too_common`.")
+        .description("Common passwords and their variants are refused with the field error `too_common`.")
         .request(json!({"email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
         .response(201, "The account.")
         .written()
@@ -48,10 +48,11 @@ pub fn routes(routes: &mut Routes) {
         .response(200, "The account.")
         .written()
         .problems(&[WrongState]);
-    credential_routes(routes);
+    password_routes(routes);
+    email_routes(routes);
 }
 
-fn credential_routes(routes: &mut Routes) {
+fn password_routes(routes: &mut Routes) {
     routes
         .post("/user/password", USER, NO_SCOPE, change_password)
         .login_limits()
@@ -83,6 +84,9 @@ fn credential_routes(routes: &mut Routes) {
         .response(204, "The password is changed, and all sessions are ended.")
         .header("Boxoffice-Revision", true)
         .problems(&[LinkOver, VersionMismatch]);
+}
+
+fn email_routes(routes: &mut Routes) {
     routes
         .post("/user/email", GUEST, NO_SCOPE, request_email_change)
         .no_idempotency_key()
@@ -108,6 +112,18 @@ fn credential_routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link"}))
         .response(200, "The account.")
         .problems(&[LinkOver, EmailTaken, WrongState, NotFound]);
+    routes
+        .post("/user/email/undo", PUBLIC, NO_SCOPE, undo_email_change)
+        .login_limits()
+        .summary("undoEmailChange", "Undo a change of the e-mail address with a mailed link")
+        .description(
+            "After a change, the old address gets a link that works for a week. It restores that address, sets a new password, and ends \
+             all other access to the account. Until the link expires, no other account can get the old address.",
+        )
+        .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
+        .response(204, "The account has its old address and the new password.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[LinkOver]);
 }
 
 async fn register(
@@ -222,21 +238,29 @@ async fn confirm_email(
     Ok(JsonResponse::new(AccountOut::new(&account, None)))
 }
 
+async fn undo_email_change(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ResetConfirmBody>) -> HttpResult<NoContent> {
+    check_new_password(&body.password)?;
+    let done = app.backend.undo_email_change(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    let mut response = NoContent::written(&done);
+    set_device(&app, &mut response.0, &done.value);
+    Ok(response)
+}
+
 /// Checks the fields of a new account.
 pub fn new_account(email_given: String, name: String, password: String) -> HttpResult<NewAccount> {
     let mut check = Check::default();
     let email = email_field(&mut check, &email_given);
     let name = check.line("/name", &name, PERSON_NAME_BYTES_MAX);
-    password::check(&mut check, "/password", &password, &email);
+    if let Some(problem) = password::problem(&password, &[&name, &email]) {
+        check.add_problem(problem.pointer, problem.code, problem.detail);
+    }
     check.done()?;
     Ok(NewAccount { email, name, password })
 }
 
-/// Checks the field `password` of a body without an e-mail address.
+/// Checks the field `password` of a body without a name and an e-mail address. The backend compares it with those of the account.
 pub fn check_new_password(text: &str) -> HttpResult<()> {
-    let mut check = Check::default();
-    password::check(&mut check, "/password", text, "");
-    check.done()
+    password::problem(text, &[]).map_or(Ok(()), |problem| Err(HttpProblem::invalid(&[problem])))
 }
 
 /// An e-mail address in its normal form.
@@ -284,7 +308,7 @@ struct ResetBody {
     email: String,
 }
 
-/// Body of `POST /user/password/reset/confirm`.
+/// Body of `POST /user/password/reset/confirm` and `POST /user/email/undo`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct ResetConfirmBody {

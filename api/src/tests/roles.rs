@@ -64,7 +64,7 @@ fn expected(route: &Route) -> Option<Role> {
         (Verb::Get, path) if ["/event", "/venue", "/performer"].iter().any(|open| path.starts_with(open)) => None,
         (Verb::Post, "/user" | "/session" | "/session/refresh" | "/admin/claim") | (Verb::Delete, "/session") => None,
         (Verb::Post, "/payment/webhook") => None,
-        (Verb::Post, "/user/password/reset" | "/user/password/reset/confirm" | "/user/email/confirm") => None,
+        (Verb::Post, "/user/password/reset" | "/user/password/reset/confirm" | "/user/email/confirm" | "/user/email/undo") => None,
         (Verb::Post, "/user/{id}/role" | "/admin/key/rotate") => Some(Role::Admin),
         (_, path) if ["/session", "/key", "/user/password", "/user/email"].iter().any(|own| path.starts_with(own)) => Some(Role::Customer),
         (Verb::Delete, "/event/{id}/gate/{name}") => Some(Role::Coordinator),

@@ -65,6 +65,7 @@ pub async fn check_cluster(connection: &Connection, payments_max: Option<u32>) -
     }
     let responded: Vec<&NodeResponses> = responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
     findings.extend(check_all(&responded));
+    findings.extend(super::deliveries::check_deliveries(&responded.iter().map(|response| &response.sample).collect::<Vec<_>>()));
     findings.push(check_backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
     if let Some(per_second) = payments_max {
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;

@@ -2,7 +2,6 @@
 
 use std::fs::{self, File};
 use std::io::{self, Write};
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -28,10 +27,11 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
         Ok(config) => config,
         Err(error) => return vec![Finding::new(Verdict::Fail, "configuration", HERE, format!("{error:#}"), "correct the file")],
     };
-    let mut findings = vec![configuration(&config, path), secret(&config), certificates(&config)];
+    let mut findings = vec![configuration(&config, path), permissions(&config), certificates(&config)];
     findings.extend(disk(&config.data_dir));
     findings.push(folders(&config));
     findings.push(files());
+    findings.push(super::deliveries::check_mail_server(&config, HERE));
     findings
 }
 
@@ -48,14 +48,10 @@ fn configuration(config: &Config, path: &Path) -> Finding {
     }
 }
 
-fn secret(config: &Config) -> Finding {
-    let mode = fs::metadata(&config.secret_file).map(|found| found.permissions().mode() & 0o777);
-    match mode {
-        Ok(mode) if mode & 0o007 == 0 => Finding::new(Verdict::Ok, "secret", HERE, format!("mode {mode:03o}"), ""),
-        Ok(mode) => {
-            Finding::new(Verdict::Warn, "secret", HERE, format!("mode {mode:03o}, readable by all users"), "run chmod 600 on the file")
-        }
-        Err(error) => Finding::new(Verdict::Fail, "secret", HERE, error.to_string(), "set secret_file to an existing file"),
+fn permissions(config: &Config) -> Finding {
+    match boxoffice_node::permissions::exposed(config) {
+        exposed if exposed.is_empty() => Finding::new(Verdict::Ok, "permissions", HERE, "only the owner can read keys and data", ""),
+        exposed => Finding::new(Verdict::Warn, "permissions", HERE, exposed.join("; "), "other users have access; run chmod go= on each"),
     }
 }
 

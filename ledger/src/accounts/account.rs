@@ -61,17 +61,25 @@ pub struct Account {
     /// For a guest: the number of orders that were covered by an e-mail.
     #[n(16)]
     pub invited: u32,
+    /// When the account got its present e-mail address.
+    #[n(17)]
+    pub address_since: Timestamp,
+    /// Addresses that the account has left, oldest first. No other account can get them. See [`Account::undoable_changes`].
+    #[n(18)]
+    pub former_addresses: Vec<FormerAddress>,
 }
 
-impl Account {
-    /// Since when the account has had its e-mail address. It is a later time if another change was requested or abandoned since then.
-    pub fn address_since(&self) -> Timestamp {
-        match &self.email_change {
-            _ if !self.moved => self.opened_at,
-            Some(change) => change.asked_at,
-            None => Timestamp(u64::MAX),
-        }
-    }
+/// An address that an account has left. It got a link that undoes the change.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct FormerAddress {
+    #[cbor(n(0), with = "crate::codec::shared")]
+    pub email: Arc<str>,
+    /// Identifies the link among those of the account. It is no secret: the node seals it.
+    #[n(1)]
+    pub link: u64,
+    /// When the link expires.
+    #[n(2)]
+    pub until: Timestamp,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -132,7 +140,7 @@ pub struct EmailChange {
     pub token: SecretHash,
     #[n(1)]
     pub asked_at: Timestamp,
-    /// The new address until the account has switched, then the old one.
+    /// The new address.
     #[cbor(n(2), with = "crate::codec::shared")]
     pub email: Arc<str>,
     #[n(3)]
@@ -142,7 +150,7 @@ pub struct EmailChange {
 impl EmailChange {
     /// Whether the account still has its old address, so that the change can be dropped.
     pub(super) fn can_be_dropped(&self) -> bool {
-        matches!(self.step, EmailStep::Asked | EmailStep::Reserving)
+        self.step != EmailStep::Done
     }
 }
 
@@ -156,9 +164,7 @@ pub enum EmailStep {
     /// Confirmed. The new address must be reserved.
     #[n(1)]
     Reserving,
-    /// The account has switched. The old address must be released.
+    /// The account has switched.
     #[n(2)]
-    Releasing,
-    #[n(3)]
     Done,
 }

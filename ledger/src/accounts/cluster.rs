@@ -8,7 +8,7 @@ use crate::audit::AuditAction;
 use crate::command::ClusterCommand;
 use crate::ids::{Slot, UserId, text};
 use crate::outcome::{AccountOutcome, Rejection, Reply};
-use crate::time::{Millis, Timestamp};
+use crate::time::{Millis, Now, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
 /// The most signing keys that are valid at the same time.
@@ -36,6 +36,9 @@ pub struct KeyEpoch {
     /// When the key expires; `None` = this key signs.
     #[n(1)]
     pub until: Option<Timestamp>,
+    /// The cluster time of the rotation that started the epoch; zero for the first key.
+    #[n(2)]
+    pub since: Timestamp,
 }
 
 impl ClusterIdentity {
@@ -45,7 +48,8 @@ impl ClusterIdentity {
         if self.epochs.is_empty() { alloc::vec![KeyEpoch::default()] } else { live.collect() }
     }
 
-    fn rotate(&mut self, at: Timestamp, overlap: Millis) -> Result<u32, Rejection> {
+    fn rotate(&mut self, now: Now, overlap: Millis) -> Result<u32, Rejection> {
+        let at = now.at;
         let mut live = self.live_epochs(at);
         if live.len() >= KEY_EPOCHS_MAX {
             let retry_at = live.iter().filter_map(|epoch| epoch.until).min();
@@ -55,7 +59,7 @@ impl ClusterIdentity {
         if let Some(last) = live.last_mut() {
             last.until = Some(at.plus(overlap));
         }
-        live.push(KeyEpoch { number: next, until: None });
+        live.push(KeyEpoch { number: next, until: None, since: now.clock });
         self.epochs = live;
         Ok(next)
     }
@@ -68,7 +72,7 @@ impl AccountLedger {
             ClusterCommand::EndClaim { request } => self.run_once(request.creates(Slot::new(0)), Ok(()), Self::end_claim),
             ClusterCommand::RotateKey { request, actor, overlap } => self.run_once(request.creates(Slot::new(0)), Ok(()), |ledger| {
                 let mut identity = ledger.identity.clone();
-                let number = identity.rotate(ledger.now.at, *overlap)?;
+                let number = identity.rotate(ledger.now, *overlap)?;
                 ledger.set_identity(identity);
                 ledger.add_audit_entry(Some(*actor), AuditAction::KeyRotated, number.to_string(), "");
                 Ok(AccountOutcome::VersionRaised { version: number })

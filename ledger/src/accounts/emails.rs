@@ -1,30 +1,64 @@
 //! Changes of an e-mail address. The account keeps its id and so its group, but an address must be unique in the group of that address:
 //!
 //! ```text
-//!  account's group          new address's group          old address's group
+//!  account's group          new address's group
 //!  Ask, Confirm ----------> Reserve (pointer to the account)
 //!  Switch <----------------'
-//!  Settle <----------------------------------------------- Release (the old pointer)
 //! ```
 //!
 //! The account's group stores the current step, so a worker completes a change that a crash interrupted. Commands may be repeated or late:
 //! `change` numbers the account's changes, and a pointer is released only by the change that reserved it or a later one.
+//!
+//! A thief who knows the password can change the address, so the old address gets a link that undoes the change. Its pointer stays, so that
+//! nobody can take the address meanwhile, and the undo is one entry in the account's group. An undo ends the links of all later changes,
+//! but not those of earlier ones: the oldest address wins. A pointer is released when somebody else wants the address, and the account no
+//! longer lists it.
 
+use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{AccountLedger, EmailChange, EmailStep, News, Pointer, not_found};
+use super::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress, News, Notice, Pointer, not_found};
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::command::EmailCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
 use crate::outcome::{AccountOutcome, Rejection, Reply};
-use crate::time::Millis;
+use crate::time::{Millis, Timestamp};
 
 /// How long the link that confirms a new address is valid.
 pub const EMAIL_LINK_TTL: Millis = Millis::from_mins(24 * 60);
+
+/// How long a change of the address can be undone.
+pub const UNDO_TTL: Millis = Millis::from_mins(7 * 24 * 60);
+
+/// The most changes of one account that can be undone. Further changes are refused, so that none displaces the owner's link.
+pub const FORMER_ADDRESSES_MAX: usize = 5;
+
+impl Account {
+    /// The addresses that can still undo a change at this time, oldest first. While there is one, the account may be a thief's.
+    pub fn undoable_changes(&self, at: Timestamp) -> impl Iterator<Item = &FormerAddress> {
+        self.former_addresses.iter().filter(move |former| at < former.until)
+    }
+
+    fn forget_expired_addresses(&mut self, at: Timestamp) {
+        self.former_addresses.retain(|former| at < former.until);
+    }
+
+    /// Switches to an address whose owner has just opened a link. If it is a former one, the changes since then can no longer be undone.
+    /// Returns whether it is.
+    fn move_to(&mut self, email: Arc<str>, at: Timestamp) -> bool {
+        let place = self.former_addresses.iter().position(|former| former.email == email);
+        self.former_addresses.truncate(place.unwrap_or(usize::MAX));
+        (self.email, self.address_since) = (email, at);
+        (self.moved, self.email_confirmed) = (true, true);
+        // Links to set the password were mailed to the previous address.
+        self.resets.clear();
+        place.is_some()
+    }
+}
 
 impl AccountLedger {
     pub(super) fn email(&mut self, user: UserId, command: &EmailCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
@@ -33,7 +67,7 @@ impl AccountLedger {
             EmailCommand::Confirm { token } => self.confirm(user, *token, changes),
             EmailCommand::Reserve { email, change } => check::email(email).and_then(|()| self.reserve(user, email, *change)),
             EmailCommand::Switch { change } => self.switch(user, *change, changes),
-            EmailCommand::Abandon { change } => self.end(user, *change, EmailStep::Reserving, changes),
+            EmailCommand::Abandon { change } => self.abandon(user, *change, changes),
             EmailCommand::Release { email, change } => {
                 let stale = |pointer: &Pointer| pointer.user == user && pointer.change <= *change;
                 if self.pointers.get(email.as_str()).is_some_and(stale) {
@@ -41,7 +75,17 @@ impl AccountLedger {
                 }
                 Ok(AccountOutcome::Done)
             }
-            EmailCommand::Settle { change } => self.end(user, *change, EmailStep::Releasing, changes),
+            EmailCommand::Expire => {
+                let at = self.now.at;
+                self.change(user, changes, |account| {
+                    account.forget_expired_addresses(at);
+                    Ok(AccountOutcome::Done)
+                })
+            }
+            EmailCommand::Undo { request, link, hash } => {
+                let write = request.changes(user.slot());
+                return self.run_once(write, check::password_hash(hash), |ledger| ledger.undo(user, *link, hash, changes));
+            }
             EmailCommand::Own { email } => self.change(user, changes, |account| {
                 account.email_confirmed |= *account.email == **email;
                 Ok(AccountOutcome::Done)
@@ -58,12 +102,16 @@ impl AccountLedger {
     ) -> Result<AccountOutcome, Rejection> {
         let asked_at = self.now.at;
         let done = self.change(user, changes, |account| {
-            let step = account.email_change.as_ref().map(|change| change.step);
-            if matches!(step, Some(EmailStep::Reserving | EmailStep::Releasing)) {
+            if account.is_changing_email() {
                 return Err(Rejection::WrongState { detail: "a change of the e-mail address is already in progress".into() });
             }
             if *account.email == *email {
                 return Err(check::malformed("/email", "must differ from the current address"));
+            }
+            account.forget_expired_addresses(asked_at);
+            if account.former_addresses.len() >= FORMER_ADDRESSES_MAX {
+                let detail = format!("the e-mail address can change only {FORMER_ADDRESSES_MAX} times a week: try again later");
+                return Err(Rejection::WrongState { detail });
             }
             account.email_change = Some(EmailChange { token, asked_at, email: email.into(), step: EmailStep::Asked });
             Ok(AccountOutcome::Done)
@@ -101,44 +149,63 @@ impl AccountLedger {
     }
 
     fn switch(&mut self, user: UserId, change: u32, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
-        let mut first = None;
+        let at = self.now.at;
+        let before = self.accounts.get(&user).cloned().ok_or_else(|| not_found("user"))?;
+        let new = Arc::clone(&reserving(&before, change)?.email);
+        // After a restore from a backup, the number of a change may be used again, but not at the same time.
+        let link = at.0.wrapping_add(change.into());
+        let mut is_back = false;
         self.change(user, changes, |account| {
-            let number = account.email_changes;
-            let Some(known) = account.email_change.as_mut().filter(|known| known.step == EmailStep::Reserving && number == change) else {
-                return Err(stale());
-            };
-            core::mem::swap(&mut account.email, &mut known.email);
-            account.email_confirmed = true;
-            // Links to set the password were mailed to the old address.
-            account.resets.clear();
-            known.step = if account.moved { EmailStep::Releasing } else { EmailStep::Done };
-            if !account.moved {
-                account.moved = true;
-                first = Some(Arc::clone(&known.email));
+            account.forget_expired_addresses(at);
+            // An owner who goes back to their address must not hand the thief a link.
+            is_back = account.move_to(Arc::clone(&new), at);
+            if !is_back {
+                account.former_addresses.push(FormerAddress { email: Arc::clone(&before.email), link, until: at.plus(UNDO_TTL) });
+            }
+            if let Some(known) = &mut account.email_change {
+                known.step = EmailStep::Done;
             }
             Ok(AccountOutcome::Done)
         })?;
-        // The first address has no pointer. It is released by the switch.
-        if let Some(old) = first {
-            self.emails.remove(&*old);
+        // The first address belongs to this group, and had no pointer.
+        if !before.moved {
+            self.emails.remove(&*before.email);
+            self.put_pointer(Arc::clone(&before.email), Pointer { user, change });
+        }
+        if !is_back {
+            let news = News::EmailChanged { email: (*new).into(), link };
+            self.queue(Notice { user, event: None, news, to: Some((*before.email).into()) });
         }
         self.add_audit_entry(Some(user), AuditAction::EmailChanged, text(user), "");
         Ok(AccountOutcome::Done)
     }
 
-    /// Completes or drops a change that is at this step.
-    fn end(&mut self, user: UserId, change: u32, step: EmailStep, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn abandon(&mut self, user: UserId, change: u32, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
         self.change(user, changes, |account| {
-            let number = account.email_changes;
-            let fits = |known: &EmailChange| known.step == step && number == change;
-            match &mut account.email_change {
-                Some(known) if fits(known) && step == EmailStep::Releasing => known.step = EmailStep::Done,
-                Some(known) if fits(known) => account.email_change = None,
-                _ => return Err(stale()),
-            }
+            reserving(account, change)?;
+            account.email_change = None;
             Ok(AccountOutcome::Done)
         })
     }
+
+    fn undo(&mut self, user: UserId, link: u64, hash: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+        let at = self.now.at;
+        let done = self.end_access(user, None, true, changes, |account| {
+            let former = account.undoable_changes(at).find(|former| former.link == link).ok_or_else(|| not_found("link"))?;
+            let email = Arc::clone(&former.email);
+            account.move_to(email, at);
+            account.password_hash = hash.into();
+            account.email_change = None;
+            Ok(())
+        })?;
+        self.add_audit_entry(None, AuditAction::EmailChangeUndone, text(user), "");
+        Ok(done)
+    }
+}
+
+/// The account's change with this number, if it waits for its new address.
+fn reserving(account: &Account, change: u32) -> Result<&EmailChange, Rejection> {
+    account.email_change.as_ref().filter(|_| account.is_changing_email() && account.email_changes == change).ok_or_else(stale)
 }
 
 fn stale() -> Rejection {

@@ -114,6 +114,7 @@ impl AccountLedger {
             account.email = email.into();
             // The new address may belong to another group. The account is then found by a pointer, as after any change of address.
             account.moved = true;
+            account.address_since = at;
             account.email_changes = account.email_changes.saturating_add(1);
             account.invited = 0;
             Ok(account.end_access(Some(session), at))

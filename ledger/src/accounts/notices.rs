@@ -7,10 +7,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::ops::Bound::{Excluded, Included, Unbounded};
 
-use super::{Account, AccountLedger, NOTICE, hash_record};
+use super::{Account, AccountLedger, Notices};
 use crate::command::{Delivery, Mail, OrderRecord, Role};
-use crate::cow::CowQueue;
-use crate::digest::Accumulator;
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
 use crate::outcome::AccountOutcome;
 use crate::states::OrderState;
@@ -107,6 +105,16 @@ pub enum News {
         #[n(0)]
         email: String,
     },
+    /// The address of the user's account has changed. The recipient is the old address, which can undo that.
+    #[n(30)]
+    EmailChanged {
+        /// The new address.
+        #[n(0)]
+        email: String,
+        /// The [`FormerAddress::link`](super::FormerAddress::link) of the old one.
+        #[n(1)]
+        link: u64,
+    },
     /// A webhook of the user was disabled, because all its deliveries failed.
     #[n(13)]
     WebhookDisabled(#[n(0)] WebhookId),
@@ -145,7 +153,7 @@ pub struct AccessEnded {
 
 impl News {
     /// The queue for this notice. Refunds come in large numbers when an event is cancelled.
-    fn mail(&self) -> Mail {
+    pub(super) fn mail(&self) -> Mail {
         match self {
             Self::Changed { .. } | Self::Refunded { .. } | Self::Lost(_) => Mail::Bulk,
             _ => Mail::Transactional,
@@ -153,68 +161,14 @@ impl News {
     }
 }
 
-/// The queues, indexed by [`Mail`], with their own digest.
-#[derive(Clone, Debug, Default)]
-pub struct Notices {
-    queues: [CowQueue<Notice>; 2],
-    digest: Accumulator,
-}
-
-impl Notices {
-    /// The oldest notices of a queue, with their numbers.
-    pub fn oldest(&self, mail: Mail, limit: usize) -> Vec<(u64, Notice)> {
-        let queue = &self.queues[mail as usize];
-        let first = queue.first_number();
-        (first..queue.next_number()).take(limit).filter_map(|number| Some((number, queue.get(number)?.clone()))).collect()
-    }
-
-    pub(super) fn push(&mut self, notice: Notice) {
-        let queue = &mut self.queues[notice.news.mail() as usize];
-        self.digest.add(hash(queue.next_number(), &notice));
-        queue.push(notice);
-    }
-
-    /// Removes the notices of a queue up to this number.
-    pub(super) fn remove_upto(&mut self, mail: Mail, last: u64) {
-        let queue = &mut self.queues[mail as usize];
-        while queue.first_number() <= last {
-            let number = queue.first_number();
-            let Some(notice) = queue.pop() else { return };
-            self.digest.remove(hash(number, &notice));
-        }
-    }
-
-    pub(super) fn all(&self) -> impl Iterator<Item = (u64, Notice)> {
-        [Mail::Transactional, Mail::Bulk].into_iter().flat_map(|mail| self.oldest(mail, usize::MAX))
-    }
-
-    pub(super) fn accumulator(&self) -> Accumulator {
-        let mut digest = self.digest;
-        digest.add(hash_record(NOTICE, &self.head()));
-        digest
-    }
-
-    /// The number of the first notice in each queue.
-    pub(super) fn head(&self) -> [u64; 2] {
-        [0, 1].map(|mail: usize| self.queues[mail].first_number())
-    }
-
-    pub(super) fn begin_at(&mut self, head: [u64; 2]) {
-        let queues = head.map(CowQueue::starting_at);
-        *self = Self { queues, digest: Accumulator::default() };
-    }
-
-    pub(super) fn check(&self) -> Result<(), String> {
-        let mut digest = Accumulator::default();
-        self.all().for_each(|(number, notice)| digest.add(hash(number, &notice)));
-        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the notices is another")) }
-    }
-}
-
 impl AccountLedger {
     /// Pending e-mails.
     pub fn notices(&self) -> &Notices {
         &self.notices
+    }
+
+    pub(super) fn queue(&mut self, notice: Notice) {
+        self.notices.push(notice, self.now.steady);
     }
 
     /// Queues a notice if a record that is about to be stored changes something for its user, and others if the offer of a ticket changes.
@@ -230,7 +184,7 @@ impl AccountLedger {
             }
         };
         if let Some(news) = news {
-            self.notices.push(Notice { user, event: Some(event), news, to: None });
+            self.queue(Notice { user, event: Some(event), news, to: None });
         }
         if let Delivery::Ticket(ticket) = record {
             self.queue_offer_notice(ticket);
@@ -242,7 +196,7 @@ impl AccountLedger {
         let (id, news) = if is_revoked { (!hold.0, News::SeatsRevoked(hold)) } else { (hold.0, News::SeatsHeld(hold)) };
         let request = Request { id: RequestId(id), fingerprint: 0 };
         self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
-            ledger.notices.push(Notice { user, event: Some(event), news, to: None });
+            ledger.queue(Notice { user, event: Some(event), news, to: None });
             Ok(AccountOutcome::Done)
         });
     }
@@ -257,12 +211,12 @@ impl AccountLedger {
             (Some(made), before) if before.as_ref() != Some(made) => {
                 self.queue_access_notice(user, News::OfferMade { receiver: made.to.clone() });
                 if !made.is_silent {
-                    self.notices.push(Notice { user, event, news: News::Offered(new.id), to: Some(made.to.clone()) });
+                    self.queue(Notice { user, event, news: News::Offered(new.id), to: Some(made.to.clone()) });
                 }
             }
             // An expired offer is not withdrawn, and neither is one that was accepted.
             (None, Some(offer)) if !new.moved && offer.until > self.now.at && !offer.is_silent => {
-                self.notices.push(Notice { user, event, news: News::OfferWithdrawn(new.id), to: Some(offer.to) });
+                self.queue(Notice { user, event, news: News::OfferWithdrawn(new.id), to: Some(offer.to) });
             }
             _ => {}
         }
@@ -290,9 +244,9 @@ impl AccountLedger {
             let Some(ticket) = self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX) else { continue };
             let event = Some(ticket.event);
             let receiver = ticket.offer.as_ref().filter(|offer| !offer.is_silent).map(|offer| offer.to.clone());
-            self.notices.push(Notice { user, event, news: News::OfferExpired(id), to: None });
+            self.queue(Notice { user, event, news: News::OfferExpired(id), to: None });
             if receiver.is_some() {
-                self.notices.push(Notice { user, event, news: News::OfferExpired(id), to: receiver });
+                self.queue(Notice { user, event, news: News::OfferExpired(id), to: receiver });
             }
         }
     }
@@ -308,7 +262,7 @@ impl AccountLedger {
     pub(super) fn queue_access_notice(&mut self, user: UserId, news: News) {
         let Some(account) = self.user(user) else { return };
         let to = (account.role != Role::Guest).then(|| account.email.to_string());
-        self.notices.push(Notice { user, event: None, news, to });
+        self.queue(Notice { user, event: None, news, to });
     }
 
     /// The access that ends if all sessions of an account but `keep` end.
@@ -332,7 +286,7 @@ impl AccountLedger {
         let holders = self.holdings.sorted().into_iter();
         let holders: Vec<UserId> =
             holders.filter(|(_, holdings)| holdings.tickets().iter().any(|ticket| is_good(ticket))).map(|(user, _)| *user).collect();
-        holders.into_iter().for_each(|user| self.notices.push(Notice { user, event: Some(event), news: news.clone(), to: None }));
+        holders.into_iter().for_each(|user| self.queue(Notice { user, event: Some(event), news: news.clone(), to: None }));
     }
 }
 
@@ -371,8 +325,4 @@ fn of_ticket(old: Option<&TicketRecord>, new: &TicketRecord, is_buyer: bool) -> 
         (false, false) if !had && (new.epoch > 1 || !is_buyer) => Some(News::Received(new.id)),
         _ => None,
     }
-}
-
-fn hash(number: u64, notice: &Notice) -> u128 {
-    crate::digest::RecordHasher::new(u32::from(NOTICE)).u64(number).u128(hash_record(NOTICE, notice)).finish()
 }

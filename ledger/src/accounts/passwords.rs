@@ -46,9 +46,12 @@ impl AccountLedger {
                     Ok(AccountOutcome::Done)
                 })
             })),
-            PasswordCommand::AskReset { token } => {
+            PasswordCommand::AskReset { token, email } => {
                 let new = Reset { token: *token, asked_at: self.now.at };
                 super::reply_of(self.change(user, changes, |account| {
+                    if *account.email != **email {
+                        return Err(not_found("user"));
+                    }
                     account.resets.retain(|reset| new.asked_at < reset.asked_at.plus(RESET_TTL) && reset.token != new.token);
                     if account.resets.len() >= RESETS_MAX {
                         account.resets.remove(0);

@@ -8,9 +8,9 @@ use alloc::vec::Vec;
 
 use super::notices::offer_key;
 use super::{
-    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, EmailStep, GUESSES,
-    KEYS_MAX, NOTICE, NOTICES, ORDER, POINTER, Pointer, RESETS_MAX, SESSIONS_MAX, TICKET, hash_account, hash_identity, hash_pointer,
-    not_found,
+    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, EmailStep,
+    FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, ORDER, POINTER, Pointer, RESETS_MAX, SESSIONS_MAX, TICKET, hash_account,
+    hash_identity, hash_pointer, not_found,
 };
 use crate::audit::AuditAction;
 use crate::change::Change;
@@ -44,12 +44,13 @@ impl Account {
             access_ended_at: Timestamp(0),
             heir: None,
             invited: 0,
+            address_since: opened_at,
+            former_addresses: Vec::new(),
         }
     }
 
-    fn is_changing_email(&self) -> bool {
-        let step = self.email_change.as_ref().map(|change| change.step);
-        matches!(step, Some(EmailStep::Reserving | EmailStep::Releasing))
+    pub(super) fn is_changing_email(&self) -> bool {
+        self.email_change.as_ref().is_some_and(|change| change.step == EmailStep::Reserving)
     }
 
     /// Whether the account is found by its first e-mail address.
@@ -58,7 +59,8 @@ impl Account {
     }
 
     fn is_bounded(&self) -> bool {
-        self.sessions.len() <= SESSIONS_MAX && self.keys.len() <= KEYS_MAX && self.resets.len() <= RESETS_MAX
+        let links_fit = self.resets.len() <= RESETS_MAX && self.former_addresses.len() <= FORMER_ADDRESSES_MAX;
+        self.sessions.len() <= SESSIONS_MAX && self.keys.len() <= KEYS_MAX && links_fit
     }
 }
 
@@ -151,10 +153,7 @@ impl AccountLedger {
                 self.notices.begin_at(codec::read_record(bytes)?);
                 true
             }
-            NOTICE => {
-                self.notices.push(codec::read_record(bytes)?);
-                true
-            }
+            NOTICE => self.notices.insert(codec::read_record(bytes)?),
             POINTER => {
                 let (email, pointer): (String, Pointer) = codec::read_record(bytes)?;
                 let new = !self.pointers.contains(&*email);

@@ -131,13 +131,13 @@ pub enum AccountCommand {
         #[n(3)]
         starts_at: Timestamp,
     },
-    /// The e-mails of all notices up to this number were sent.
+    /// The e-mails of the notices with these numbers were sent or given up.
     #[n(13)]
     Mailed {
         #[n(0)]
         mail: Mail,
         #[n(1)]
-        last: u64,
+        numbers: Vec<u64>,
     },
     /// A privileged command, with the account and address that sent it.
     #[n(99)]
@@ -315,6 +315,9 @@ pub enum PasswordCommand {
         /// Hash of the token in the link.
         #[n(0)]
         token: SecretHash,
+        /// Where the link is mailed to. Refused if the account no longer has this address.
+        #[n(1)]
+        email: String,
     },
     /// Set a new password, using the mailed link.
     #[n(3)]
@@ -331,7 +334,8 @@ pub enum PasswordCommand {
 }
 
 /// The steps of an e-mail change. The account stays in its group. The new address is reserved in the group of that address, then the
-/// account switches to it, then the old address is released. `change` is the number of the account's confirmed changes.
+/// account switches to it. The old address stays reserved while the change can be undone. `change` is the number of the account's confirmed
+/// changes.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum EmailCommand {
@@ -372,7 +376,7 @@ pub enum EmailCommand {
         #[n(0)]
         change: u32,
     },
-    /// In the old address's group: release the address, unless a later change has reserved it again.
+    /// In the group of an address that the account no longer needs: release it, unless a later change has reserved it again.
     #[n(5)]
     Release {
         #[n(0)]
@@ -387,11 +391,20 @@ pub enum EmailCommand {
         #[n(0)]
         email: String,
     },
-    /// In the account's group: the old address is released and the change is complete.
+    /// In the account's group: forget the former addresses whose changes can no longer be undone, so that they can be released.
     #[n(7)]
-    Settle {
+    Expire,
+    /// In the account's group: go back to a former address, set a new password, and end all other access.
+    #[n(8)]
+    Undo {
         #[n(0)]
-        change: u32,
+        request: Request,
+        /// The [`FormerAddress::link`](crate::accounts::FormerAddress::link) that was mailed to that address.
+        #[n(1)]
+        link: u64,
+        /// The new password hash in PHC form.
+        #[n(2)]
+        hash: String,
     },
 }
 
@@ -436,7 +449,7 @@ pub enum KeyCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum ClusterCommand {
-    /// Reserve the printed first-admin link for this account. Refused if the cluster has had an admin.
+    /// Reserve the first-admin link for this account. Refused if the cluster has had an admin.
     #[n(0)]
     Claim {
         #[n(0)]

@@ -1,4 +1,4 @@
-//! `CowQueue`: a first-in, first-out queue with numbered elements, in chunks. Used for audit trails, notices and price histories.
+//! `CowQueue`: a first-in, first-out queue with numbered elements, in chunks. Used for audit trails and price histories.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;

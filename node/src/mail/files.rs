@@ -7,38 +7,43 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 
-use super::message::message;
-use super::{Email, Mailer};
+use super::message::{Sender, recipient};
+use super::{Email, Mailer, SendError};
 use crate::new_id;
 
 pub struct FileMailer {
     dir: PathBuf,
-    from: String,
+    sender: Sender,
 }
 
 impl FileMailer {
     /// Writes into this directory, which is created with the first e-mail.
-    pub fn new(dir: PathBuf, from: String) -> Self {
-        Self { dir, from }
+    pub fn new(dir: PathBuf, sender: Sender) -> Self {
+        Self { dir, sender }
     }
 }
 
 #[async_trait]
 impl Mailer for FileMailer {
-    async fn send(&self, email: Email) -> io::Result<()> {
-        let (dir, text) = (self.dir.clone(), message(&self.from, &email)?);
-        tokio::task::spawn_blocking(move || write(&dir, &text)).await.map_err(io::Error::other)?
+    async fn send(&self, email: Email) -> Result<(), SendError> {
+        let (dir, message) = (self.dir.clone(), self.sender.message(&recipient(&email)?, &email, true)?);
+        let written = tokio::task::spawn_blocking(move || write(&dir, &message)).await.unwrap_or_else(|error| Err(io::Error::other(error)));
+        written.map_err(|error| SendError::Unavailable(format!("cannot write to {}: {error}", self.dir.display())))
+    }
+
+    async fn probe(&self) -> Result<String, SendError> {
+        Ok(format!("no mail server, e-mails are written to {}", self.dir.display()))
     }
 }
 
-fn write(dir: &Path, text: &str) -> io::Result<()> {
+fn write(dir: &Path, message: &[u8]) -> io::Result<()> {
     use std::os::unix::fs::OpenOptionsExt;
     fs::create_dir_all(dir)?;
     let name = format!("{:013}-{:016x}", new_id::now_ms(), new_id::entropy() as u64);
     let hidden = dir.join(format!(".{name}.tmp"));
     // Links in the e-mail give access: only the file's owner may read it.
     let mut file = fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&hidden)?;
-    file.write_all(text.as_bytes())?;
+    file.write_all(message)?;
     file.sync_all()?;
     fs::rename(&hidden, dir.join(format!("{name}.eml")))?;
     File::open(dir)?.sync_all()
@@ -46,13 +51,16 @@ fn write(dir: &Path, text: &str) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use boxoffice_cluster_config::mail::Mail;
+
     use super::*;
     use crate::mail::templates;
 
     #[tokio::test]
     async fn an_email_becomes_a_complete_file() {
         let dir = std::env::temp_dir().join(format!("boxoffice-mail-{}", new_id::entropy()));
-        let mailer = FileMailer::new(dir.clone(), "tickets@example.org".into());
+        let mailer =
+            FileMailer::new(dir.clone(), Sender::new(&Mail { from: Some("tickets@example.org".into()), ..Mail::default() }).unwrap());
         mailer.send(templates::reset("ada@example.org".into(), "https://x/#/reset/abc")).await.unwrap();
         mailer.send(templates::access_ended("bob@example.org".into(), templates::PASSWORD_CHANGED, &[], &[])).await.unwrap();
         let names: Vec<PathBuf> = fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();

@@ -1,65 +1,116 @@
-//! Formats an e-mail as RFC 5322 requires.
+//! Turns an e-mail into a message as RFC 5322 defines it.
 
-use std::io;
+use anyhow::Context as _;
+use boxoffice_cluster_config::mail::Mail;
+use lettre::Address;
+use lettre::address::Envelope;
+use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
+use lettre::message::{Body, Mailbox, Message};
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD as BASE64;
-
-use super::Email;
+use super::{Email, Refusal, SendError};
 use crate::new_id;
 
-/// Bytes of text in one encoded word, which has at most 75 characters with its delimiters (RFC 2047).
-const WORD_BYTES_MAX: usize = 45;
+/// The longest line of a message, in bytes.
+const LINE_BYTES_MAX: usize = 998;
 
-/// The complete message. Control characters in headers are refused, because line breaks could forge further headers.
-///
-/// # Errors
-/// [`io::ErrorKind::InvalidInput`] for a control character in a header.
-pub fn message(from: &str, email: &Email) -> io::Result<String> {
-    if [from, &email.to, &email.subject].iter().any(|line| line.chars().any(char::is_control)) {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "control character in an e-mail header"));
-    }
-    let date = jiff::Timestamp::now().strftime("%a, %d %b %Y %H:%M:%S +0000");
-    let host = from.rsplit_once('@').map_or("localhost", |(_, host)| host);
-    let body = email.text.replace('\n', "\r\n");
-    Ok(format!(
-        "From: {from}\r\nTo: {}\r\nSubject: {}\r\nDate: {date}\r\nMessage-ID: <{:032x}@{host}>\r\nMIME-Version: 1.0\r\n\
-         Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\nAuto-Submitted: auto-generated\r\n\r\n{body}",
-        email.to,
-        words(&email.subject),
-        new_id::entropy(),
-    ))
+/// The sender of all e-mails.
+pub struct Sender {
+    from: Mailbox,
+    reply_to: Option<Mailbox>,
 }
 
-/// The text of a header: unchanged if it is ASCII, otherwise as encoded words.
-fn words(text: &str) -> String {
-    if text.is_ascii() {
-        return text.to_owned();
+impl Sender {
+    /// # Errors
+    /// When `from` or `reply_to` is not valid.
+    pub fn new(config: &Mail) -> anyhow::Result<Self> {
+        let from = mailbox("from", config.from.as_deref().unwrap_or("boxoffice@localhost"))?;
+        Ok(Self { from, reply_to: config.reply_to.as_deref().map(|text| mailbox("reply_to", text)).transpose()? })
     }
-    let mut words: Vec<String> = Vec::new();
-    for letter in text.chars() {
-        match words.last_mut() {
-            Some(word) if word.len() + letter.len_utf8() <= WORD_BYTES_MAX => word.push(letter),
-            _ => words.push(letter.into()),
+
+    pub fn address(&self) -> &Address {
+        &self.from.email
+    }
+
+    /// The complete message. `allows_8bit` says whether its text may have bytes that are not ASCII.
+    pub fn message(&self, to: &Address, email: &Email, allows_8bit: bool) -> Result<Vec<u8>, SendError> {
+        let mut message = Message::builder()
+            .envelope(Envelope::new(Some(self.address().clone()), vec![to.clone()]).map_err(undeliverable)?)
+            .from(self.from.clone())
+            .to(to.clone().into())
+            .subject(email.subject.replace(char::is_control, " "))
+            .message_id(Some(format!("<{:032x}@{}>", new_id::entropy(), self.address().domain())))
+            .header(ContentType::TEXT_PLAIN)
+            .raw_header(HeaderValue::new(HeaderName::new_from_ascii_str("Auto-Submitted"), "auto-generated".into()));
+        if let Some(reply_to) = &self.reply_to {
+            message = message.reply_to(reply_to.clone());
         }
+        Ok(message.body(body(&email.text, allows_8bit)).map_err(undeliverable)?.formatted())
     }
-    words.iter().map(|word| format!("=?UTF-8?B?{}?=", BASE64.encode(word))).collect::<Vec<_>>().join("\r\n ")
+}
+
+/// The address of an e-mail's recipient, as mail servers need it.
+pub fn recipient(email: &Email) -> Result<Address, SendError> {
+    let address = email.to.parse().ok().and_then(|address| with_ascii_domain(&address));
+    address.ok_or_else(|| undeliverable("the recipient's address is not valid"))
+}
+
+pub fn undeliverable(why: impl std::fmt::Display) -> SendError {
+    SendError::Refused(why.to_string(), Refusal::Undeliverable)
+}
+
+fn mailbox(setting: &str, text: &str) -> anyhow::Result<Mailbox> {
+    let parsed = text.parse::<Mailbox>().ok().and_then(|mailbox| Some(Mailbox::new(mailbox.name, with_ascii_domain(&mailbox.email)?)));
+    parsed.with_context(|| format!("mail.{setting} = {text:?}: write name@host, or Name <name@host>; put a name with a comma in quotes"))
+}
+
+/// The address with its domain in punycode, which every mail server understands.
+fn with_ascii_domain(address: &Address) -> Option<Address> {
+    Address::new(address.user(), idna::domain_to_ascii(address.domain()).ok()?).ok()
+}
+
+/// The text is encoded only if it must be. An encoding splits long lines, and people copy links from the files of a development cluster.
+fn body(text: &str, allows_8bit: bool) -> Body {
+    let is_plain = |line: &str| line.len() <= LINE_BYTES_MAX && !line.contains(['\r', '\0']) && (allows_8bit || line.is_ascii());
+    if !text.split('\n').all(is_plain) {
+        return Body::new(text.to_owned());
+    }
+    let encoding = if text.is_ascii() { ContentTransferEncoding::SevenBit } else { ContentTransferEncoding::EightBit };
+    Body::dangerous_pre_encoded(text.replace('\n', "\r\n").into_bytes(), encoding)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn headers_cannot_be_forged() {
-        let email = Email { to: "a@b\r\nBcc: all@b".into(), subject: "x".into(), text: String::new() };
-        assert!(message("c@d", &email).is_err());
+    fn written(config: &Mail, to: &str, subject: &str, text: &str) -> Result<String, SendError> {
+        let email = Email { to: to.into(), subject: subject.into(), text: text.into() };
+        Ok(String::from_utf8(Sender::new(config).unwrap().message(&recipient(&email)?, &email, false)?).unwrap())
     }
 
     #[test]
-    fn subjects_may_have_any_characters() {
-        assert_eq!(words("Your tickets"), "Your tickets");
-        assert_eq!(words("M\u{fc}nchen"), "=?UTF-8?B?TcO8bmNoZW4=?=");
-        assert!(words(&"\u{4e16}".repeat(60)).lines().all(|line| line.trim().len() <= 75));
+    fn headers_cannot_be_forged() {
+        assert!(written(&Mail::default(), "a@b\r\nBcc: all@b", "x", "").is_err());
+        assert!(!written(&Mail::default(), "a@b", "x\r\nBcc: all@b", "").unwrap().contains("\nBcc"));
+    }
+
+    #[test]
+    fn the_sender_has_a_name_and_replies_go_elsewhere() {
+        let config =
+            Mail { from: Some("Arena Tickets <tickets@example.net>".into()), reply_to: Some("help@example.org".into()), ..Mail::default() };
+        let message = written(&config, "a@b", "x", "").unwrap();
+        for line in ["Arena Tickets", " <tickets@example.net>\r\n", "Reply-To: help@example.org\r\n", "@example.net>\r\nContent-Type"] {
+            assert!(message.contains(line), "{line} is missing in {message}");
+        }
+        assert!(Sender::new(&Mail { from: Some("Arena <tickets@>".into()), ..Mail::default() }).is_err());
+    }
+
+    #[test]
+    fn a_server_without_extensions_gets_short_lines_of_ascii() {
+        let config = Mail { from: Some("B\u{fc}hne <karten@b\u{fc}hne.example>".into()), ..Mail::default() };
+        for text in ["Gr\u{fc}\u{df}e".to_owned(), "long ".repeat(300)] {
+            let message = written(&config, "buyer@m\u{fc}ller.example", &"\u{4e16}".repeat(60), &text).unwrap();
+            assert!(message.is_ascii() && message.lines().all(|line| line.len() <= 78), "{message}");
+            assert!(message.contains("To: buyer@xn--mller-kva.example\r\n"), "{message}");
+        }
     }
 }

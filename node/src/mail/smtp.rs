@@ -1,54 +1,180 @@
 //! Sends e-mails by SMTP to the configured mail server.
+//!
+//! This uses lettre's connection instead of its transport, which does not say at which step an e-mail was refused, and waits for a reply
+//! without a time limit.
 
-use std::io;
+use std::net::IpAddr;
 use std::time::Duration;
 
 use anyhow::Context as _;
 use async_trait::async_trait;
-use boxoffice_cluster_config::file::Mail;
-use lettre::address::Envelope;
-use lettre::transport::smtp::authentication::Credentials;
-use lettre::{AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
+use boxoffice_cluster_config::mail::{Encryption, Mail, MailServer};
+use lettre::Address;
+use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
+use lettre::transport::smtp::client::{AsyncSmtpConnection, TlsParameters};
+use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
+use lettre::transport::smtp::{Error, commands};
+use parking_lot::Mutex;
 
-use super::message::message;
-use super::{Email, Mailer};
+use super::message::{Sender, recipient, undeliverable};
+use super::{Email, Mailer, Refusal, SendError};
 
-/// Timeout of each command to the mail server. A proposal to correct a venue waits for its e-mail.
-const TIMEOUT: Duration = Duration::from_secs(10);
+/// The time limit of an e-mail, including a new connection. A proposal to correct a venue waits for its e-mail.
+const TIMEOUT: Duration = Duration::from_secs(30);
+/// The time limit of the test whether an idle connection still works. A firewall may have dropped it silently.
+const IDLE_TEST_TIMEOUT: Duration = Duration::from_secs(2);
+/// The most connections that are kept for later e-mails.
+const IDLE_MAX: usize = 10;
 
 pub struct SmtpMailer {
-    server: AsyncSmtpTransport<Tokio1Executor>,
-    from: String,
+    server: MailServer,
+    /// `None` if the connection is never encrypted.
+    tls: Option<TlsParameters>,
+    hello: ClientId,
+    credentials: Option<Credentials>,
+    sender: Sender,
+    idle: Mutex<Vec<AsyncSmtpConnection>>,
 }
 
 impl SmtpMailer {
     /// Does not connect yet.
     ///
     /// # Errors
-    /// When the server's address is invalid, or the password file cannot be read.
-    pub fn new(server: &str, config: &Mail) -> anyhow::Result<Self> {
-        let mut builder = AsyncSmtpTransport::<Tokio1Executor>::from_url(server)
-            .with_context(|| format!("invalid mail.smtp {server:?}: use smtps://host or smtp://host?tls=required"))?;
+    /// When the password file or the machine's root certificates cannot be read.
+    pub fn new(server: MailServer, config: &Mail, sender: Sender) -> anyhow::Result<Self> {
+        let mut credentials = None;
         if let (Some(user), Some(file)) = (&config.smtp_user, &config.smtp_password_file) {
             let password =
                 std::fs::read_to_string(file).with_context(|| format!("cannot read mail.smtp_password_file {}", file.display()))?;
-            builder = builder.credentials(Credentials::new(user.clone(), password.trim_end().to_owned()));
+            credentials = Some(Credentials::new(user.clone(), password.trim_end().to_owned()));
         }
-        Ok(Self { server: builder.timeout(Some(TIMEOUT)).build(), from: config.from.clone() })
+        let tls = (server.encryption != Encryption::None).then(|| TlsParameters::new(server.host.clone()));
+        let tls = tls.transpose().context("cannot set up TLS for mail.smtp")?;
+        let name = server.hello_name.clone().or_else(|| config.links.as_deref().and_then(public_host));
+        let hello = ClientId::Domain(name.unwrap_or_else(|| sender.address().domain().to_owned()));
+        Ok(Self { server, tls, hello, credentials, sender, idle: Mutex::default() })
+    }
+
+    async fn transmit(&self, email: &Email) -> Result<(), SendError> {
+        let to = recipient(email)?;
+        let mut connection = self.connection().await?;
+        let message = self.sender.message(&to, email, connection.server_info().supports_feature(Extension::EightBitMime))?;
+        self.start_transaction(&mut connection, to, !message.is_ascii()).await?;
+        connection.command(commands::Data).await.map_err(|error| refused("the e-mail", &error))?;
+        connection.message(&message).await.map_err(|error| refused("the e-mail", &error))?;
+        let mut idle = self.idle.lock();
+        if idle.len() < IDLE_MAX {
+            idle.push(connection);
+        }
+        Ok(())
+    }
+
+    /// An idle connection that still works, or a new one.
+    async fn connection(&self) -> Result<AsyncSmtpConnection, SendError> {
+        let idle = self.idle.lock().pop();
+        if let Some(mut connection) = idle
+            && tokio::time::timeout(IDLE_TEST_TIMEOUT, connection.test_connected()).await == Ok(true)
+        {
+            return Ok(connection);
+        }
+        let MailServer { host, port, encryption, .. } = &self.server;
+        let tls = self.tls.clone().filter(|_| *encryption == Encryption::Tls);
+        let connected = AsyncSmtpConnection::connect_tokio1((host.as_str(), *port), Some(TIMEOUT), &self.hello, tls, None).await;
+        let mut connection = connected.map_err(|error| unavailable(&format!("cannot connect to {host}:{port}"), &error))?;
+        let upgrades = *encryption == Encryption::StartTls || connection.can_starttls();
+        if let Some(tls) = self.tls.clone().filter(|_| upgrades) {
+            connection.starttls(tls, &self.hello).await.map_err(|error| unavailable("cannot start TLS", &error))?;
+        }
+        if let Some(credentials) = &self.credentials {
+            let accepted = connection.auth(DEFAULT_MECHANISMS, credentials).await;
+            accepted.map_err(|error| unavailable("cannot log in at the mail server", &error))?;
+        }
+        Ok(connection)
+    }
+
+    /// Names the sender and the recipient.
+    async fn start_transaction(&self, connection: &mut AsyncSmtpConnection, to: Address, is_8bit: bool) -> Result<(), SendError> {
+        let from = self.sender.address();
+        let has = |extension| connection.server_info().supports_feature(extension);
+        let mut parameters = Vec::new();
+        if !from.user().is_ascii() || !to.user().is_ascii() {
+            const WHY: &str = "the mail server has no SMTPUTF8, which an address that is not ASCII needs";
+            if !has(Extension::SmtpUtfEight) {
+                return Err(if from.user().is_ascii() { undeliverable(WHY) } else { SendError::Unavailable(WHY.into()) });
+            }
+            parameters.push(MailParameter::SmtpUtfEight);
+        }
+        if is_8bit && has(Extension::EightBitMime) {
+            parameters.push(MailParameter::Body(MailBodyParameter::EightBitMime));
+        }
+        let accepted = connection.command(commands::Mail::new(Some(from.clone()), parameters)).await;
+        accepted.map_err(|error| unavailable("the mail server refuses the sender", &error))?;
+        connection.command(commands::Rcpt::new(to, Vec::new())).await.map(drop).map_err(|error| refused("the recipient", &error))
+    }
+
+    /// Starts an e-mail to the sender, because many servers check the sender and the greeting only when they know the recipient.
+    async fn try_transaction(&self) -> Result<String, SendError> {
+        let mut connection = self.connection().await?;
+        match self.start_transaction(&mut connection, self.sender.address().clone(), false).await {
+            // The sender need not have a mailbox.
+            Ok(()) | Err(SendError::Refused(_, Refusal::Undeliverable | Refusal::Permanent | Refusal::Temporary)) => {}
+            Err(error) => return Err(error),
+        }
+        let tls = if connection.is_encrypted() { "with" } else { "without" };
+        connection.abort().await;
+        Ok(format!("{}:{} accepts e-mails from {}, {tls} TLS", self.server.host, self.server.port, self.sender.address()))
     }
 }
 
 #[async_trait]
 impl Mailer for SmtpMailer {
-    async fn send(&self, email: Email) -> io::Result<()> {
-        let invalid = |error: lettre::address::AddressError| io::Error::new(io::ErrorKind::InvalidInput, error);
-        let (from, to) = (self.from.parse().map_err(io::Error::other)?, email.to.parse().map_err(invalid)?);
-        let envelope = Envelope::new(Some(from), vec![to]).map_err(io::Error::other)?;
-        let text = message(&self.from, &email)?;
-        match self.server.send_raw(&envelope, text.as_bytes()).await {
-            Ok(_) => Ok(()),
-            Err(error) if error.is_permanent() => Err(io::Error::new(io::ErrorKind::PermissionDenied, error)),
-            Err(error) => Err(io::Error::other(error)),
-        }
+    async fn send(&self, email: Email) -> Result<(), SendError> {
+        in_time(self.transmit(&email)).await
+    }
+
+    async fn probe(&self) -> Result<String, SendError> {
+        in_time(self.try_transaction()).await
     }
 }
+
+async fn in_time<T>(work: impl Future<Output = Result<T, SendError>>) -> Result<T, SendError> {
+    let late = |_| Err(SendError::Unavailable(format!("the mail server did not respond within {} s", TIMEOUT.as_secs())));
+    tokio::time::timeout(TIMEOUT, work).await.unwrap_or_else(late)
+}
+
+/// The host of a URL, if it is a name in the DNS. Large mail servers refuse a greeting with any other.
+fn public_host(url: &str) -> Option<String> {
+    let host = url.split_once("://")?.1.split(['/', ':']).next()?;
+    idna::domain_to_ascii(host).ok().filter(|host| host.contains('.') && host.parse::<IpAddr>().is_err())
+}
+
+fn unavailable(what: &str, error: &Error) -> SendError {
+    SendError::Unavailable(format!("{what}: {error}"))
+}
+
+/// The error of a step at which the server knows the recipient.
+fn refused(what: &str, error: &Error) -> SendError {
+    let Some(code) = error.status().map(u16::from) else { return unavailable("the connection to the mail server failed", error) };
+    let reply = std::error::Error::source(error).map(ToString::to_string).unwrap_or_default();
+    SendError::Refused(format!("the mail server refuses {what}: {code} {reply}"), refusal(code, &reply))
+}
+
+/// What a reply means. Its text usually starts with an enhanced status code (RFC 3463); Exim, for one, sends only words.
+fn refusal(code: u16, reply: &str) -> Refusal {
+    let status: Vec<&str> = reply.split(' ').next().unwrap_or_default().split('.').collect();
+    let mut words = reply.split(' ').map(str::to_ascii_lowercase);
+    let blames_us = words.any(|word| ["relay", "relaying", "sender", "helo", "authentication", "quota"].contains(&word.as_str()));
+    match status[..] {
+        ["5", "1", "1" | "2" | "3" | "6" | "10"] | ["5", "2", "1"] => Refusal::Undeliverable,
+        // The recipient's mailbox is full.
+        ["5", "2", "2"] => Refusal::Permanent,
+        ["4", "2", _] => Refusal::Temporary,
+        [_, "3" | "7", _] | [_, "1", "7" | "8"] | [_, "4", "5"] => Refusal::Policy,
+        _ if blames_us || matches!(code, 421 | 530) => Refusal::Policy,
+        _ if code >= 500 => Refusal::Permanent,
+        _ => Refusal::Temporary,
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,7 +1,8 @@
 //! Accounts: registration, look-up by address, passwords and roles.
 
 use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, WriteContext, Written};
-use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep};
+use boxoffice_api::password;
+use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
@@ -88,6 +89,16 @@ impl Service {
         self.check_password_throttled(cx, self.user_group(caller.user), &name, account, password).await
     }
 
+    /// The hash of a new password for an account, unless the password is easy to guess for somebody who knows its name and addresses.
+    pub async fn hash_new_password(&self, account: &Account, new: String) -> BackendResult<String> {
+        let former = account.former_addresses.iter().map(|former| &*former.email);
+        let personal: Vec<&str> = former.chain([account.name.as_str(), &*account.email]).collect();
+        match password::problem(&new, &personal) {
+            Some(problem) => Err(Failure::Invalid(vec![problem])),
+            None => Ok(self.passwords.hash(new).await?),
+        }
+    }
+
     /// The account, if the password is right. Without an account, the refusal takes as long.
     pub async fn with_password(&self, account: Option<Account>, password: String) -> BackendResult<Account> {
         let hash = account.as_ref().map(|account| account.password_hash.clone());
@@ -120,17 +131,26 @@ impl Service {
         Ok(applied.written(backend::Account { role, ..account }))
     }
 
-    /// Releases an address that points to an account with another address, which a very late command may leave behind. Returns whether it
-    /// makes sense to try the address again.
+    /// Releases an address that points to an account which no longer needs it: its change can no longer be undone, or a very late command
+    /// left the pointer behind. Returns whether it makes sense to try the address again.
     pub async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
         self.barrier(cx, group).await?;
         let Some(pointer) = self.accounts(group)?.read().pointer(email) else { return Ok(false) };
-        let account = self.account_now(cx, pointer.user).await?;
-        // A completed change still has the address that the account left.
-        let changes = |change: &EmailChange| change.step != EmailStep::Done && *change.email == *email;
+        let mut account = self.account_now(cx, pointer.user).await?;
+        let is_expired = |former: &FormerAddress| *former.email == *email && former.until <= self.clock();
+        if account.as_ref().is_some_and(|account| account.former_addresses.iter().any(is_expired)) {
+            // The account's group decides, so that an undo at the last moment cannot get an address that was released.
+            self.write_account(cx, pointer.user, &AccountCommand::Email { user: pointer.user, command: EmailCommand::Expire }).await?;
+            account = self.account_now(cx, pointer.user).await?;
+        }
+        let reserves = |change: &EmailChange| change.step == EmailStep::Reserving && *change.email == *email;
         // A guest has a pointer only while they register an account with the address.
-        let wanted = |account: &Account| *account.email == *email || account.email_change.as_ref().is_some_and(changes);
+        let wanted = |account: &Account| {
+            *account.email == *email
+                || account.email_change.as_ref().is_some_and(reserves)
+                || account.former_addresses.iter().any(|former| *former.email == *email)
+        };
         if account.as_ref().is_some_and(wanted) {
             return Ok(false);
         }

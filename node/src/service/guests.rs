@@ -76,12 +76,13 @@ impl Guests for Service {
 
     async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
-        let hash = self.passwords.hash(password).await?;
-        self.barrier(cx, self.user_group(user)).await?;
+        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
+        let hash = self.hash_new_password(&account, password).await?;
         let first = self.accounts(self.user_group(user))?.read().first_reply(request);
         // By the time of a retry the account is not a guest any more, so only the first request checks the link.
         if first.is_none() {
             let guest = self.guest_of_link(cx, token).await?;
+            self.free_if_stale(cx, &guest.email).await?;
             if guest.moved {
                 self.reserve_corrected(cx, &guest).await?;
             }

@@ -104,6 +104,10 @@ impl Identity for Service {
         self.change_email(cx, caller, token).await
     }
 
+    async fn undo_email_change(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
+        self.undo_email_change(cx, request, token, new).await
+    }
+
     async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
         self.create_key(write, new).await
     }

@@ -55,6 +55,7 @@ impl Service {
         all.extend(of_log(&status));
         all.extend(self.of_sales());
         all.extend(self.of_queues());
+        all.extend(self.of_deliveries());
         all.extend(self.of_requests());
         all.extend(self.of_workers());
         all.push(self.of_payments());

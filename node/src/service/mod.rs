@@ -6,6 +6,7 @@ mod backups;
 mod booking;
 mod catalog;
 mod changes;
+mod delivery_measures;
 mod events;
 mod gates;
 mod guests;
@@ -65,7 +66,7 @@ use crate::credentials::Credentials;
 use crate::event_lists::Popular;
 use crate::feed::Feed;
 use crate::join_list::SharedFiles;
-use crate::mail::Mailer;
+use crate::mail::{MailStats, Mailer};
 use crate::media::Library;
 use crate::overload::HoldLimiter;
 use crate::passwords::Passwords;
@@ -139,6 +140,7 @@ pub struct Service {
     pub credentials: Credentials,
     /// Sends e-mails.
     pub mailer: Arc<dyn Mailer>,
+    pub mail_stats: MailStats,
     /// E-mails about changes that a group may send per minute.
     pub emails_per_minute: u32,
     /// Base URL of links in e-mails, without a slash at its end.

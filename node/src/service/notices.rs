@@ -101,6 +101,9 @@ impl Service {
             News::AccessEnded(ended) => self.access_ended(to, account, ended),
             News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/#/account", self.links)),
             News::EmailChangeAsked { email } => templates::email_changes(to, email),
+            News::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
+                templates::email_changed(to, email, &self.undo_link(account.id, *link))
+            }
             News::WebhookDisabled(webhook) => templates::webhook_given_up(to, &webhook.to_string()),
             _ => return Ok(None),
         }))

@@ -157,7 +157,7 @@ impl Queues for Service {
 
     async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> BackendResult<String> {
         let look = |accounts: &AccountLedger| {
-            accounts.user(caller.user).map(|account| (account.email.to_string(), account.email_confirmed, account.address_since()))
+            accounts.user(caller.user).map(|account| (account.email.to_string(), account.email_confirmed, account.address_since))
         };
         let found = self.find(cx, self.accounts(self.user_group(caller.user))?, look).await?;
         let (email, is_confirmed, since) = found.ok_or(Failure::NotFound("user"))?.value;

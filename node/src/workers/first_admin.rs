@@ -1,4 +1,4 @@
-//! Prints the link that creates the first admin, if there has been none. Anyone who can read this node's log controls the cluster anyway.
+//! Says how to create the first admin, if there has been none. The link itself is never logged: many people and systems read logs.
 
 use std::sync::Arc;
 
@@ -9,13 +9,7 @@ pub async fn run(service: Arc<Service>) {
     loop {
         match service.claimed(context()).await {
             Ok(true) => return,
-            Ok(false) => {
-                let (links, token) = (&service.links, service.credentials.first_admin());
-                crate::stderr::print(&format!(
-                    "This cluster has no admin yet. To become the first one, open this link; it works once:\n  {links}/#/claim/{token}"
-                ));
-                return;
-            }
+            Ok(false) => return tracing::info!("the cluster has no admin yet: run `boxoffice user admin-link` to create one"),
             Err(_) => tokio::time::sleep(PAUSE).await,
         }
     }

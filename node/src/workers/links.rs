@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Instant;
 
 use futures::future::join_all;
 use tokio::sync::mpsc::Receiver;
@@ -18,7 +19,8 @@ const AT_ONCE: usize = 10;
 
 /// Requests that were taken from the queue and are not done, by their number.
 struct PendingLinks<T> {
-    links: BTreeMap<u64, T>,
+    /// Each with the time when it was taken.
+    links: BTreeMap<u64, (T, Instant)>,
     tries: Retries<u64>,
     last: u64,
 }
@@ -33,7 +35,7 @@ impl<T: Clone> PendingLinks<T> {
     fn add(&mut self, new: Vec<T>) {
         for link in new {
             self.last += 1;
-            self.links.insert(self.last, link);
+            self.links.insert(self.last, (link, Instant::now()));
         }
         while self.links.len() > WAITING_MAX {
             if let Some((number, _)) = self.links.pop_first() {
@@ -45,7 +47,7 @@ impl<T: Clone> PendingLinks<T> {
     /// The next requests to process, with their numbers.
     fn due(&self) -> Vec<(u64, T)> {
         let due = self.links.iter().filter(|(number, _)| self.tries.is_due(number));
-        due.take(AT_ONCE).map(|(number, link)| (*number, link.clone())).collect()
+        due.take(AT_ONCE).map(|(number, (link, _))| (*number, link.clone())).collect()
     }
 
     /// Records the result of a request. Returns whether it is done or given up.
@@ -66,10 +68,13 @@ pub async fn run(service: Arc<Service>, mut asked: Receiver<LinkRequest>) {
             return;
         }
         waiting.add(new);
+        let oldest = waiting.links.first_key_value().map(|(_, (_, since))| *since);
+        *service.mail_stats.links.lock() = (waiting.links.len(), oldest);
         let due = waiting.due();
         let sent = join_all(due.iter().map(|(_, link)| service.mail_link(context(), link))).await;
         for ((number, _), sent) in due.iter().zip(&sent) {
             let is_over = waiting.record_result(*number, sent);
+            service.mail_stats.count(sent, is_over);
             if let Err(error) = sent {
                 // Log neither the address nor the link.
                 tracing::warn!(%error, given_up = is_over, "failed to mail a link");
@@ -80,8 +85,6 @@ pub async fn run(service: Arc<Service>, mut asked: Receiver<LinkRequest>) {
 
 #[cfg(test)]
 mod tests {
-    use std::io::{Error, ErrorKind};
-
     use super::*;
 
     #[test]
@@ -89,7 +92,7 @@ mod tests {
         let mut waiting = PendingLinks::new();
         waiting.add(vec!["refused"; WAITING_MAX]);
         for number in 1..=WAITING_MAX as u64 {
-            assert!(!waiting.record_result(number, &Err(Error::from(ErrorKind::TimedOut).into())));
+            assert!(!waiting.record_result(number, &Err(SendError::Unavailable(String::new()))));
         }
         waiting.add(vec!["new"]);
         assert_eq!((waiting.links.len(), waiting.due()), (WAITING_MAX, vec![(WAITING_MAX as u64 + 1, "new")]));

@@ -2,7 +2,6 @@
 //! during a crash may be sent twice. Each queue has a rate limit, so that it does not flood the mail server. An e-mail that the server
 //! refuses does not delay others.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -13,16 +12,16 @@ use boxoffice_ledger::command::Mail;
 use futures::future::join_all;
 
 use super::{PAUSE, context, leads, write};
-use crate::mail::Retries;
+use crate::mail::{Retries, SendError};
 use crate::service::Service;
 
 /// E-mails that are sent concurrently.
 const AT_ONCE: usize = 10;
-/// How many notices are read from the front of the queue. If all of them wait for a retry, the others wait, too.
-const LOOKED_AT: usize = 200;
+/// The pause after the mail server was unavailable. Servers block clients that keep failing to log in.
+const OUTAGE_PAUSE: Duration = Duration::from_secs(5);
 
 pub async fn run(service: Arc<Service>, group: GroupId, mail: Mail) {
-    let mut round = Round { group, mail, tries: Retries::default(), done: BTreeSet::new() };
+    let mut round = Round { group, mail, tries: Retries::default(), done: Vec::new() };
     let rest = Duration::from_secs(60) * AT_ONCE as u32 / service.emails_per_minute.max(1);
     loop {
         tokio::time::sleep(PAUSE).await;
@@ -40,35 +39,47 @@ struct Round {
     group: GroupId,
     mail: Mail,
     tries: Retries<u64>,
-    /// Notices that were mailed or given up, but stay in the queue until those before them are done.
-    done: BTreeSet<u64>,
+    /// Notices that were mailed or given up, but are not removed from the queue yet.
+    done: Vec<u64>,
 }
 
 impl Round {
-    /// Sends the next e-mails, and removes completed notices from the front of the queue. False if there was nothing to send.
+    /// Sends the next e-mails, and removes their notices from the queue. False if there was nothing to send.
     async fn send(&mut self, service: &Service) -> bool {
         let Some(replica) = service.users.get(&self.group) else { return false };
-        let waiting = replica.read().notices().oldest(self.mail, LOOKED_AT);
-        let is_due = |number: &u64| !self.done.contains(number) && self.tries.is_due(number);
-        let due: Vec<_> = waiting.iter().filter(|(number, _)| is_due(number)).take(AT_ONCE).collect();
-        let sent = join_all(due.iter().map(|(_, notice)| service.mail_notice(self.group, notice))).await;
-        for ((number, notice), sent) in due.iter().zip(&sent) {
-            let is_over = self.tries.record_try(*number, sent);
+        if !self.remove_done(service).await {
+            return false;
+        }
+        let due: Vec<_> = {
+            let accounts = replica.read();
+            accounts.notices().waiting(self.mail).filter(|queued| self.tries.is_due(&queued.number)).take(AT_ONCE).cloned().collect()
+        };
+        let sent = join_all(due.iter().map(|queued| service.mail_notice(self.group, &queued.notice))).await;
+        for (queued, sent) in due.iter().zip(&sent) {
+            let is_over = self.tries.record_try(queued.number, sent);
+            service.mail_stats.count(sent, is_over);
             if let Err(error) = sent {
-                tracing::warn!(%error, user = %notice.user, given_up = is_over, "failed to send an e-mail");
+                tracing::warn!(%error, user = %queued.notice.user, given_up = is_over, "failed to send an e-mail");
             }
-            if is_over {
-                self.done.insert(*number);
-            }
+            self.done.extend(is_over.then_some(queued.number));
         }
-        let front = waiting.iter().map(|(number, _)| *number).take_while(|number| self.done.contains(number)).last();
-        if let Some(last) = front {
-            let command = AccountCommand::Mailed { mail: self.mail, last };
-            let Ok(applied) = write::<AccountLedger>(service, self.group, &command).await else { return false };
-            let Some(handle) = service.groups.get(&self.group) else { return false };
-            let _ = handle.wait_applied(applied.revision.index, context().deadline.into()).await;
-            self.done.retain(|number| *number > last);
+        if !sent.is_empty() && sent.iter().all(|sent| matches!(sent, Err(SendError::Unavailable(_)))) {
+            tokio::time::sleep(OUTAGE_PAUSE).await;
         }
-        !due.is_empty()
+        self.remove_done(service).await && !due.is_empty()
+    }
+
+    /// Returns whether this node's queue no longer has any of the completed notices.
+    async fn remove_done(&mut self, service: &Service) -> bool {
+        if self.done.is_empty() {
+            return true;
+        }
+        let command = AccountCommand::Mailed { mail: self.mail, numbers: self.done.clone() };
+        let Ok(applied) = write::<AccountLedger>(service, self.group, &command).await else { return false };
+        let Some(handle) = service.groups.get(&self.group) else { return false };
+        if handle.wait_applied(applied.revision.index, context().deadline.into()).await.is_ok() {
+            self.done.clear();
+        }
+        self.done.is_empty()
     }
 }

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, TIMEOUT};
-use boxoffice_tests::people::{PASSWORD, as_person, link, new_email, token};
+use boxoffice_tests::people::{PASSWORD, as_person, first_admin_token, link, new_email, token};
 use boxoffice_tests::shop::{self, id};
 use serde_json::{Value, json};
 
@@ -32,15 +32,13 @@ impl Script<'_, '_> {
             self.call(&operator, "checkGroup", &[("group", group)], Value::Null).await;
             self.call(&operator, "getLog", &[("group", group), ("from", "1"), ("limit", "5")], Value::Null).await;
         }
-        let admin = self.cluster.client(1, Role::Admin);
-        self.call(&admin, "rotateSigningKey", &[], Value::Null).await;
     }
 
     /// The first admin, and an account from its registration to its last log-out.
     pub async fn accounts(&mut self) {
         let visitor = self.visitor.clone();
         let (cluster, timeout) = (self.cluster, TIMEOUT);
-        let claim = shop::eventually("the link in the log", timeout, async || token(&cluster.log(1), "claim")).await;
+        let claim = first_admin_token(cluster);
         let root = json!({"token": claim, "email": new_email("root"), "name": "Root", "password": PASSWORD});
         self.call(&visitor, "claimCluster", &[], root).await;
         let (email, ada) = self.account("ada").await;
@@ -62,6 +60,8 @@ impl Script<'_, '_> {
         self.call(&visitor, "resetPassword", &[], json!({"token": mailed, "password": PASSWORD})).await;
         let session = self.call(&visitor, "logIn", &[], json!({"email": next, "password": PASSWORD})).await;
         self.call(&as_person(&self.visitor, &session), "logOut", &[("all", "true")], Value::Null).await;
+        let mailed = link(self.cluster, &email, "undo").await;
+        self.call(&visitor, "undoEmailChange", &[], json!({"token": mailed, "password": OTHER_PASSWORD})).await;
         let admin = self.cluster.client(1, Role::Admin);
         self.call(&admin, "setRole", &[("id", &id(&account))], json!({"role": "gate"})).await;
     }

@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::people;
 use futures::FutureExt;
 use serde_json::Value;
 
@@ -27,7 +28,7 @@ const NEVER_DONE: [(&str, &str); 5] = [
 ];
 
 /// Operations that affect others. They are tested last.
-const LAST: [&str; 4] = ["closeSale", "cancelEvent", "setRole", "logOut"];
+const LAST: [&str; 5] = ["closeSale", "cancelEvent", "setRole", "logOut", "rotateSigningKey"];
 
 /// The minimum number of requests. With fewer, a part of the test did not run.
 const REQUESTS_MIN: usize = 5000;
@@ -66,6 +67,11 @@ async fn a_node_responds_as_documented() {
     let mut operations: Vec<&Operation> = rules.operations.iter().collect();
     operations.sort_by_key(|operation| LAST.iter().position(|last| operation.id == *last));
     for operation in operations {
+        if operation.id == "rotateSigningKey" {
+            // A rotation ends the callers' tokens, but not that of a session.
+            let (admin, _) = people::with_role(&cluster, 1, "admin").await;
+            *probes.callers.last_mut().expect("the highest role") = (Role::Admin, admin);
+        }
         probes.probe(operation).await;
     }
 

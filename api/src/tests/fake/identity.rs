@@ -120,6 +120,11 @@ impl Identity for Fake {
         if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkOver) }
     }
 
+    async fn undo_email_change(&self, _: Context, _: Request, token: &str, _: String) -> BackendResult<Written<String>> {
+        self.enter("undo_email_change")?;
+        if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkOver) }
+    }
+
     async fn create_key(&self, _: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
         self.enter("create_key")?;
         self.written(KeyView { key: Some(KEY.into()), ..KeyView::new(KeyId(9), new) })
@@ -150,7 +155,7 @@ impl Identity for Fake {
     async fn rotate_signing_key(&self, _: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
         self.enter(&format!("rotate_signing_key {}", overlap.0))?;
         let until = Some(Timestamp(u64::MAX));
-        self.inner.lock().epochs = vec![KeyEpoch { number: 0, until }, KeyEpoch { number: 1, until: None }];
+        self.inner.lock().epochs = vec![KeyEpoch { until, ..KeyEpoch::default() }, KeyEpoch { number: 1, ..KeyEpoch::default() }];
         self.written(1)
     }
 

@@ -47,7 +47,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             keep: line.text("session").is_some().then_some(session),
         }),
         "rehash" => of_password(PasswordCommand::Rehash { version, hash: password() }),
-        "ask-reset" => of_password(PasswordCommand::AskReset { token: secret("token") }),
+        "ask-reset" => of_password(PasswordCommand::AskReset { token: secret("token"), email: line.repeated("email", "a@b") }),
         "reset" => of_password(PasswordCommand::Reset { request, token: secret("token"), hash: password() }),
         "ask" => of_email(EmailCommand::Ask { email: email(), token: secret("token") }),
         "confirm" => of_email(EmailCommand::Confirm { token: secret("token") }),
@@ -55,7 +55,8 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         "switch" => of_email(EmailCommand::Switch { change }),
         "abandon" => of_email(EmailCommand::Abandon { change }),
         "release" => of_email(EmailCommand::Release { email: email(), change }),
-        "settle" => of_email(EmailCommand::Settle { change }),
+        "expire" => of_email(EmailCommand::Expire),
+        "undo" => of_email(EmailCommand::Undo { request, link: line.number("link", 0), hash: password() }),
         "key" => {
             let scopes = if line.text("scopes").is_some() { Scopes::default() } else { [Scope::Book, Scope::Scan].into_iter().collect() };
             let expires_at = line.text("until_s").map(|_| Timestamp(line.number("until_s", 0) * 1_000_000));
@@ -87,7 +88,9 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
         "version" => ledger.user(user)?.version.to_string(),
         "password" => ledger.user(user)?.password_hash.clone(),
         "email" => ledger.user(user)?.email.to_string(),
-        "address-since" => ledger.user(user)?.address_since().0.to_string(),
+        "address-since" => ledger.user(user)?.address_since.0.to_string(),
+        "undoable" => ledger.user(user)?.undoable_changes(at).map(|former| &*former.email).collect::<Vec<_>>().join(" "),
+        "reserved" => ledger.user(user)?.former_addresses.iter().map(|former| &*former.email).collect::<Vec<_>>().join(" "),
         "pointer" => ledger.pointer(line.text("email")?).map_or("none".into(), |pointer| format!("{} {}", pointer.user.0, pointer.change)),
         "moving" => ledger.pending_email_changes().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" "),
         "has-key" => ledger.user(user)?.key(hash(line.text("token")?), at).map_or("none".into(), |key| format!("{:?}", key.scopes)),
@@ -128,9 +131,15 @@ impl Bench {
         if let Some(seen) = show(&self.ledger, line, Timestamp(self.at)) {
             return seen;
         }
+        if line.verb == "move" {
+            return self.change_address(line);
+        }
         self.step += 1;
         self.at += 1;
         let mut command = parse(line, self.step);
+        if let (AccountCommand::Email { command: EmailCommand::Undo { link, .. }, .. }, Some(to)) = (&mut command, line.text("to")) {
+            *link = self.link_mailed_to(to);
+        }
         if let AccountCommand::Deliver { records } = &mut command {
             for record in records {
                 if let Delivery::Order(order) = record {
@@ -142,6 +151,28 @@ impl Bench {
         self.ledger.check_invariants().unwrap();
         words(&reply)
     }
+
+    /// All steps of a change of the address, up to the first that is refused.
+    fn change_address(&mut self, line: &Line<'_>) -> String {
+        let (user, email, token) = (UserId(line.number("user", 0).into()), line.repeated("email", ""), hash("move"));
+        let change = self.ledger.user(user).unwrap().email_changes + 1;
+        let (ask, reserve) = (EmailCommand::Ask { email: email.clone(), token }, EmailCommand::Reserve { email, change });
+        for command in [ask, EmailCommand::Confirm { token }, reserve, EmailCommand::Switch { change }] {
+            self.at += 1;
+            let reply = self.ledger.apply(Timestamp(self.at), &AccountCommand::Email { user, command }, &mut vec![]);
+            self.ledger.check_invariants().unwrap();
+            if reply.outcome != AccountOutcome::Done {
+                return words(&reply);
+            }
+        }
+        "done".into()
+    }
+
+    /// The newest link to undo a change that this address got; 0 if it got none.
+    fn link_mailed_to(&self, address: &str) -> u64 {
+        let notices = self.ledger.notices().all().map(|queued| &queued.notice).filter(|notice| notice.to.as_deref() == Some(address));
+        notices.fold(0, |last, notice| if let News::EmailChanged { link, .. } = notice.news { link } else { last })
+    }
 }
 
 #[test]
@@ -150,8 +181,14 @@ fn the_table_of_identity() {
     assert!(tables::run("identity.txt", table, Bench::new, |bench, line| bench.run(line)) > 90);
 }
 
+#[test]
+fn the_old_address_can_undo_a_change() {
+    let table = include_str!("../../../tests/tables/undo_email.txt");
+    assert!(tables::run("undo_email.txt", table, Bench::new, |bench, line| bench.run(line)) > 60);
+}
+
 /// These lines cover all commands. The random tests choose from them.
-const IDENTITY: [&str; 37] = [
+const IDENTITY: [&str; 38] = [
     "register user=1 email=a@b",
     "register user=2 email=c@d role=coordinator",
     "open user=1 session=5 token=a",
@@ -166,7 +203,7 @@ const IDENTITY: [&str; 37] = [
     "set user=1 version=1 hash=$third",
     "rehash user=1 version=1 hash=$again",
     "ask-reset user=1 token=r",
-    "ask-reset user=2 token=q",
+    "ask-reset user=2 token=q email=c@d",
     "reset user=1 token=r hash=$reset",
     "ask user=1 email=e@f token=m",
     "confirm user=1 token=m",
@@ -177,7 +214,8 @@ const IDENTITY: [&str; 37] = [
     "reserve user=1 email=g@h change=2",
     "switch user=1 change=2",
     "release user=1 email=e@f change=2",
-    "settle user=1 change=2",
+    "expire user=1",
+    "undo user=1 link=5",
     "abandon user=2 change=1",
     "ask user=2 email=k@l token=o",
     "confirm user=2 token=o",
@@ -201,6 +239,7 @@ pub(super) fn with_request(command: &mut AccountCommand, new: Request) {
         | AccountCommand::SetRole { request, .. }
         | AccountCommand::Session { command: SessionCommand::EndAll { request }, .. }
         | AccountCommand::Password { command: PasswordCommand::Set { request, .. } | PasswordCommand::Reset { request, .. }, .. }
+        | AccountCommand::Email { command: EmailCommand::Undo { request, .. }, .. }
         | AccountCommand::Key { command: KeyCommand::Create { request, .. }, .. }
         | AccountCommand::Guest { command: GuestCommand::Claim { request, .. }, .. }
         | AccountCommand::Cluster(ClusterCommand::RotateKey { request, .. }) => *request = new,
@@ -213,7 +252,7 @@ proptest! {
 
     #[test]
     fn random_commands_of_identity_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..37, 0_u64..60, 0_u64..400_000_000), 1..150), cut in 0_usize..150
+        steps in proptest::collection::vec((0_usize..38, 0_u64..60, 0_u64..400_000_000), 1..150), cut in 0_usize..150
     ) {
         check_random(&commands_of_identity(), steps, cut, super::audited::wrapped);
     }

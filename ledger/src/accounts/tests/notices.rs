@@ -19,12 +19,16 @@ fn moved(delivery: Delivery) -> Delivery {
     Delivery::Ticket(TicketRecord { moved: true, ..record })
 }
 
+fn waiting(ledger: &AccountLedger, mail: Mail) -> Vec<Notice> {
+    ledger.notices().waiting(mail).map(|queued| queued.notice.clone()).collect()
+}
+
 fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, News)> {
-    let waiting = |ledger: &AccountLedger| [Mail::Transactional, Mail::Bulk].map(|mail| ledger.notices().oldest(mail, usize::MAX));
+    let waiting = |ledger: &AccountLedger| [Mail::Transactional, Mail::Bulk].map(|mail| waiting(ledger, mail));
     let before = waiting(ledger).map(|queue| queue.len());
     ledger.apply(Timestamp(9), &AccountCommand::Deliver { records }, &mut vec![]);
     let new = waiting(ledger).into_iter().zip(before).flat_map(|(queue, before)| queue.into_iter().skip(before));
-    new.map(|(_, notice)| (notice.user.0 as u64, notice.news)).collect()
+    new.map(|notice| (notice.user.0 as u64, notice.news)).collect()
 }
 
 #[test]
@@ -69,23 +73,32 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
         ledger.apply(Timestamp(10), &command, &mut vec![]);
     }
     let changed = Notice { user: UserId(ADA.into()), event: Some(EventId(900)), news: News::Changed { known_start, starts_at }, to: None };
-    assert_eq!(ledger.notices().oldest(Mail::Bulk, 99), [(0, changed.clone())]);
-    let copy = restore(&ledger);
-    let received = ledger.notices().oldest(Mail::Transactional, 99);
-    assert_eq!(
-        (copy.notices().oldest(Mail::Bulk, 99), copy.notices().oldest(Mail::Transactional, 99)),
-        (vec![(0, changed)], received.clone())
-    );
-    ledger.apply(Timestamp(11), &AccountCommand::Mailed { mail: Mail::Bulk, last: 0 }, &mut vec![]);
-    assert_eq!((ledger.notices().oldest(Mail::Bulk, 99), ledger.notices().oldest(Mail::Transactional, 99)), (vec![], received));
+    assert_eq!(waiting(&ledger, Mail::Bulk), [changed]);
+    assert!(restore(&ledger).notices().all().eq(ledger.notices().all()));
+    let (received, bulk) = (waiting(&ledger, Mail::Transactional), ledger.notices().waiting(Mail::Bulk).next().unwrap().clone());
+    assert_eq!(bulk.queued_at, Steady(10));
+    ledger.apply(Timestamp(11), &AccountCommand::Mailed { mail: Mail::Bulk, numbers: vec![bulk.number] }, &mut vec![]);
+    assert_eq!((waiting(&ledger, Mail::Bulk), waiting(&ledger, Mail::Transactional)), (vec![], received));
     restore(&ledger);
+    ledger.check_invariants().unwrap();
+}
+
+#[test]
+fn notices_are_removed_while_an_older_one_waits() {
+    let mut ledger = AccountLedger::default();
+    deliver(&mut ledger, (0..4).map(|id| ticket(ADA, id, 1, false)).collect());
+    for _ in 0..2 {
+        ledger.apply(Timestamp(11), &AccountCommand::Mailed { mail: Mail::Transactional, numbers: vec![1, 3, 99] }, &mut vec![]);
+    }
+    let mut ledger = restore(&ledger);
+    deliver(&mut ledger, vec![ticket(ADA, 4, 1, false)]);
+    assert_eq!(ledger.notices().all().map(|queued| queued.number).collect::<Vec<_>>(), [0, 2, 4]);
     ledger.check_invariants().unwrap();
 }
 
 /// The recipient and the reason of each pending e-mail that is not bulk mail; without a recipient, it goes to the account's address.
 fn emails(ledger: &AccountLedger) -> Vec<(String, News)> {
-    let waiting = ledger.notices().oldest(Mail::Transactional, usize::MAX).into_iter();
-    waiting.map(|(_, notice)| (notice.to.unwrap_or_default(), notice.news)).collect()
+    waiting(ledger, Mail::Transactional).into_iter().map(|notice| (notice.to.unwrap_or_default(), notice.news)).collect()
 }
 
 fn registered() -> AccountLedger {
@@ -192,7 +205,7 @@ fn takeover() -> Vec<AccountCommand> {
         open(7, 0),
         AccountCommand::Key { user, command: key },
         AccountCommand::Email { user, command: EmailCommand::Ask { email: "eve@b".to_string(), token: hash("e") } },
-        AccountCommand::Password { user, command: PasswordCommand::AskReset { token: hash("r") } },
+        AccountCommand::Password { user, command: PasswordCommand::AskReset { token: hash("r"), email: "ada@b".to_string() } },
         AccountCommand::Deliver { records: vec![offered(2, "eve@b", true)] },
         AccountCommand::Session { user, command: SessionCommand::EndAll { request: request(3) } },
         open(8, 1),

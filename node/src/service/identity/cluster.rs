@@ -1,6 +1,6 @@
 //! What exists once per cluster: the first admin and the signing keys. It is stored in the group of slot 0.
 
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, WriteContext, Written};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, KeyEpoch};
 use boxoffice_ledger::command::{AccountCommand, ClusterCommand, Role};
@@ -110,7 +110,11 @@ impl Service {
         let command = AccountCommand::Audited(audited(cx, caller, command));
         let applied = self.write::<AccountLedger>(cx, self.home_group(), &command).await?;
         match &applied.outcome {
-            AccountOutcome::VersionRaised { version } => Ok(applied.written(*version)),
+            AccountOutcome::VersionRaised { version } => {
+                // The caller's next request must see the rotation. If this node is slow to apply it, the rotation is done nevertheless.
+                let _ = self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, self.home_group()).await;
+                Ok(applied.written(*version))
+            }
             AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
             _ => Err(Failure::Unknown),
         }

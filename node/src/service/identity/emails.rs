@@ -1,12 +1,12 @@
-//! Changes of e-mail addresses. An address is unique within the group that its hash selects. A change reserves the new address there,
-//! switches the account in its own group, and releases the old address. The account's group stores the current step, so that a retry or a
-//! worker can continue.
+//! Changes of e-mail addresses. An address is unique within the group that its hash selects. A change reserves the new address there, and
+//! switches the account in its own group. That group stores the current step, so that a retry or a worker can continue. The old address
+//! gets a link that undoes the change.
 
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Written};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, EmailStep};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand};
-use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 
@@ -15,10 +15,11 @@ use crate::credentials::{Kind, Named};
 use crate::mail::templates;
 use crate::new_id;
 use crate::service::accounts::account_view;
+use crate::service::events::invalid;
 use crate::service::{Applied, LinkRequest, Service, refused};
 
 /// Maximum number of steps in one call, with some to spare. The worker completes a change that needs more.
-const STEPS_MAX: usize = 6;
+const STEPS_MAX: usize = 4;
 
 /// Lifetime of a link that proves access to a mailbox: the same as that of an offered ticket.
 const ADDRESS_LINK_TTL: Millis = Millis::from_mins(7 * 24 * 60);
@@ -72,6 +73,31 @@ impl Service {
         Ok(account_view(&account))
     }
 
+    /// The link that undoes a change, given its number in the ledger.
+    pub fn undo_link(&self, user: UserId, link: u64) -> String {
+        format!("{}/#/undo/{}", self.links, self.credentials.stable(Kind::Undo, Named { user, object: link.into() }))
+    }
+
+    /// Goes back to the address that got the link with this token, sets a new password, and ends all other access.
+    pub(super) async fn undo_email_change(
+        &self,
+        cx: Context,
+        request: Request,
+        token: &str,
+        new: String,
+    ) -> BackendResult<Written<String>> {
+        let Named { user, object } = self.credentials.read(Kind::Undo, token).ok_or(Failure::LinkOver)?;
+        let link = u64::try_from(object).map_err(|_| Failure::LinkOver)?;
+        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
+        // A retry finds the new password in place, and the link used.
+        let is_unused = account.undoable_changes(self.clock()).any(|former| former.link == link);
+        if is_unused && self.passwords.verify(new.clone(), Some(account.password_hash.clone())).await? {
+            return Err(invalid("/password", "unchanged", "whoever changed the address knows this password; choose another one"));
+        }
+        let command = EmailCommand::Undo { request, link, hash: self.hash_new_password(&account, new).await? };
+        self.recover_account(cx, &account, &AccountCommand::Email { user, command }).await
+    }
+
     /// Completes a confirmed change of e-mail, from whichever step it has reached. Returns the account as it is afterwards.
     pub async fn resume_email_change(&self, cx: Context, user: UserId) -> BackendResult<backend::Account> {
         for _ in 0..STEPS_MAX {
@@ -79,11 +105,6 @@ impl Service {
             let change = account.email_changes;
             match account.email_change.as_ref().map(|change| (change.step, change.email.to_string())) {
                 Some((EmailStep::Reserving, email)) => self.take_address(cx, user, email, change).await?,
-                Some((EmailStep::Releasing, email)) => {
-                    let group = self.user_slot_group(new_id::slot_of_email(&email));
-                    self.email_step(cx, group, user, EmailCommand::Release { email, change }).await?;
-                    self.email_step(cx, self.user_group(user), user, EmailCommand::Settle { change }).await?;
-                }
                 _ => return Ok(account_view(&account)),
             }
         }

@@ -1,7 +1,7 @@
 //! Setting a new password: with the old one, or with a mailed link.
 
 use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, WriteContext, Written};
-use boxoffice_ledger::accounts::RESET_TTL;
+use boxoffice_ledger::accounts::{Account, RESET_TTL};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand};
 use boxoffice_ledger::ids::{Request, SessionId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
@@ -26,7 +26,7 @@ impl Service {
         // A retry may come after the change, when the old password is no longer valid. Only the first request checks it.
         let first = self.accounts(self.user_group(user))?.read().first_reply(request);
         let account = if first.is_some() { account } else { self.own_account(cx, caller, old).await? };
-        let hash = self.passwords.hash(new).await?;
+        let hash = self.hash_new_password(&account, new).await?;
         let command = PasswordCommand::Set { request, version: account.version, hash, keep };
         let applied = self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
         let version = self.after_access_ended(cx, caller, &applied).await?;
@@ -36,9 +36,16 @@ impl Service {
     /// Sets a new password, given the token of a mailed link.
     pub(super) async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
         let user = self.credentials.read(Kind::Reset, token).ok_or(Failure::LinkOver)?.user;
-        let (account, hash) = (self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?, self.passwords.hash(new).await?);
+        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
+        let hash = self.hash_new_password(&account, new).await?;
         let command = PasswordCommand::Reset { request, token: self.credentials.hash(token), hash };
-        let applied = self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
+        self.recover_account(cx, &account, &AccountCommand::Password { user, command }).await
+    }
+
+    /// Writes a command with which a mailed link sets the password and ends all access. Returns the new credential of the caller's device.
+    pub(super) async fn recover_account(&self, cx: Context, account: &Account, command: &AccountCommand) -> BackendResult<Written<String>> {
+        let user = account.id;
+        let applied = self.write_account(cx, user, command).await?;
         let version = if let AccountOutcome::VersionRaised { version } = applied.outcome { version } else { account.version };
         let done = done_by_link(applied)?;
         if !done.replayed {
@@ -53,8 +60,10 @@ impl Service {
         let user = account.id;
         // Repeated requests get the same link, so they do not invalidate the one that the owner is about to open.
         let turn = u128::from(self.clock().as_millis() / RESET_TTL.0);
-        let token = self.credentials.stable(Kind::Reset, Named { user, object: u128::from(account.version) << 64 | turn });
-        let command = PasswordCommand::AskReset { token: self.credentials.hash(&token) };
+        // Another address gets another link.
+        let object = u128::from(account.version) << 96 | u128::from(account.email_changes) << 64 | turn;
+        let token = self.credentials.stable(Kind::Reset, Named { user, object });
+        let command = PasswordCommand::AskReset { token: self.credentials.hash(&token), email: email.into() };
         let applied = self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);

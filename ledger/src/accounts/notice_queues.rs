@@ -1,0 +1,85 @@
+//! The queues of notices. Notices are removed one by one, so that one whose e-mail is refused does not hold up those behind it.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::sync::Arc;
+
+use super::{NOTICE, NOTICES, Notice, hash_record};
+use crate::command::Mail;
+use crate::digest::Accumulator;
+use crate::time::Steady;
+use minicbor::{CborLen, Decode, Encode};
+
+/// A notice in its queue.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct QueuedNotice {
+    /// Ascending, and unique in the group.
+    #[n(0)]
+    pub number: u64,
+    #[n(1)]
+    pub queued_at: Steady,
+    #[n(2)]
+    pub notice: Notice,
+}
+
+/// The queues, indexed by [`Mail`], with their own digest.
+#[derive(Clone, Debug, Default)]
+pub struct Notices {
+    queues: [BTreeMap<u64, Arc<QueuedNotice>>; 2],
+    next_number: u64,
+    digest: Accumulator,
+}
+
+impl Notices {
+    /// The notices of a queue, oldest first.
+    pub fn waiting(&self, mail: Mail) -> impl ExactSizeIterator<Item = &QueuedNotice> {
+        self.queues[mail as usize].values().map(|queued| &**queued)
+    }
+
+    pub(super) fn push(&mut self, notice: Notice, queued_at: Steady) {
+        self.insert(QueuedNotice { number: self.next_number, queued_at, notice });
+        self.next_number = self.next_number.saturating_add(1);
+    }
+
+    /// Returns false if the number was taken.
+    pub(super) fn insert(&mut self, queued: QueuedNotice) -> bool {
+        self.digest.add(hash_record(NOTICE, &queued));
+        self.queues[queued.notice.news.mail() as usize].insert(queued.number, Arc::new(queued)).is_none()
+    }
+
+    pub(super) fn remove(&mut self, mail: Mail, numbers: &[u64]) {
+        for number in numbers {
+            if let Some(queued) = self.queues[mail as usize].remove(number) {
+                self.digest.remove(hash_record(NOTICE, &*queued));
+            }
+        }
+    }
+
+    pub(super) fn all(&self) -> impl Iterator<Item = &QueuedNotice> {
+        self.waiting(Mail::Transactional).chain(self.waiting(Mail::Bulk))
+    }
+
+    pub(super) fn accumulator(&self) -> Accumulator {
+        let mut digest = self.digest;
+        digest.add(hash_record(NOTICES, &self.next_number));
+        digest
+    }
+
+    pub(super) fn next_number(&self) -> u64 {
+        self.next_number
+    }
+
+    /// Empties the queues, before the notices of a snapshot are inserted.
+    pub(super) fn begin_at(&mut self, next_number: u64) {
+        *self = Self { next_number, ..Self::default() };
+    }
+
+    pub(super) fn check(&self) -> Result<(), String> {
+        let mut digest = Accumulator::default();
+        self.all().for_each(|queued| digest.add(hash_record(NOTICE, queued)));
+        if self.all().any(|queued| queued.number >= self.next_number) {
+            return Err(String::from("a notice has a number that was not assigned"));
+        }
+        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the notices does not match")) }
+    }
+}

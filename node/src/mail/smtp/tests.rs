@@ -1,0 +1,119 @@
+//! Tests against a mail server that has no extensions except AUTH, and refuses one command.
+
+use std::sync::Arc;
+
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpListener;
+
+use super::*;
+
+type Heard = Arc<Mutex<Vec<String>>>;
+
+/// A mailer that logs in, and the lines that its server has received. The server gives `reply` to the command that starts with `refused`.
+async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (SmtpMailer, Heard) {
+    let (listener, heard) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), Heard::default());
+    let password = tempfile::NamedTempFile::new().unwrap();
+    let config = Mail {
+        smtp: Some(format!("smtp://{}{query}", listener.local_addr().unwrap())),
+        smtp_user: Some("tickets".into()),
+        smtp_password_file: Some(password.path().into()),
+        from: Some("Arena <tickets@example.net>".into()),
+        links: Some("https://shop.example.net:8443/arena".into()),
+        ..Mail::default()
+    };
+    let lines = Arc::clone(&heard);
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            let (mut stream, mut line, mut is_data) = (BufReader::new(stream), String::new(), false);
+            let mut response = "220 ready\r\n";
+            while stream.write_all(response.as_bytes()).await.is_ok() && stream.read_line(&mut line).await.is_ok_and(|read| read > 0) {
+                response = match line.trim_end() {
+                    line if line.starts_with(refused) => reply,
+                    line if is_data && line != "." => "",
+                    "DATA" => "354 go on\r\n",
+                    line if line.starts_with("EHLO") => "250-test\r\n250 AUTH PLAIN\r\n",
+                    _ => "250 ok\r\n",
+                };
+                is_data = response.is_empty() || response.starts_with("354");
+                lines.lock().push(std::mem::take(&mut line).trim_end().to_owned());
+            }
+        }
+    });
+    (SmtpMailer::new(config.server().unwrap(), &config, Sender::new(&config).unwrap()).unwrap(), heard)
+}
+
+fn email(to: &str) -> Email {
+    Email { to: to.into(), subject: "Tickets".into(), text: "M\u{fc}nchen\n".into() }
+}
+
+#[tokio::test]
+async fn a_plain_server_gets_our_name_and_punycode_over_one_connection() {
+    let (mailer, heard) = mailer("", "nothing", "").await;
+    for to in ["buyer@m\u{fc}ller.example", "ada@example.org"] {
+        mailer.send(email(to)).await.unwrap();
+    }
+    let unusable = mailer.send(email("j\u{fc}rgen@example.org")).await;
+    assert!(matches!(unusable, Err(SendError::Refused(_, Refusal::Undeliverable))), "{unusable:?}");
+    let heard = heard.lock().clone();
+    assert_eq!(heard.iter().filter(|line| line.starts_with("EHLO")).collect::<Vec<_>>(), ["EHLO shop.example.net"]);
+    assert!(heard.contains(&"RCPT TO:<buyer@xn--mller-kva.example>".to_owned()) && heard.concat().is_ascii(), "{heard:?}");
+}
+
+#[tokio::test]
+async fn our_own_errors_are_not_blamed_on_the_recipient_and_the_probe_finds_them() {
+    for (command, reply) in [("EHLO", "550 go away\r\n"), ("AUTH", "535 wrong password\r\n"), ("MAIL", "553 not yours\r\n")] {
+        let (mailer, _) = mailer("", command, reply).await;
+        for result in [mailer.send(email("ada@example.org")).await, mailer.probe().await.map(drop)] {
+            assert!(matches!(&result, Err(SendError::Unavailable(why)) if why.contains(&reply[..3])), "{command}: {result:?}");
+        }
+    }
+    for (reply, passes) in [("554 5.7.1 Sender address rejected\r\n", false), ("550 5.1.1 no such mailbox\r\n", true)] {
+        assert_eq!(mailer("", "RCPT", reply).await.0.probe().await.is_ok(), passes, "{reply}");
+    }
+}
+
+#[tokio::test]
+async fn the_password_is_not_sent_if_the_server_lacks_the_required_tls() {
+    let (mailer, heard) = mailer("?tls=required", "nothing", "").await;
+    assert!(matches!(mailer.send(email("ada@example.org")).await, Err(SendError::Unavailable(_))));
+    assert!(!heard.lock().concat().contains("AUTH"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_server_that_stops_responding_does_not_block_e_mails_for_ever() {
+    let (mailer, heard) = mailer("", "MAIL", "").await;
+    // Paused time stands still while a blocking task runs, so that it advances only once the server has stopped.
+    let (stopped, has_stopped) = std::sync::mpsc::channel::<()>();
+    tokio::task::spawn_blocking(move || has_stopped.recv());
+    let watch = async move {
+        while !heard.lock().concat().contains("MAIL") {
+            tokio::task::yield_now().await;
+        }
+        drop(stopped);
+    };
+    let (sent, ()) = futures::join!(mailer.send(email("ada@example.org")), watch);
+    assert!(matches!(&sent, Err(SendError::Unavailable(why)) if why.contains("did not respond")), "{sent:?}");
+}
+
+#[test]
+fn replies_say_whose_fault_a_refusal_is() {
+    for (code, reply, expected) in [
+        (550, "5.1.1 <sender@b>: Recipient address rejected: User unknown in relay recipient table", Refusal::Undeliverable),
+        (550, "Unrouteable address", Refusal::Permanent),
+        (452, "4.2.2 The account is over quota", Refusal::Temporary),
+        (451, "try again later", Refusal::Temporary),
+        (554, "5.7.1 <a@b>: Relay access denied", Refusal::Policy),
+        (550, "relay not permitted", Refusal::Policy),
+        (504, "5.5.2 <box>: Helo command rejected: need fully-qualified hostname", Refusal::Policy),
+        (550, "5.4.5 Daily user sending limit exceeded", Refusal::Policy),
+    ] {
+        assert_eq!(refusal(code, reply), expected, "{reply}");
+    }
+}
+
+#[test]
+fn only_names_in_the_dns_are_used_in_the_greeting() {
+    for url in ["http://127.0.0.1:7480", "http://[::1]:7480", "http://box1:7480"] {
+        assert_eq!(public_host(url), None, "{url}");
+    }
+}
