@@ -48,6 +48,63 @@ tests:
     - exp_labels: {severity: warn}
       exp_annotations: {summary: webhooks of organisers have been failing for 30 minutes}
   - {alertname: BoxofficeWebhookFailing, eval_time: 60m}
+- name: payments are fine for half an hour, then everything goes wrong
+  interval: 1m
+  input_series:
+  - {series: 'boxoffice_payment_account_has_error{instance="n1"}', values: '0x30 1x120'}
+  - {series: 'boxoffice_payment_requests_total{instance="n1",result="responded"}', values: '0+10x30 300x120'}
+  - {series: 'boxoffice_payment_requests_total{instance="n1",result="no_response"}', values: '0+1x150'}
+  - {series: 'boxoffice_payments_open_age_seconds{instance="n1",kind="capture"}', values: '1x30 0+60x120'}
+  - {series: 'boxoffice_payments_open_age_seconds{instance="n1",kind="pending_refund"}', values: '86400+60x150'}
+  - {series: 'boxoffice_payment_events_age_seconds{instance="n1"}', values: '60x30 0+60x120'}
+  - {series: 'boxoffice_payment_webhooks_total{instance="n1",result="ok"}', values: '0+5x30 150x120'}
+  - {series: 'boxoffice_payment_webhooks_total{instance="n1",result="bad_signature"}', values: '0x150'}
+  - {series: 'boxoffice_payment_events_total{instance="n1"}', values: '0+5x150'}
+  - {series: 'boxoffice_refunds_failed{instance="n1"}', values: '0x30 1x120'}
+  - {series: 'boxoffice_disputes_open{instance="n1"}', values: '0x30 1x120'}
+  alert_rule_test:
+  - {alertname: BoxofficePaymentAccount, eval_time: 29m}
+  - alertname: BoxofficePaymentAccount
+    eval_time: 120m
+    exp_alerts:
+    - exp_labels: {severity: page}
+      exp_annotations: {summary: "the payment provider refuses our key or account: nobody can pay"}
+  - {alertname: BoxofficePaymentProvider, eval_time: 29m}
+  - alertname: BoxofficePaymentProvider
+    eval_time: 120m
+    exp_alerts:
+    - exp_labels: {severity: page}
+      exp_annotations: {summary: "most requests to the payment provider fail"}
+  - {alertname: BoxofficePaymentsStuck, eval_time: 29m}
+  - alertname: BoxofficePaymentsStuck
+    eval_time: 120m
+    exp_alerts:
+    - exp_labels: {severity: warn, kind: capture}
+      exp_annotations: {summary: "a capture has been open for too long"}
+  - {alertname: BoxofficePaymentEvents, eval_time: 29m}
+  - alertname: BoxofficePaymentEvents
+    eval_time: 120m
+    exp_alerts:
+    - exp_labels: {severity: warn}
+      exp_annotations: {summary: "the payment provider's events have not been read for 10 minutes"}
+  - {alertname: BoxofficePaymentWebhooks, eval_time: 29m}
+  - alertname: BoxofficePaymentWebhooks
+    eval_time: 120m
+    exp_alerts:
+    - exp_labels: {severity: warn}
+      exp_annotations: {summary: "the payment provider's webhooks fail or do not arrive"}
+  - {alertname: BoxofficeRefundFailed, eval_time: 29m}
+  - alertname: BoxofficeRefundFailed
+    eval_time: 120m
+    exp_alerts:
+    - exp_labels: {severity: warn}
+      exp_annotations: {summary: "buyers lack money because their refunds failed"}
+  - {alertname: BoxofficeDispute, eval_time: 29m}
+  - alertname: BoxofficeDispute
+    eval_time: 120m
+    exp_alerts:
+    - exp_labels: {severity: warn}
+      exp_annotations: {summary: "a payment is disputed"}
 
 - name: n3 is cut off but still scraped, so warn about peers and do not page
   interval: 15s

@@ -143,6 +143,58 @@ groups:
       severity: warn
     annotations:
       summary: "{{ $labels.instance }}: the search index is behind"
+  - alert: BoxofficePaymentAccount
+    expr: max(boxoffice_payment_account_has_error) == 1
+    labels:
+      severity: page
+    annotations:
+      summary: "the payment provider refuses our key or account: nobody can pay"
+  - alert: BoxofficePaymentProvider
+    expr: >
+      sum(increase(boxoffice_payment_requests_total{result="no_response"}[5m]))
+      > sum(increase(boxoffice_payment_requests_total{result="responded"}[5m]))
+    for: 5m
+    labels:
+      severity: page
+    annotations:
+      summary: "most requests to the payment provider fail"
+  - alert: BoxofficePaymentsStuck
+    expr: >
+      max by (kind) (boxoffice_payments_open_age_seconds{kind=~"capture|cancellation|refund"}) > 3600
+      or max by (kind) (boxoffice_payments_open_age_seconds{kind="pending_refund"}) > 14 * 86400
+    labels:
+      severity: warn
+    annotations:
+      summary: "a {{ $labels.kind }} has been open for too long"
+  - alert: BoxofficePaymentEvents
+    expr: max(boxoffice_payment_events_age_seconds) > 600
+    labels:
+      severity: warn
+    annotations:
+      summary: "the payment provider's events have not been read for 10 minutes"
+  - alert: BoxofficePaymentWebhooks
+    expr: >
+      sum(increase(boxoffice_payment_webhooks_total{result!="ok"}[1h]))
+      > sum(increase(boxoffice_payment_webhooks_total{result="ok"}[1h]))
+      or (sum(increase(boxoffice_payment_webhooks_total{result="ok"}[1h])) == 0
+      and sum(increase(boxoffice_payment_events_total[1h])) >= 10)
+    for: 10m
+    labels:
+      severity: warn
+    annotations:
+      summary: "the payment provider's webhooks fail or do not arrive"
+  - alert: BoxofficeRefundFailed
+    expr: max(boxoffice_refunds_failed) > 0
+    labels:
+      severity: warn
+    annotations:
+      summary: "buyers lack money because their refunds failed"
+  - alert: BoxofficeDispute
+    expr: max(boxoffice_disputes_open) > 0
+    labels:
+      severity: warn
+    annotations:
+      summary: "a payment is disputed"
   - alert: BoxofficeCertificate
     expr: min(boxoffice_certificate_seconds_left) < 30 * 86400
     labels:

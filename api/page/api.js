@@ -22,6 +22,7 @@ const ADVICE = /** @type {Record<string, string>} */ ({
   hold_expired: "Time ran out and your seats were released. Select seats again.",
   hold_ended: "Your seats are no longer held. Select seats again.",
   payment_declined: "Your card was declined. Your seats are still held. Try another card.",
+  payments_unavailable: "We cannot take payments right now. Your card was not charged, and your seats are still held. Try again in a moment.",
   price_changed: "The price has changed. Check the new total and try again.",
   orphan_seats: "Your selection leaves a single seat empty. Move over by one seat, or select that seat, too.",
   sold_out: "Nothing is left at the moment. Seats that come back go on sale a few seconds later.",
@@ -175,7 +176,7 @@ export class Api {
       if (stale && !renewed && this.renew && (renewed = await this.renew())) continue;
       const code = problem?.code ?? (status === 0 ? "network" : String(status));
       const again = status === 0 || [429, 502, 503, 504].includes(status) || code === "idempotency_in_flight";
-      if (again && attempt + 1 < this.attempts) {
+      if (again && code !== "payments_unavailable" && attempt + 1 < this.attempts) {
         options.onRetry?.(status === 0 ? "No connection. Trying again ..." : "The server is busy. Trying again ...");
         await this.sleep(backoff(attempt, response?.headers.get("retry-after") ?? null));
         continue;

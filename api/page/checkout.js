@@ -1,6 +1,6 @@
 // The checkout of one event: select, hold, pay. Does not use the DOM. Calls `changed` after each change.
 
-import { ApiError, newKey } from "./api.js";
+import { ApiError, explain, newKey } from "./api.js";
 import { FREE } from "./map/state.js";
 
 /**
@@ -315,7 +315,8 @@ export class Checkout {
       if (!ALIVE.includes(hold.state)) return this.drop("Time ran out and your seats were released. Select seats again.");
       this.keep(hold);
       if (this.phase === "pending" && this.notice !== this.waitingFor()) this.tell(this.waitingFor());
-      if (hold.state !== "paying" && this.phase === "pending") this.enter("held", "The payment did not go through. Your seats are still held.");
+      const failed = hold.error_code ? explain(503, { code: "payments_unavailable" }) : "The payment did not go through. Your seats are still held.";
+      if (hold.state !== "paying" && this.phase === "pending") this.enter("held", failed);
       if (hold.state === "paying" && this.phase === "held") this.wait();
     } catch (error) {
       if (error instanceof ApiError && [404, 410].includes(error.status)) this.drop("");

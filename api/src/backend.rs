@@ -72,6 +72,7 @@ pub trait Backend:
     + Gates
     + Checkout
     + PaymentMessages
+    + PaymentRecords
     + Diagnostics
     + Identity
     + Guests

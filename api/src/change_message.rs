@@ -75,6 +75,7 @@ impl Data {
                 Self { order: Some(Text(*order)), state: Some(state.into_str()), user: of(user), ..Self::default() }
             }
             Change::Refund { order, refund, .. } => Self { order: Some(Text(*order)), refund: Some(Text(*refund)), ..Self::default() },
+            Change::Dispute { order, state, .. } => Self { order: Some(Text(*order)), state: Some(state.into_str()), ..Self::default() },
             Change::Ticket { ticket, user, .. } => Self { ticket: Some(Text(*ticket)), user: of(user), ..Self::default() },
             _ => Self::default(),
         }

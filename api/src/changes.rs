@@ -2,11 +2,12 @@
 
 use boxoffice_ledger::change::{Change, EventChange, TicketChange};
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::orders::DisputeState;
 use boxoffice_ledger::states::{HoldState, OrderState, RefundState, SeatState};
 use strum::VariantNames;
 
 /// Every type of change.
-pub const KINDS: [&str; 35] = [
+pub const KINDS: [&str; 41] = [
     "event.created",
     "event.published",
     "event.updated",
@@ -31,9 +32,15 @@ pub const KINDS: [&str; 35] = [
     "order.refunded",
     "order.failed",
     "order.cancelled",
+    "order.charged_back",
     "refund.requested",
     "refund.done",
     "refund.failed",
+    "dispute.inquiry",
+    "dispute.closed",
+    "dispute.open",
+    "dispute.lost",
+    "dispute.won",
     "ticket.issued",
     "ticket.offered",
     "ticket.offer_withdrawn",
@@ -78,6 +85,13 @@ pub fn kind(change: &Change) -> Option<&'static str> {
             RefundState::Done => "refund.done",
             RefundState::Failed => "refund.failed",
         },
+        Change::Dispute { state, .. } => match state {
+            DisputeState::Inquiry => "dispute.inquiry",
+            DisputeState::Closed => "dispute.closed",
+            DisputeState::Open => "dispute.open",
+            DisputeState::Lost => "dispute.lost",
+            DisputeState::Won => "dispute.won",
+        },
         Change::Ticket { what, .. } => match what {
             TicketChange::Issued => "ticket.issued",
             TicketChange::Offered => "ticket.offered",
@@ -111,6 +125,7 @@ fn order_kind(state: OrderState) -> &'static str {
         OrderState::Refunded => "order.refunded",
         OrderState::Failed => "order.failed",
         OrderState::Cancelled => "order.cancelled",
+        OrderState::ChargedBack => "order.charged_back",
     }
 }
 
@@ -125,6 +140,7 @@ pub fn event(change: &Change) -> Option<EventId> {
         | Change::Hold { event, .. }
         | Change::Order { event, .. }
         | Change::Refund { event, .. }
+        | Change::Dispute { event, .. }
         | Change::Ticket { event, .. } => Some(*event),
         _ => None,
     }

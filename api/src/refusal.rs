@@ -59,6 +59,10 @@ pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem 
         Failure::NoProvider => {
             HttpProblem::new(Code::PaymentsUnavailable, "Nothing happened. Without a payment provider, only free tickets are available.")
         }
+        Failure::ProviderError => HttpProblem::new(
+            Code::PaymentsUnavailable,
+            "The payment provider failed, or refused our account. Nothing was charged. Try again later, with a new Idempotency-Key.",
+        ),
         Failure::Restoring => {
             HttpProblem::new(Code::Restoring, "Nothing happened. Recent payments are being checked first.").after_ms(5_000)
         }

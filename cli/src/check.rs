@@ -1,4 +1,6 @@
-//! `boxoffice check ledger`: checks the invariants of the ledgers, on a running cluster or in the files of a stopped node.
+//! `boxoffice check`. Its subcommand `ledger` checks the invariants of the ledgers, on a running cluster or in the files of a stopped node.
+
+mod payments;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -33,6 +35,11 @@ pub enum CheckCommand {
                       boxoffice check ledger --data-dir /var/lib/boxoffice --config /etc/boxoffice/node.toml -o json"
     )]
     Ledger(LedgerArgs),
+    /// Compare every payment in the ledger with the payment provider's records, to the cent. Exits with 8 if they differ, with 9 if they
+    /// differ only in payments that are in progress.
+    #[command(after_help = "Makes one request to the provider for every 100 payments in its account.\n\nExample:\n  \
+                            boxoffice check payments --endpoint http://10.0.0.1:7480")]
+    Payments(payments::PaymentsArgs),
 }
 
 /// Arguments of `check ledger`.
@@ -56,7 +63,10 @@ pub struct LedgerArgs {
 /// # Errors
 /// When no node responds, or files cannot be read.
 pub fn run(command: CheckCommand) -> anyhow::Result<ExitCode> {
-    let CheckCommand::Ledger(args) = command;
+    let args = match command {
+        CheckCommand::Ledger(args) => args,
+        CheckCommand::Payments(args) => return payments::run(&args),
+    };
     let report = match &args.data_dir {
         Some(dir) => of_directory(dir, args.config.as_ref())?,
         None => super::runtime(1)?.block_on(of_cluster(&args.connection))?,

@@ -3,6 +3,7 @@
 mod cluster;
 mod deliveries;
 mod machine;
+mod payments;
 
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -57,7 +57,7 @@ enum Command {
     /// Print a new cluster secret.
     #[command(after_help = "Example:\n  boxoffice secret > /etc/boxoffice/secret")]
     Secret,
-    /// Check a cluster or a data directory for broken invariants.
+    /// Check the ledgers for broken invariants, or compare payments with the provider.
     #[command(subcommand)]
     Check(check::CheckCommand),
     /// Check and show configuration files.

@@ -25,6 +25,7 @@ use crate::demand::Demand;
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{EventId, PerformerId, PlanHash, Request, VenueId};
 use crate::level::Level;
+use crate::limits::PAYMENT_URL_BYTES_MAX;
 use crate::machine::Machine;
 use crate::members::Members;
 use crate::outcome::{CatalogOutcome, Rejection, Reply};
@@ -50,6 +51,7 @@ const WEBHOOK: u8 = 50;
 const WEBHOOK_CURSOR: u8 = 51;
 const MEMBER: u8 = 54;
 const BACKUPS: u8 = 60;
+const PAYMENT_CURSOR: u8 = 65;
 const CLOCK: u32 = 15;
 
 /// The state of the catalog group.
@@ -72,6 +74,7 @@ pub struct CatalogLedger {
     members: Members,
     /// Backups, and the restore that this state started from.
     backup_status: BackupStatus,
+    payment_cursor: String,
     /// Covers venues, performers, events, summaries and demand. The other fields have their own digests.
     digest: Accumulator,
     // Indexes, derived from the maps above.
@@ -156,6 +159,11 @@ impl CatalogLedger {
         self.blobs.get(hash)
     }
 
+    /// How far the payment provider's list of events is handled, in the format of the provider's adapter; empty at first.
+    pub fn payment_cursor(&self) -> &str {
+        &self.payment_cursor
+    }
+
     pub fn requests(&self) -> &Requests {
         &self.requests
     }
@@ -218,6 +226,11 @@ impl CatalogLedger {
             CatalogCommand::Webhook(command) => self.execute_webhook(command),
             CatalogCommand::Member(command) => self.execute_member(command),
             CatalogCommand::BackupStatus(command) => self.run_backup_command(command),
+            CatalogCommand::PaymentCursor(cursor) if cursor.len() > PAYMENT_URL_BYTES_MAX => rejected(check::malformed("", "too long")),
+            CatalogCommand::PaymentCursor(cursor) => {
+                self.payment_cursor.clone_from(cursor);
+                reply_of(Ok(CatalogOutcome::Done))
+            }
             CatalogCommand::Pulse => reply_of(Ok(CatalogOutcome::Done)),
             CatalogCommand::Raise(level) => reply_of(self.raise_to(*level)),
             CatalogCommand::Audited(_) => rejected(check::malformed("", "an audited command cannot contain another audited command")),
@@ -267,6 +280,7 @@ impl CatalogLedger {
             WEBHOOK_CURSOR => self.webhooks.read_cursor(bytes)?,
             MEMBER => self.members.read_record(bytes)?,
             BACKUPS => self.backup_status = BackupStatus::read_record(bytes)?,
+            PAYMENT_CURSOR => self.payment_cursor = codec::read_record(bytes)?,
             VENUE => {
                 let venue: Venue = codec::read_record(bytes)?;
                 self.digest.add(hash_venue(&venue));
@@ -325,6 +339,7 @@ impl Machine for CatalogLedger {
         digest.merge(self.webhooks.accumulator());
         digest.merge(self.members.accumulator());
         digest.add(self.backup_status.hash(BACKUPS));
+        digest.add(hash_record(PAYMENT_CURSOR, &self.payment_cursor));
         digest.add(self.level.hash());
         digest.add(RecordHasher::new(CLOCK).now(self.now).u64(self.requests.limit()).finish());
         digest.digest()
@@ -351,6 +366,7 @@ impl Machine for CatalogLedger {
         self.webhooks.write_snapshot(&mut writer, WEBHOOK, WEBHOOK_CURSOR);
         self.members.write_snapshot(&mut writer, MEMBER);
         self.backup_status.write_snapshot(&mut writer, BACKUPS);
+        writer.record(PAYMENT_CURSOR, &self.payment_cursor);
         self.audit.write_snapshot(&mut writer, AUDIT_ROOT, AUDIT_ENTRY);
         self.requests.write_snapshot(&mut writer);
         writer.finish(self.digest());

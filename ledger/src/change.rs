@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PerformerId, PersonId, RefundId, TicketId, UserId, VenueId};
+use crate::orders::DisputeState;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::pricing::PriceChange;
 use crate::states::{AttemptState, HoldState, OrderState, RefundState, SaleState, SeatState};
@@ -92,6 +93,16 @@ pub enum Change {
         refund: RefundId,
         #[n(3)]
         state: RefundState,
+    },
+    /// A dispute about an order's payment was opened or changed its state.
+    #[n(14)]
+    Dispute {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        state: DisputeState,
     },
     /// A ticket was issued, transferred, scanned or voided.
     #[n(6)]

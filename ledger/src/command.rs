@@ -29,7 +29,7 @@ use strum::{EnumString, IntoStaticStr};
 
 pub use accounts::*;
 pub use catalog::CatalogCommand;
-pub use deliveries::{Delivery, OrderRecord};
+pub use deliveries::{Delivery, Incident, IncidentKind, OrderRecord};
 pub use queue::QueueCommand;
 pub use roles::{Role, Scope, Scopes};
 pub use seats::SeatCommand;

@@ -54,6 +54,9 @@ pub const PAYMENT_CODE_BYTES_MAX: usize = 64;
 /// The longest URL of a bank's confirmation page (3-D Secure), in bytes.
 pub const PAYMENT_URL_BYTES_MAX: usize = 2048;
 
+/// Most refunds that one command reports.
+pub const REPORTS_MAX: usize = 50;
+
 /// The most people who join a queue in one command.
 pub const QUEUE_JOINS_MAX: usize = 3_000;
 

@@ -3,21 +3,23 @@
 //! ```text
 //! order    AwaitingPayment -> Confirmed -> PartRefunded -> Refunded
 //!                          -> Failed       (all of them) -> Cancelled, when the reserved money cannot be captured
+//!                                          (all of them) -> ChargedBack, when a dispute is lost
 //! attempt  Created -> [Unknown ->] [RequiresAction ->] Authorized -> Captured
-//!          live states -> [Cancelling ->] Failed       Authorized -> Voided | CaptureFailed
-//! refund   Requested -> Done | Failed
+//!          live states -> Failed                       Authorized -> Voided | CaptureFailed
+//! refund   Requested -> [Done ->] Failed
 //! ```
-//! The entry that confirms the order sets `Authorized`, which is the decision to capture. `Cancelling` is the decision to cancel. It is
-//! recorded before the provider is asked, so that an attempt that is being cancelled can never be confirmed. Attempts change state only
-//! along these arrows, so late or repeated messages of the provider change nothing: `Failed` cannot overwrite an authorization, and an
-//! authorization cannot revive a failed attempt.
+//! The entry that confirms the order sets `Authorized`, which is the decision to capture. `Failed` is the decision never to capture, so it
+//! frees the seats without waiting for the provider. Attempts change state only along these arrows, so late or repeated messages of the
+//! provider change nothing: `Failed` cannot overwrite an authorization, and an authorization cannot revive a failed attempt.
 
+mod dispute;
 mod refund;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-pub use refund::{Actor, DISPUTES_MAX, Dispute, DisputeState, OpenRefund, REFUNDS_MAX, Refund};
+pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
+pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
 
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, TicketId, UserId};
 use crate::money::Currency;
@@ -27,14 +29,30 @@ use crate::states::{AttemptState, OrderState};
 use crate::time::{Millis, Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
-/// The most payment attempts of one order.
-pub const ATTEMPTS_MAX: usize = 3;
+/// The most payment attempts of one order that may fail because of the buyer or their card.
+pub const DECLINES_MAX: usize = 3;
 
-/// An attempt that is not authorized after this long is cancelled. The deadline is earlier if the hold ends before that.
-pub const ATTEMPT_TIME: Millis = Millis::from_mins(10);
+/// The most payment attempts of one order, including those that failed because of the provider or our account there.
+pub const ATTEMPTS_MAX: usize = 10;
 
-/// The least time for any attempt.
-pub const ATTEMPT_TIME_MIN: Millis = Millis::from_mins(1);
+/// An attempt fails after this long, unless it is authorized or waits for the buyer.
+pub const RESPONSE_TIME: Millis = Millis::from_secs(30);
+
+/// The end of a hold does not shorten the buyer's time at the bank below this.
+pub const BANK_TIME_MIN: Millis = Millis::from_mins(1);
+
+/// Codes of failed attempts that are boxoffice's own. All others are the provider's decline codes.
+pub mod failure {
+    /// The provider did not decide in time, or refused the request because of our account. Not the buyer's fault.
+    pub const PROVIDER_ERROR: &str = "provider_error";
+    /// The provider does not know the token of the payment method. The checkout page or its key is wrong, not the card.
+    pub const UNKNOWN_METHOD: &str = "unknown_payment_method";
+    /// The buyer did not confirm the payment at their bank in time.
+    pub const TIMED_OUT: &str = "timed_out";
+    /// The buyer paid in another way or released the hold, or the payment was cancelled at the provider.
+    pub const CANCELLED: &str = "canceled";
+    pub const EVENT_CANCELLED: &str = "event_cancelled";
+}
 
 /// A seat, or a place in an area.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
@@ -82,13 +100,13 @@ pub struct Attempt {
     /// The provider's token for the payment method.
     #[cbor(n(4), with = "crate::codec::shared")]
     pub method: Arc<str>,
-    /// The provider's code if the attempt failed; else empty.
+    /// Why the attempt failed: the provider's decline code, or one of [`failure`]. Empty otherwise.
     #[cbor(n(5), with = "crate::codec::shared")]
     pub code: Arc<str>,
     /// The provider's own id of the attempt; empty until the provider returns it.
     #[cbor(n(6), with = "crate::codec::shared")]
     pub reference: Arc<str>,
-    /// When the attempt is given up if it is not authorized; zero = never.
+    /// When the attempt fails if it is still live.
     #[n(7)]
     pub deadline: Steady,
     /// The URL where the buyer must confirm the payment, while this is required.
@@ -97,6 +115,9 @@ pub struct Attempt {
     /// When it was authorized or failed; zero = not yet, or unknown.
     #[n(9)]
     pub decided_at: Timestamp,
+    /// Whether it has failed, and the provider has not confirmed yet that it is cancelled there.
+    #[n(10)]
+    pub must_cancel: bool,
 }
 
 /// The confirmation of an order.
@@ -152,7 +173,7 @@ pub struct Order {
     /// In order of their ordinals; empty until the order is confirmed.
     #[cbor(n(11), with = "crate::codec::shared")]
     pub tickets: Arc<[Ticket]>,
-    /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts.
+    /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts, plus those made at the provider.
     #[n(13)]
     pub refunds: Vec<Refund>,
     /// The latest disputes about the payment, oldest first; at most [`DISPUTES_MAX`].
@@ -189,23 +210,23 @@ impl Attempt {
             deadline: Steady(0),
             action: None,
             decided_at: Timestamp(0),
+            must_cancel: false,
         }
     }
 
-    /// Whether the provider may still authorize or decline it.
+    /// Whether it can still be authorized. Its seats are pinned meanwhile.
     pub fn is_live(&self) -> bool {
-        use AttemptState::{Cancelling, Created, RequiresAction, Unknown};
-        matches!(self.state, Created | Unknown | RequiresAction | Cancelling)
-    }
-
-    /// The deadline of the attempt, if it can still be given up.
-    pub fn gives_up_at(&self) -> Option<Steady> {
-        (self.is_live() && self.state != AttemptState::Cancelling && self.deadline.0 != 0).then_some(self.deadline)
+        matches!(self.state, AttemptState::Created | AttemptState::Unknown | AttemptState::RequiresAction)
     }
 
     /// Whether the payment worker still has work to do for it.
     pub fn is_open(&self) -> bool {
-        self.is_live() || self.state == AttemptState::Authorized
+        self.is_live() || self.must_cancel || self.state == AttemptState::Authorized
+    }
+
+    /// Whether it failed for a reason that is not the buyer's.
+    pub fn is_our_failure(&self) -> bool {
+        matches!(&*self.code, failure::PROVIDER_ERROR | failure::UNKNOWN_METHOD)
     }
 
     /// The effect of a message that the attempt has reached `state`.
@@ -216,15 +237,12 @@ impl Attempt {
             Created => false,
             Unknown => from == Created,
             RequiresAction => matches!(from, Created | Unknown),
-            Cancelling => matches!(from, Created | Unknown | RequiresAction),
-            Authorized => matches!(from, Created | Unknown | RequiresAction),
-            Failed => self.is_live(),
+            Authorized | Failed => self.is_live(),
             Captured | Voided | CaptureFailed => from == Authorized,
         };
         let repeat = from == state
             || match state {
                 Created | Unknown | RequiresAction => true,
-                Cancelling => from == Failed,
                 Authorized => from == Captured,
                 Failed | Captured | Voided | CaptureFailed => false,
             };
@@ -242,14 +260,29 @@ impl Order {
         self.attempts.iter().position(|attempt| attempt.id == id)
     }
 
+    /// Whether the buyer may start another attempt once the last one has failed.
+    pub fn has_attempts_left(&self) -> bool {
+        self.attempts.len() < ATTEMPTS_MAX && self.attempts.iter().filter(|attempt| !attempt.is_our_failure()).count() < DECLINES_MAX
+    }
+
+    /// The attempt whose money was captured.
+    pub fn captured(&self) -> Option<&Attempt> {
+        self.attempts.last().filter(|last| last.state == AttemptState::Captured)
+    }
+
     /// Whether it was confirmed and has not been cancelled since.
     pub fn is_confirmed(&self) -> bool {
-        matches!(self.state, OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded)
+        matches!(self.state, OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded | OrderState::ChargedBack)
     }
 
     /// The tickets with their ids.
     pub fn tickets(&self) -> impl Iterator<Item = (TicketId, &Ticket)> {
         self.tickets.iter().enumerate().map(|(ordinal, ticket)| (TicketId::of_order(self.id, ordinal as u16), ticket))
+    }
+
+    /// The ordinals of the tickets that are not void, ascending.
+    pub(crate) fn valid_ordinals(&self) -> Vec<u16> {
+        self.tickets.iter().zip(0_u16..).filter(|(ticket, _)| !ticket.void).map(|(_, ordinal)| ordinal).collect()
     }
 
     /// The reply to the command that confirmed the order, and to its repeats.
@@ -280,8 +313,7 @@ pub struct OpenAttempt {
     pub total: u64,
     pub currency: Currency,
     pub attempt: Attempt,
-    /// Whether it must be cancelled at the provider, because the attempt was given up, the event was cancelled, or the order was fully
-    /// refunded.
+    /// Whether it must be cancelled at the provider, because the attempt failed or the order was fully refunded.
     pub must_cancel: bool,
 }
 

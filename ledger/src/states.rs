@@ -106,6 +106,9 @@ pub enum OrderState {
     /// It was confirmed, but the reserved money could not be captured. Its tickets are void.
     #[n(5)]
     Cancelled,
+    /// The buyer's bank reversed the payment. Its tickets are void. Final.
+    #[n(6)]
+    ChargedBack,
 }
 
 /// State of a payment attempt. The allowed transitions are in `orders.rs`.
@@ -125,15 +128,12 @@ pub enum AttemptState {
     /// The money was captured.
     #[n(3)]
     Captured,
-    /// Declined for good.
+    /// Declined or given up. It is never confirmed, whatever the provider reports later.
     #[n(4)]
     Failed,
     /// The buyer must act at the provider (3-D Secure).
     #[n(5)]
     RequiresAction,
-    /// Given up. It must be cancelled at the provider and is never confirmed.
-    #[n(6)]
-    Cancelling,
     /// It was authorized, and the reservation was released.
     #[n(7)]
     Voided,
@@ -147,13 +147,13 @@ pub enum AttemptState {
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RefundState {
-    /// The provider has not been asked yet, or has not responded.
+    /// The provider has not been asked yet, or the refund is pending there.
     #[n(0)]
     Requested,
-    /// The buyer has the money, or the amount was zero.
+    /// The provider sent the money, or the amount was zero. The buyer's bank can still send it back: the refund then fails.
     #[n(1)]
     Done,
-    /// The provider refused for good.
+    /// The provider or the buyer's bank refused it. Final.
     #[n(2)]
     Failed,
 }

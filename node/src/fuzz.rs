@@ -6,8 +6,7 @@ use boxoffice_ledger::ids::{EventId, Slot, TicketId, UserId};
 use boxoffice_ledger::time::Timestamp;
 
 use crate::credentials::{Credentials, Kind, Named};
-use crate::payment::signature;
-use crate::payment::webhook::Inbox;
+use crate::payment::{signature, stripe};
 use crate::tickets::keys::Keyring;
 use crate::tickets::pass::Pass;
 
@@ -37,13 +36,13 @@ pub fn credential(bytes: &[u8]) -> bool {
 pub fn provider_message(bytes: &[u8]) -> bool {
     let Some(end) = bytes.iter().position(|byte| *byte == b'\n') else { return false };
     let Ok(header) = std::str::from_utf8(&bytes[..end]) else { return false };
-    Inbox::new(vec!["whsec_1".into()], "arena".into()).receive(&bytes[end + 1..], header, NOW_S).is_ok()
+    stripe::receive(&[b"whsec_1".to_vec()], "arena", &bytes[end + 1..], header, NOW_S).is_ok()
 }
 
 /// The body of a message with a valid signature.
 pub fn signed_message(body: &[u8]) -> bool {
     let header = signature::sign(b"whsec_1", NOW_S, body);
-    Inbox::new(vec!["whsec_1".into()], "arena".into()).receive(body, &header, NOW_S).is_ok()
+    stripe::receive(&[b"whsec_1".to_vec()], "arena", body, &header, NOW_S).is_ok()
 }
 
 /// Valid inputs, each with the name of the function that accepts it.

@@ -1,6 +1,7 @@
 //! E-mails: their texts and how they are sent. They go to the configured mail server, or into files if there is none.
 
 mod files;
+pub mod incidents;
 mod message;
 pub mod notices;
 mod retries;

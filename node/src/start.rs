@@ -194,6 +194,7 @@ pub(crate) fn assemble(
         beacon: Beacon::new(&config.beacon),
         provider: outside.provider,
         pacer: outside.pacer,
+        payment_events: payment::health::EventStats::default(),
         hold_limiters: config.groups.event_groups().map(|group| (group, HoldLimiter::default())).collect(),
         sold_out_holds: config.groups.event_groups().map(|group| (group, Semaphore::new(SOLD_OUT_HOLDS_MAX))).collect(),
         bank_time_ms: config.payment.bank_time_ms(),

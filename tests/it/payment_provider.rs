@@ -7,10 +7,12 @@ use std::time::{Duration, Instant};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, Slot};
 use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_ledger::orders::{DisputeState, failure};
+use boxoffice_ledger::states::RefundState;
+use boxoffice_node::payment::events::Subject;
 use boxoffice_node::payment::pacer::Pacer;
 use boxoffice_node::payment::stripe::{Access, StripeProvider};
-use boxoffice_node::payment::webhook::{Inbox, Received, Subject};
-use boxoffice_node::payment::{Charge, NoResponse, PaymentProvider, ProviderAttempt, ProviderRefundStatus, ProviderStatus};
+use boxoffice_node::payment::{Charge, NewRefund, NoResponse, Origin, PaymentProvider, ProviderAttempt, ProviderStatus, Refunding};
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::TIMEOUT;
@@ -51,14 +53,10 @@ fn adapter(provider: &Provider, key: &str, pacer: &Arc<Pacer>) -> StripeProvider
 }
 
 fn charge(number: u128, method: &str) -> Charge {
-    Charge {
-        attempt: AttemptId::new(1, Slot::new(7), number),
-        order: OrderId::for_tickets(1, Slot::new(7), number << 16),
-        event: EventId::new(1, Slot::new(7), 1),
-        total: Money { amount: TOTAL, currency: Currency::parse("EUR").expect("a currency") },
-        method: method.to_owned(),
-        reference: None,
-    }
+    let slot = Slot::new(7);
+    let (attempt, order) = (AttemptId::new(1, slot, number), OrderId::for_tickets(1, slot, number << 16));
+    let total = Money { amount: TOTAL, currency: Currency::parse("EUR").expect("a currency") };
+    Charge { origin: Origin { attempt, order, event: EventId::new(1, slot, 1) }, total, method: method.to_owned(), begun_s: 0 }
 }
 
 fn declined(code: &str) -> ProviderStatus {
@@ -69,17 +67,40 @@ const AUTHORIZED: ProviderStatus = ProviderStatus::Authorized { amount: TOTAL };
 const CAPTURED: ProviderStatus = ProviderStatus::Captured { amount: TOTAL, refunded: 0 };
 
 impl Bench {
-    /// Polls a payment until it is decided.
-    async fn decided(&self, charge: &Charge) -> ProviderStatus {
-        shop::eventually("a decision of the provider", TIMEOUT, async || match self.stripe.fetch_state(charge).await {
-            Ok((ProviderStatus::Processing, _)) | Err(NoResponse) => None,
-            Ok((standing, _)) => Some(standing),
-        })
-        .await
+    /// Repeats a payment until it is decided.
+    async fn decided(&self, charge: &Charge) -> ProviderAttempt {
+        let is_decided = |(status, _): &ProviderAttempt| *status != ProviderStatus::Processing;
+        shop::eventually("a decision of the provider", TIMEOUT, async || self.stripe.authorize(charge).await.ok().filter(is_decided)).await
     }
 
-    async fn captured(&self, charge: &Charge) -> ProviderStatus {
-        shop::eventually("a capture", TIMEOUT, async || self.stripe.capture(charge).await.ok()).await
+    /// Authorizes and captures a payment. Returns its state afterwards.
+    async fn captured(&self, charge: &Charge) -> ProviderAttempt {
+        let (_, reference) = self.decided(charge).await;
+        (shop::eventually("a capture", TIMEOUT, async || self.stripe.capture(&reference).await.ok()).await, reference)
+    }
+
+    /// Refunds a captured payment. Returns the state of the refund, or the code of its refusal.
+    async fn refund(&self, charge: &Charge, number: u128, amount: u64) -> Result<RefundState, String> {
+        let (reference, amount) = (self.decided(charge).await.1, Money { amount, ..charge.total });
+        let refund = NewRefund { id: RefundId(number), origin: charge.origin, reference: &reference, amount, tickets: &[] };
+        match self.stripe.refund(&refund).await.expect("a response") {
+            Refunding::Created(report) => Ok(report.state),
+            Refunding::Refused(code) => Err(code),
+            Refunding::Undecided => Err("undecided".into()),
+        }
+    }
+
+    /// Reads the provider's events to their end. Returns what they are about, and moves the cursor.
+    async fn follow(&self, cursor: &mut String) -> Vec<Subject> {
+        let mut all = Vec::new();
+        loop {
+            let page = self.stripe.events(cursor, 0).await.expect("a response");
+            all.extend(page.events.into_iter().map(|event| event.about));
+            *cursor = page.next;
+            if !page.has_more {
+                return all;
+            }
+        }
     }
 }
 
@@ -92,86 +113,72 @@ async fn each_payment_method_has_its_result() {
         ("pm_test_declined", declined("generic_decline")),
         ("pm_test_insufficient_funds", declined("insufficient_funds")),
         ("pm_test_expired_card", declined("expired_card")),
-        ("pm_unheard_of", declined("resource_missing")),
+        ("pm_unheard_of", declined(failure::UNKNOWN_METHOD)),
         ("pm_test_duplicate_webhook", AUTHORIZED),
         ("pm_test_dispute", AUTHORIZED),
         ("pm_test_processing", ProviderStatus::Processing),
     ];
     for (number, (method, fate)) in fates.into_iter().enumerate() {
         let charge = charge(number as u128, method);
-        let (standing, reference) = bench.stripe.authorize(&charge).await.expect("a response");
-        assert_eq!(standing, fate, "{method}");
+        let (status, reference) = bench.stripe.authorize(&charge).await.expect("a response");
+        assert_eq!(status, fate, "{method}");
         assert_eq!(reference.is_empty(), method == "pm_unheard_of");
-        // A repeated call, with or without the reference, has the same result. A payment in progress may be decided by then.
-        let is_same = |(standing, known): ProviderAttempt| {
-            known == reference && (standing == fate || (fate == ProviderStatus::Processing && standing == AUTHORIZED))
+        // A repeated call and a search have the same result. A payment in progress may be decided by then.
+        let is_same = |(status, known): ProviderAttempt| {
+            known == reference && (status == fate || (fate == ProviderStatus::Processing && status == AUTHORIZED))
         };
         assert!(bench.stripe.authorize(&charge).await.is_ok_and(is_same), "{method}");
-        if !reference.is_empty() {
-            let known = Charge { reference: Some(reference.clone()), ..charge.clone() };
-            assert!(bench.stripe.fetch_state(&known).await.is_ok_and(is_same), "{method}");
-            let origin = bench.stripe.origin(&reference).await.expect("a response").expect("it is ours");
-            assert_eq!((origin.attempt, origin.order, origin.event), (charge.attempt, charge.order, charge.event));
-        }
+        assert_eq!(bench.stripe.find(&charge).await.expect("a response").is_some_and(is_same), !reference.is_empty(), "{method}");
+        let origin = bench.stripe.payment(&reference).await.expect("a response").map(|payment| payment.origin);
+        assert_eq!(origin, (!reference.is_empty()).then_some(charge.origin));
     }
-    assert_eq!(bench.decided(&charge(8, "pm_test_processing")).await, AUTHORIZED);
+    assert_eq!(bench.decided(&charge(8, "pm_test_processing")).await.0, AUTHORIZED);
     assert_eq!(bench.provider.ledger().await.len(), 8, "one intent an attempt");
-    assert_eq!(bench.stripe.origin("pi_none").await, Ok(None));
+    assert_eq!(bench.stripe.payment("pi_none").await, Ok(None));
 }
 
 #[tokio::test]
 async fn payments_are_captured_and_refunded_only_once() {
     let bench = bench(Vec::new());
     let (stripe, paid) = (&bench.stripe, charge(1, "pm_test_ok"));
-    for _ in 0..2 {
-        assert_eq!(stripe.capture(&paid).await, Ok(CAPTURED));
-    }
-    assert_eq!(stripe.cancel(&paid).await, Ok(CAPTURED), "a capture that won stays");
-    for (refund, amount, standing) in [
-        (RefundId(1), 1_000, ProviderRefundStatus::Done),
-        (RefundId(1), 1_000, ProviderRefundStatus::Done),
-        (RefundId(2), 1_501, ProviderRefundStatus::Failed { code: "amount_too_large".into() }),
-        (RefundId(3), 1_500, ProviderRefundStatus::Done),
-        (RefundId(4), 1, ProviderRefundStatus::Failed { code: "charge_already_refunded".into() }),
+    let (_, reference) = bench.captured(&paid).await;
+    assert_eq!(stripe.capture(&reference).await, Ok(CAPTURED));
+    assert_eq!(stripe.cancel(&reference).await, Ok(CAPTURED), "a capture that won stays");
+    for (refund, amount, result) in [
+        (1, 1_000, Ok(RefundState::Done)),
+        (1, 1_000, Ok(RefundState::Done)),
+        (2, 1_501, Err("amount_too_large".into())),
+        (2, 1_500, Ok(RefundState::Done)),
+        (4, 1, Err("charge_already_refunded".into())),
     ] {
-        assert_eq!(stripe.refund(&paid, refund, amount).await, Ok(standing), "{refund}");
+        assert_eq!(bench.refund(&paid, refund, amount).await, result, "{refund}");
     }
-    assert_eq!(bench.decided(&paid).await, ProviderStatus::Captured { amount: TOTAL, refunded: TOTAL });
+    let listed: Vec<_> = stripe.refunds(&reference).await.expect("a response").into_iter().map(|one| (one.refund, one.amount)).collect();
+    assert_eq!(listed, [(Some(RefundId(1)), 1_000), (Some(RefundId(2)), 1_500)]);
 
-    let unwanted = charge(2, "pm_test_ok");
+    let (_, unwanted) = bench.decided(&charge(2, "pm_test_ok")).await;
     for _ in 0..2 {
         assert_eq!(stripe.cancel(&unwanted).await, Ok(ProviderStatus::Cancelled));
     }
     assert_eq!(stripe.capture(&unwanted).await, Ok(ProviderStatus::Cancelled));
-    assert_eq!(stripe.capture(&charge(3, "pm_test_capture_fails")).await, Ok(ProviderStatus::Cancelled));
-    assert_eq!(stripe.capture(&charge(4, "pm_test_declined")).await, Ok(declined("generic_decline")));
-
-    let stubborn = charge(5, "pm_test_refund_fails");
-    assert_eq!(stripe.capture(&stubborn).await, Ok(CAPTURED));
-    assert!(matches!(stripe.refund(&stubborn, RefundId(5), TOTAL).await, Ok(ProviderRefundStatus::Failed { .. })));
-    let slow = charge(6, "pm_test_refund_pending");
-    assert_eq!(stripe.capture(&slow).await, Ok(CAPTURED));
-    assert_eq!(stripe.refund(&slow, RefundId(6), TOTAL).await, Ok(ProviderRefundStatus::Pending));
-    shop::eventually("the refund", TIMEOUT, async || {
-        (stripe.refund(&slow, RefundId(6), TOTAL).await == Ok(ProviderRefundStatus::Done)).then_some(())
-    })
-    .await;
-    let ledger = bench.provider.ledger().await;
-    let sum = |name: &str| ledger.iter().map(|line| line[name].as_u64().expect("an amount")).sum::<u64>();
-    assert_eq!((ledger.len(), sum("captured"), sum("refunded"), sum("reserved")), (6, 3 * TOTAL, 2 * TOTAL, 0));
+    assert_eq!(bench.captured(&charge(3, "pm_test_capture_fails")).await.0, ProviderStatus::Cancelled);
+    for (number, method, result) in [
+        (5, "pm_test_refund_fails", Ok(RefundState::Failed)),
+        (6, "pm_test_refund_pending", Ok(RefundState::Requested)),
+        (7, "pm_test_dispute", Err("charge_disputed".into())),
+    ] {
+        bench.captured(&charge(number, method)).await;
+        assert_eq!(bench.refund(&charge(number, method), number, TOTAL).await, result, "{method}");
+    }
 }
 
 #[tokio::test]
 async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
     let bench = bench(Vec::new());
     let money = |amount, code| Money { amount, currency: Currency::parse(code).expect("a currency") };
-    for (number, total, code) in [
-        (1, money(5_000, "GHS"), "invalid_currency"),
-        (2, money(49, "EUR"), "amount_too_small"),
-        (3, money(100_000_000, "EUR"), "amount_too_large"),
-    ] {
+    for (number, total) in [(1, money(5_000, "GHS")), (2, money(49, "EUR")), (3, money(100_000_000, "EUR"))] {
         let refused = Charge { total, ..charge(number, "pm_test_ok") };
-        assert_eq!(bench.stripe.authorize(&refused).await, Ok((declined(code), String::new())), "{total}");
+        assert_eq!(bench.stripe.authorize(&refused).await, Ok((declined(failure::PROVIDER_ERROR), String::new())), "{total}");
     }
     assert!(bench.provider.ledger().await.is_empty());
     for (number, total, refund, refunded) in [
@@ -182,11 +189,34 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
         (8, money(20_000, "KWD"), 13_333, 13_330),
     ] {
         let paid = Charge { total, ..charge(number, "pm_test_ok") };
-        let captured = ProviderStatus::Captured { amount: total.amount, refunded: 0 };
-        assert_eq!(bench.stripe.capture(&paid).await, Ok(captured), "{total}");
-        assert_eq!(bench.stripe.refund(&paid, RefundId(number), refund).await, Ok(ProviderRefundStatus::Done), "{total}");
-        assert_eq!(bench.decided(&paid).await, ProviderStatus::Captured { amount: total.amount, refunded }, "{total}");
+        assert_eq!(bench.captured(&paid).await.0, ProviderStatus::Captured { amount: total.amount, refunded: 0 }, "{total}");
+        assert_eq!(bench.refund(&paid, number, refund).await, Ok(RefundState::Done), "{total}");
+        assert_eq!(bench.decided(&paid).await.0, ProviderStatus::Captured { amount: total.amount, refunded }, "{total}");
     }
+}
+
+#[tokio::test]
+async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
+    let (bench, mut cursor) = (bench(Vec::new()), String::new());
+    assert_eq!(bench.follow(&mut cursor).await, []);
+    // More than a page, before there is a cursor and after.
+    for numbers in [0..105, 105..210] {
+        for number in numbers {
+            bench.decided(&charge(number, "pm_test_ok")).await;
+        }
+        assert_eq!(bench.follow(&mut cursor).await, vec![Subject::Attempt(AUTHORIZED); 105]);
+    }
+    assert_eq!(bench.follow(&mut cursor).await, []);
+    bench.captured(&charge(500, "pm_test_dispute")).await;
+    bench.captured(&charge(0, "pm_test_ok")).await;
+    assert_eq!(bench.refund(&charge(0, "pm_test_ok"), 1, 700).await, Ok(RefundState::Done));
+    bench.provider.set_faults(&json!({"event_ttl_ms": 1})).await;
+    let has_expired = async || (bench.provider.client().get("/v1/events").await.body["data"] == json!([])).then_some(());
+    shop::eventually("the end of all events", TIMEOUT, has_expired).await;
+    let swept = bench.follow(&mut cursor).await;
+    assert!(matches!(&swept[211..], [Subject::Refund(refund), Subject::Dispute(dispute)]
+        if refund.amount == 700 && dispute.state == DisputeState::Open));
+    assert_eq!(bench.follow(&mut cursor).await, [], "only once");
 }
 
 #[tokio::test]
@@ -196,7 +226,7 @@ async fn the_buyer_accepts_declines_or_abandons_a_payment() {
         [(1, Some(true), AUTHORIZED), (2, Some(false), declined("authentication_required")), (3, None, ProviderStatus::Cancelled)]
     {
         let asked = charge(number, "pm_test_3ds");
-        let Ok((ProviderStatus::RequiresAction { url }, _)) = bench.stripe.authorize(&asked).await else {
+        let Ok((ProviderStatus::RequiresAction { url }, reference)) = bench.stripe.authorize(&asked).await else {
             panic!("no action is asked for")
         };
         match word {
@@ -204,9 +234,9 @@ async fn the_buyer_accepts_declines_or_abandons_a_payment() {
                 let back = bench.provider.act(&url, accepts).await;
                 assert_eq!(back.status, 303);
                 assert!(back.header("location").is_some_and(|target| target.starts_with("http://127.0.0.1/back?payment_intent=")));
-                assert_eq!(bench.stripe.authorize(&asked).await.map(|(standing, _)| standing), Ok(after));
+                assert_eq!(bench.stripe.authorize(&asked).await.map(|(status, _)| status), Ok(after));
             }
-            None => assert_eq!(bench.stripe.cancel(&asked).await, Ok(after)),
+            None => assert_eq!(bench.stripe.cancel(&reference).await, Ok(after)),
         }
         assert_eq!(bench.provider.act(&url, true).await.status, 409, "the page is closed");
     }
@@ -217,7 +247,7 @@ async fn a_payment_without_a_response_is_found_later() {
     let bench = bench(Vec::new());
     let lost = charge(1, "pm_test_lost_answer");
     assert_eq!(bench.stripe.authorize(&lost).await, Err(NoResponse));
-    assert_eq!(bench.stripe.authorize(&lost).await.map(|(standing, _)| standing), Ok(AUTHORIZED));
+    assert_eq!(bench.stripe.authorize(&lost).await.map(|(status, _)| status), Ok(AUTHORIZED));
 
     let slow = charge(2, "pm_test_slow");
     let since = Instant::now();
@@ -226,17 +256,18 @@ async fn a_payment_without_a_response_is_found_later() {
     let waited = since.elapsed();
     println!("given up after {waited:?}");
     assert!(waited >= Duration::from_secs(9), "it is given up after 10 s: {waited:?}");
-    assert_eq!(bench.stripe.fetch_state(&slow).await.map(|(standing, _)| standing), Ok(AUTHORIZED));
+    assert_eq!(bench.stripe.find(&slow).await.map(|found| found.map(|(status, _)| status)), Ok(Some(AUTHORIZED)));
 
     let stranger = adapter(&bench.provider, "sk_wrong", &bench.pacer);
-    assert_eq!(stranger.authorize(&charge(3, "pm_test_ok")).await, Err(NoResponse), "a wrong key says nothing about the attempt");
+    assert_eq!(stranger.authorize(&charge(3, "pm_test_ok")).await, Ok((declined(failure::PROVIDER_ERROR), String::new())));
+    assert_eq!((stranger.find(&lost).await, stranger.requests().account_errors), (Err(NoResponse), 2), "a wrong key finds nothing");
     bench.provider.start_outage(Duration::from_secs(3600)).await;
     assert_eq!(bench.stripe.authorize(&charge(4, "pm_test_ok")).await, Err(NoResponse));
     bench.provider.kill();
-    assert_eq!(bench.stripe.fetch_state(&lost).await, Err(NoResponse));
+    assert_eq!(bench.stripe.find(&lost).await, Err(NoResponse));
     bench.provider.spawn().expect("it starts again");
     bench.provider.start_outage(Duration::from_secs(1)).await;
-    assert_eq!(bench.decided(&charge(4, "pm_test_ok")).await, AUTHORIZED, "it comes back by itself");
+    assert_eq!(bench.decided(&charge(4, "pm_test_ok")).await.0, AUTHORIZED, "it comes back by itself");
     assert_eq!(bench.provider.ledger().await.len(), 3);
 }
 
@@ -248,7 +279,7 @@ async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
     assert_eq!(bench.stripe.authorize(&paid).await, Err(NoResponse));
     assert_eq!(bench.pacer.limited(), (1, 0), "fewer people are let in from queues");
     bench.provider.set_faults(&json!({})).await;
-    assert_eq!(bench.stripe.capture(&paid).await, Ok(CAPTURED));
+    assert_eq!(bench.captured(&paid).await.0, CAPTURED);
     assert_eq!(bench.pacer.limited(), (1, 0));
 }
 
@@ -258,7 +289,7 @@ async fn an_attempt_with_changed_parameters_is_found_by_its_metadata() {
     let first = charge(1, "pm_test_ok");
     let seen = bench.stripe.authorize(&first).await.expect("a response");
     let changed = Charge { method: "pm_card_visa".into(), ..first };
-    assert_eq!(bench.stripe.fetch_state(&changed).await, Ok(seen));
+    assert_eq!(bench.stripe.authorize(&changed).await, Ok(seen));
     assert_eq!(bench.provider.ledger().await.len(), 1);
 }
 
@@ -272,8 +303,7 @@ async fn crashes_and_faults_neither_lose_nor_repeat_a_payment() {
     let pay = async |numbers: std::ops::Range<u128>| {
         for number in numbers {
             let charge = charge(number, "pm_test_ok");
-            assert_eq!(bench.decided(&charge).await, AUTHORIZED);
-            assert_eq!(bench.captured(&charge).await, CAPTURED);
+            assert_eq!(bench.captured(&charge).await.0, CAPTURED);
             captured.fetch_add(1, Ordering::Relaxed);
         }
     };
@@ -301,7 +331,7 @@ async fn random_faults_repeat_with_their_seed() {
         bench.provider.set_faults(&json!({"decline": 0.3, "lost_answer": 0.2, "seed": seed})).await;
         let mut run = Vec::new();
         for number in 0..30 {
-            run.push(bench.stripe.authorize(&charge(number, "pm_test_ok")).await.map(|(standing, _)| standing));
+            run.push(bench.stripe.authorize(&charge(number, "pm_test_ok")).await.map(|(status, _)| status));
         }
         runs.push(run);
     }
@@ -311,10 +341,10 @@ async fn random_faults_repeat_with_their_seed() {
 }
 
 /// The content of the accepted events, each event once. Verifies their signatures.
-fn accepted(receiver: &Receiver, inbox: &Inbox) -> Vec<Subject> {
+fn accepted(receiver: &Receiver, stripe: &StripeProvider) -> Vec<Subject> {
     let now_s = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).expect("a time").as_secs();
-    let read = |message: Message| match inbox.receive(message.body.as_bytes(), message.header("stripe-signature"), now_s) {
-        Ok(Received::Fresh(event)) => event.about,
+    let read = |message: Message| match stripe.receive(message.body.as_bytes(), message.header("stripe-signature"), now_s) {
+        Ok(Some(event)) => event.about,
         other => panic!("{other:?}"),
     };
     receiver.accepted().into_iter().map(read).collect()
@@ -324,7 +354,6 @@ fn accepted(receiver: &Receiver, inbox: &Inbox) -> Vec<Subject> {
 async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
     let receiver = Receiver::start(503).await.expect("a receiver");
     let bench = bench(vec![receiver.url().to_owned()]);
-    let inbox = Inbox::new(vec!["an older one".into(), bench.provider.webhook_secret().to_owned()], "test".into());
     let doubled = charge(1, "pm_test_duplicate_webhook");
     let _ = bench.stripe.authorize(&doubled).await.expect("a response");
     bench.provider.kill();
@@ -335,14 +364,16 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
     receiver.set_status(200);
     let copies = async || (receiver.requests().iter().filter(|message| message.taken).count() >= 2).then_some(());
     shop::eventually("both copies of the event", TIMEOUT, copies).await;
-    assert_eq!(accepted(&receiver, &inbox), [Subject::Attempt(AUTHORIZED)]);
+    assert_eq!(accepted(&receiver, &bench.stripe), [Subject::Attempt(AUTHORIZED)]);
 
     let disputed = charge(3, "pm_test_dispute");
-    assert_eq!(bench.stripe.capture(&disputed).await, Ok(CAPTURED));
-    let abouts =
-        shop::eventually("three more events", TIMEOUT, async || Some(accepted(&receiver, &inbox)).filter(|abouts| abouts.len() == 4)).await;
+    assert_eq!(bench.captured(&disputed).await.0, CAPTURED);
+    let abouts = shop::eventually("three more events", TIMEOUT, async || {
+        Some(accepted(&receiver, &bench.stripe)).filter(|abouts| abouts.len() == 4)
+    })
+    .await;
     assert!(abouts[1..].contains(&Subject::Attempt(AUTHORIZED)) && abouts[1..].contains(&Subject::Attempt(CAPTURED)), "{abouts:?}");
-    assert!(abouts.iter().any(|about| matches!(about, Subject::Dispute { amount: TOTAL, .. })), "{abouts:?}");
+    assert!(abouts.iter().any(|about| matches!(about, Subject::Dispute(dispute) if dispute.amount == TOTAL)), "{abouts:?}");
 }
 
 #[tokio::test]

@@ -2,6 +2,7 @@
 
 mod crashes;
 mod leaders;
+mod provider_faults;
 mod refunds;
 mod three_d_secure;
 
@@ -102,14 +103,16 @@ impl Shop {
         .await
     }
 
-    /// The provider's ledger entry for an order. Panics if the buyer was charged twice.
+    /// The provider's ledger entry for an order, once none of its payments is open there. Panics if the buyer was charged twice.
     async fn at_provider(&self, order: &str) -> Value {
-        let lines = self.cluster.provider().ledger().await;
-        let of_order: Vec<Value> = lines.into_iter().filter(|line| line["order"] == order).collect();
-        let holding = of_order.iter().filter(|line| line["reserved"] != 0 || line["captured"] != 0).count();
-        assert!(holding <= 1, "charged twice: {of_order:?}");
-        let last = of_order.iter().find(|line| line["captured"] != 0).or(of_order.last()).cloned();
-        last.unwrap_or_else(|| panic!("the provider knows nothing of {order}"))
+        let of_order = shop::eventually("the end of all payments", TIMEOUT, async || {
+            let lines: Vec<Value> = self.cluster.provider().ledger().await.into_iter().filter(|line| line["order"] == order).collect();
+            let has_ended = |line: &Value| line["status"] == "succeeded" || line["status"] == "canceled";
+            (!lines.is_empty() && lines.iter().all(has_ended)).then_some(lines)
+        })
+        .await;
+        assert!(of_order.iter().filter(|line| line["captured"] != 0).count() <= 1, "charged twice: {of_order:?}");
+        of_order.iter().find(|line| line["captured"] != 0).or(of_order.last()).cloned().expect("a payment")
     }
 
     async fn seat(&self, seat: u32) -> u8 {

@@ -133,6 +133,15 @@ impl Provider {
         let _ = self.client().post("/sandbox/down", &serde_json::json!({"seconds": how_long.as_secs_f64()})).await.expect(200);
     }
 
+    /// Posts a form to its API without an idempotency key, as staff do in a provider's dashboard. Returns the new object.
+    ///
+    /// # Panics
+    /// When the request is refused.
+    pub async fn post_form(&self, path: &str, form: &str) -> Value {
+        let client = self.client();
+        client.send(client.request("POST", path).body(form.to_owned())).await.expect("a response").expect(200)
+    }
+
     /// Its ledger: one line per attempt, oldest first.
     ///
     /// # Panics

@@ -5,7 +5,7 @@ use boxoffice_ledger::orders::DisputeState;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::states::{AttemptState, RefundState};
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::SaleStage;
 use crate::wire::{MoneyOut, Named, Rfc3339, Text, object};
@@ -19,6 +19,9 @@ pub struct Progress {
     pub next_action: Option<NextAction>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub decline_code: Option<String>,
+    /// Set instead of `decline_code` if neither the buyer nor their card is the reason: `provider_error` or `unknown_payment_method`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error_code: Option<String>,
 }
 
 // A page that the buyer has to open (3-D Secure).
@@ -29,7 +32,7 @@ pub struct NextAction {
 
 impl Progress {
     pub fn new(state: AttemptState, url: Option<String>, decline_code: Option<String>) -> Self {
-        Self { payment: Named(state), next_action: url.map(|url| NextAction { url }), decline_code }
+        Self { payment: Named(state), next_action: url.map(|url| NextAction { url }), decline_code, error_code: None }
     }
 }
 
@@ -47,6 +50,11 @@ pub struct AttemptView {
     pub pinned_ms: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub decline_code: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error_code: Option<String>,
+    /// The payment provider's id of the attempt.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub provider_id: Option<String>,
 }
 
 /// A hold with the progress of its payment.
@@ -67,6 +75,8 @@ pub struct RefundInput {
     pub reason: String,
     /// Whether the seats are taken off sale instead of being put back on sale. For staff only.
     pub block: bool,
+    /// Whether staff paid what failed refunds owed in another way. No money moves.
+    pub paid_elsewhere: bool,
     /// Whether the request is for staff only.
     pub staff: bool,
 }
@@ -86,6 +96,9 @@ pub struct RefundView {
     pub requested_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_code: Option<String>,
+    /// The payment provider's id of the refund. A refund that has it and is still `requested` is pending there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub provider_id: Option<String>,
 }
 
 /// A dispute.
@@ -113,6 +126,34 @@ pub struct SaleStatus {
     /// Progress of the refunds for a cancelled event.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refunds: Option<RefundCounts>,
+    pub incidents: Incidents,
+}
+
+/// Orders with a failed refund or a dispute.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Incidents {
+    /// A refund failed, and the buyer is still owed money.
+    pub refund_failed: OrderList,
+    /// A dispute is not decided.
+    pub disputed: OrderList,
+    /// A dispute was lost.
+    pub charged_back: OrderList,
+}
+
+/// Most ids in an [`OrderList`].
+const LISTED_MAX: usize = 100;
+
+/// A number of orders, with the ids of the oldest 100.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct OrderList {
+    pub count: usize,
+    pub orders: Vec<Text<OrderId>>,
+}
+
+impl From<Vec<OrderId>> for OrderList {
+    fn from(orders: Vec<OrderId>) -> Self {
+        Self { count: orders.len(), orders: orders.into_iter().take(LISTED_MAX).map(Text).collect() }
+    }
 }
 
 // The orders of a cancelled event, by the state of their refunds.
@@ -121,6 +162,35 @@ pub struct RefundCounts {
     pub orders: u64,
     pub done: u64,
     pub pending: u64,
-    // The provider refused permanently. Staff must act.
+    // A failed refund is still owed. Staff must act.
     pub failed: u64,
+}
+
+/// The money of one payment attempt, according to the ledger or to the payment provider.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "payment_record")]
+#[schemars(rename = "PaymentRecord", transform = object("payment_record"))]
+pub struct PaymentRecord {
+    /// The provider's id of the payment. Empty if the ledger does not know it.
+    pub provider_id: String,
+    pub order: String,
+    pub attempt: String,
+    pub currency: String,
+    pub amounts: PaymentAmounts,
+    /// Whether the cluster still has to send a request about it, so that the two sides may differ. Only in the ledger's records.
+    pub in_progress: bool,
+}
+
+/// Amounts in minor units.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PaymentAmounts {
+    /// Authorized, and not captured.
+    pub reserved: u64,
+    pub captured: u64,
+    /// All refunds except failed ones.
+    pub refunded: u64,
+    /// Withdrawn for disputes that are not decided.
+    pub disputed: u64,
+    /// Lost in disputes.
+    pub charged_back: u64,
 }

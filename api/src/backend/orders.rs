@@ -3,7 +3,9 @@
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, OrderId};
 
-use super::{BackendResult, Caller, Context, OrderView, Read, RefundInput, RefundView, SaleStatus, WriteContext, Written};
+use super::{
+    BackendResult, Caller, Context, OrderView, Page, PaymentRecord, Read, RefundInput, RefundView, SaleStatus, WriteContext, Written,
+};
 
 #[async_trait]
 pub trait Orders: Send + Sync + 'static {
@@ -20,4 +22,13 @@ pub trait Orders: Send + Sync + 'static {
 pub trait PaymentMessages: Send + Sync + 'static {
     /// Handles a message of the payment provider, given its raw body and its signature.
     async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> BackendResult<()>;
+}
+
+/// Both sides of each payment, for operators to compare.
+#[async_trait]
+pub trait PaymentRecords: Send + Sync + 'static {
+    /// The payment attempts in the ledgers: those of as many orders as it takes to reach `limit`.
+    async fn ledger_payments(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>>;
+    /// This cluster's payments on one page of the provider's list. A page may be empty although more follow.
+    async fn provider_payments(&self, cx: Context, cursor: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>>;
 }

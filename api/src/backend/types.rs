@@ -172,6 +172,8 @@ pub enum Failure {
     Invalid(Vec<Problem>),
     /// No payment provider is configured. Only free tickets are available.
     NoProvider,
+    /// The payment provider did not respond, or refused because of our account. The buyer is not charged.
+    ProviderError,
     /// The cluster was restored. Sales are paused until payments after the cut are settled with the provider.
     Restoring,
     /// Some nodes run a build that does not support this. All nodes need this version or a newer one.
@@ -310,6 +312,10 @@ pub struct OrderView {
     pub tickets: Vec<TicketId>,
     /// The amount that was refunded or will be, in minor units.
     pub refunded: u64,
+    /// The amount of lost disputes, in minor units.
+    pub charged_back: u64,
+    /// What the buyer lacks because refunds failed, in minor units.
+    pub owed: u64,
     /// Refunds, oldest first.
     pub refunds: Vec<RefundView>,
     /// Disputes, oldest first. For staff only.

@@ -4,12 +4,23 @@ use serde_json::Value;
 
 use super::booking::typed;
 use super::{Client, ClientError, read};
-use crate::backend::GroupCheck;
+use crate::backend::{GroupCheck, PaymentRecord};
 
 impl Client {
     /// Checks the node's replica of a group.
     pub async fn check_group(&self, group: u32) -> Result<GroupCheck, ClientError> {
         typed(self.get(&format!("/check/{group}")).await?)
+    }
+
+    /// All payments of one side, which is `ledger` or `provider`.
+    pub async fn payment_records(&self, side: &str) -> Result<Vec<PaymentRecord>, ClientError> {
+        let (mut all, mut cursor) = (Vec::new(), String::new());
+        loop {
+            let mut page = self.get(&format!("/check/payment/{side}?limit=100{cursor}")).await?;
+            all.extend(typed::<Vec<PaymentRecord>>(page["data"].take())?);
+            let Some(next) = page["next_cursor"].as_str() else { return Ok(all) };
+            cursor = format!("&cursor={next}");
+        }
     }
 
     /// A page of a group's log, as the API returns it.

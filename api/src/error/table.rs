@@ -194,8 +194,9 @@ static TABLE: &[Entry] = &[
         "Nothing happened. Try again after the time in Retry-After, or at another node."),
     entry(Code::NotReady, "not_ready", 503, "Node not ready", true,
         "The node is starting, catching up or draining. Use another node."),
-    entry(Code::PaymentsUnavailable, "payments_unavailable", 503, "Payments not configured", false,
-        "The operator must configure a payment provider in the section [payment] of each node. The seats stay held."),
+    entry(Code::PaymentsUnavailable, "payments_unavailable", 503, "Payments unavailable", false,
+        "The payment provider failed, or the cluster has none. The card is not the reason, and the seats stay held. Pay again later, \
+         with a new Idempotency-Key. Operators find the cause with `boxoffice doctor`."),
     entry(Code::Restoring, "restoring", 503, "Sales paused after a restore", true,
         "The cluster was restored from a backup and is checking recent payments with the payment provider. Reads work. Sales resume \
          automatically. Nothing happened."),

@@ -1,13 +1,15 @@
-//! Diagnostics of a group's replica, for operators: its digest, its invariants and its log.
+//! Diagnostics of a group's replica, for operators: its digest, its invariants and its log. Also both sides of all payments.
 
 use axum::extract::State;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::backend::{Context, Digest, GroupCheck, LogPage};
+use crate::backend::{Context, Digest, GroupCheck, LogPage, PaymentRecord};
 use crate::endpoint::{OPERATE, OPERATOR, Routes};
-use crate::extract::{self, Number, Path, PathParam, Query, number};
+use crate::error::Code::PaymentsUnavailable;
+use crate::extract::{self, Number, Paging, Path, PathParam, Query, number};
+use crate::json::ListOut;
 use crate::response::{JsonResponse, JsonResult};
 use crate::state::App;
 
@@ -35,6 +37,31 @@ pub fn routes(routes: &mut Routes) {
         .description("Lists commands by name, with the ids of the objects that they concern. Secrets and personal data are left out.")
         .local()
         .response(200, "A page of entries, oldest first.");
+    routes
+        .get("/check/payment/ledger", OPERATOR, OPERATE, ledger_payments)
+        .summary("listLedgerPayments", "List all payments as the ledger has them")
+        .description("`boxoffice check payments` compares them with the provider's. A page has all attempts of its last order.")
+        .response(200, "A page of payments.")
+        .read()
+        .paged();
+    routes
+        .get("/check/payment/provider", OPERATOR, OPERATE, provider_payments)
+        .summary("listProviderPayments", "List all payments as the payment provider has them")
+        .description("A page has this cluster's payments among 100 of the provider's account, whatever `limit` is. It may be empty.")
+        .response(200, "A page of payments, newest first.")
+        .read()
+        .paged()
+        .problems(&[PaymentsUnavailable]);
+}
+
+async fn ledger_payments(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<PaymentRecord>> {
+    let found = app.backend.ledger_payments(cx, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, Clone::clone))
+}
+
+async fn provider_payments(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<PaymentRecord>> {
+    let found = app.backend.provider_payments(cx, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, Clone::clone))
 }
 
 /// The number of a group in a path.

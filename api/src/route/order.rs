@@ -61,7 +61,14 @@ pub struct OrderOut {
     #[serde(skip_serializing_if = "Option::is_none")]
     discount: Option<MoneyOut>,
     total: MoneyOut,
+    /// All refunds except failed ones, including those made at the payment provider.
     refunded: MoneyOut,
+    /// The amount of lost disputes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    charged_back: Option<MoneyOut>,
+    /// What the buyer lacks because refunds failed. Staff must refund it again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    owed: Option<MoneyOut>,
     #[serde(skip_serializing_if = "Option::is_none")]
     receipt: Option<u64>,
     #[schemars(with = "Vec<Text<TicketId>>")]
@@ -112,6 +119,8 @@ impl OrderOut {
             discount: order.promo.as_ref().map(|&(_, discount)| money(discount, order.currency)),
             total: money(order.total, order.currency),
             refunded: money(order.refunded, order.currency),
+            charged_back: (order.charged_back > 0).then(|| money(order.charged_back, order.currency)),
+            owed: (order.owed > 0).then(|| money(order.owed, order.currency)),
             receipt: order.receipt,
             tickets: Tickets::Listed(order.tickets.clone()),
             refunds: order.refunds.clone(),
@@ -135,6 +144,8 @@ impl OrderOut {
             discount: None,
             total: money(paid.total, paid.currency),
             refunded: money(0, paid.currency),
+            charged_back: None,
+            owed: None,
             receipt: Some(paid.receipt),
             tickets: Tickets::OfOrder(paid.order, paid.tickets),
             refunds: Vec::new(),

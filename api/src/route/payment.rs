@@ -69,8 +69,7 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .summary("receivePaymentEvent", "Receive a webhook of the payment provider")
         .description(
-            "For the payment provider. The cluster does not trust the content of a message. It asks the provider for the state of the \
-             payment instead.",
+            "For the payment provider. Messages may be lost, repeated or out of order: the cluster also lists the provider's events.",
         )
         .request_header("Stripe-Signature", true, "The provider's signature over the raw body.")
         .request_schema(message)

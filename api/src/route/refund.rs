@@ -27,7 +27,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("refundOrder", "Refund an order, or some of its tickets")
         .description(
             "The event's refund policy applies to buyers, but not to its staff. Only staff can set `amount` and `block`. Without \
-             `tickets` and `amount`, the whole order is refunded.",
+             `tickets` and `amount`, the whole order is refunded. To repeat a failed refund, staff send the amount that the order has as \
+             `owed`. While the payment is disputed, refunds are refused.",
         )
         .request(json!({"reason": "We are ill."}))
         .response(201, "The refund.")
@@ -78,9 +79,12 @@ async fn refund_order(
         check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
     }
     let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_BYTES_MAX);
+    let (block, paid_elsewhere) = (body.block.unwrap_or_default(), body.paid_elsewhere.unwrap_or_default());
+    if paid_elsewhere && (block || body.amount.is_some() || !named.is_empty()) {
+        check.add_problem("/paid_elsewhere", "conflict", "cannot be combined with tickets, amount or block");
+    }
     check.done()?;
-    let block = body.block.unwrap_or_default();
-    refund(&app, write, order, RefundInput { tickets, amount: body.amount, reason, block, staff: false }).await
+    refund(&app, write, order, RefundInput { tickets, amount: body.amount, reason, block, paid_elsewhere, staff: false }).await
 }
 
 async fn cancel_order(
@@ -123,6 +127,8 @@ struct RefundBody {
     #[schemars(length(max = REASON_BYTES_MAX))]
     reason: Option<String>,
     block: Option<bool>,
+    /// For staff who have paid what the order has as `owed` in another way, such as by bank transfer. It is then no longer owed.
+    paid_elsewhere: Option<bool>,
 }
 
 /// Body of `POST /user/ticket/{id}/refund`.

@@ -346,6 +346,8 @@ fn captured() -> AttemptView {
         decided_at,
         pinned_ms: Some(750),
         decline_code: None,
+        error_code: None,
+        provider_id: Some("pi_1".into()),
     }
 }
 

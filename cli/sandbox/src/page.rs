@@ -1,7 +1,6 @@
 //! The page where a buyer accepts or declines a payment, in place of a bank's page.
 
 use boxoffice_ledger::money::{Currency, Money};
-use serde_json::json;
 
 use super::call::{Call, Reply};
 use super::form::Form;
@@ -29,10 +28,9 @@ fn show(intent: &Intent) -> Reply {
     if intent.status != Status::RequiresAction {
         return html(200, &format!("<p>Nothing to do: the payment has the status {}.</p>", intent.status.into_str()));
     }
-    let object = json!({"currency": intent.currency, "amount": intent.amount});
-    let total = match (stripe::read_amount(&object, &object["amount"]), Currency::parse(&intent.currency.to_ascii_uppercase())) {
-        (Ok(amount), Some(currency)) => Money { amount, currency }.to_string(),
-        _ => format!("{} {}", intent.amount, intent.currency),
+    let total = match Currency::parse(&intent.currency.to_ascii_uppercase()) {
+        Some(currency) => Money { amount: stripe::minor_units(currency, intent.amount), currency }.to_string(),
+        None => format!("{} {}", intent.amount, intent.currency),
     };
     html(
         200,

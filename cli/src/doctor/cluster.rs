@@ -65,7 +65,9 @@ pub async fn check_cluster(connection: &Connection, payments_max: Option<u32>) -
     }
     let responded: Vec<&NodeResponses> = responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
     findings.extend(check_all(&responded));
-    findings.extend(super::deliveries::check_deliveries(&responded.iter().map(|response| &response.sample).collect::<Vec<_>>()));
+    let samples: Vec<&Sample> = responded.iter().map(|response| &response.sample).collect();
+    findings.extend(super::deliveries::check_deliveries(&samples));
+    findings.extend(super::payments::check(&samples));
     findings.push(check_backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
     if let Some(per_second) = payments_max {
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
@@ -255,7 +257,7 @@ fn check_backup(status: Option<&Value>) -> Finding {
 /// Checks how fast the payment provider lets an event sell. `events` are those with the highest demand; the one with the most free seats
 /// counts.
 fn check_payments(events: Option<&Value>, per_second: u32) -> Finding {
-    let (check, place) = ("payments", "the cluster");
+    let (check, place) = ("payment rate", "the cluster");
     let Some(events) = events.and_then(|events| events["data"].as_array()) else {
         return Finding::new(Verdict::Warn, check, place, "free seats unknown", "check that the cluster is reachable");
     };
@@ -345,8 +347,8 @@ mod tests {
         assert_eq!(
             words(&[check_payments(Some(&events), 25), check_payments(Some(&events), 100)]),
             [
-                "warn payments 25 requests per second: selling the 94000 free seats of \"Large\" takes at least 94 minutes",
-                "ok payments 100 requests per second: selling the 94000 free seats of \"Large\" takes at least 24 minutes"
+                "warn payment rate 25 requests per second: selling the 94000 free seats of \"Large\" takes at least 94 minutes",
+                "ok payment rate 100 requests per second: selling the 94000 free seats of \"Large\" takes at least 24 minutes"
             ]
         );
         assert_eq!(check_payments(Some(&json!({"data": []})), 25).verdict, Verdict::Ok);

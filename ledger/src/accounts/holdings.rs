@@ -53,7 +53,7 @@ impl AccountLedger {
         let is_known = match record {
             Delivery::Ticket(ticket) => holdings.is_some_and(|holdings| holdings.has_ticket(ticket.id, ticket.epoch)),
             Delivery::Order(order) => holdings.is_some_and(|holdings| holdings.has_order(order.id, order.revision)),
-            Delivery::SeatsHeld { .. } => {
+            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => {
                 self.queue_notice(record);
                 true
             }
@@ -71,7 +71,7 @@ impl AccountLedger {
         let stored = match record {
             Delivery::Ticket(ticket) => holdings.put_ticket(ticket, &mut self.digest),
             Delivery::Order(order) => holdings.put_order(order, &mut self.digest),
-            Delivery::SeatsHeld { .. } => false,
+            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => false,
         };
         self.index_guest(user);
         stored

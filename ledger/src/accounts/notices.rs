@@ -7,8 +7,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::ops::Bound::{Excluded, Included, Unbounded};
 
-use super::{Account, AccountLedger, Notices};
-use crate::command::{Delivery, Mail, OrderRecord, Role};
+use super::{Account, AccountLedger, NOTICE, Notices, hash_record};
+use crate::command::{Delivery, Incident, Mail, OrderRecord, Role};
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
 use crate::outcome::AccountOutcome;
 use crate::states::OrderState;
@@ -64,6 +64,12 @@ pub enum News {
     /// The money for a confirmed order could not be captured. Its tickets are void.
     #[n(3)]
     PaymentFailed(#[n(0)] OrderId),
+    /// The user's bank reversed the payment of an order. Its tickets are void.
+    #[n(30)]
+    ChargedBack(#[n(0)] OrderId),
+    /// An order for an event of the user needs their attention.
+    #[n(31)]
+    Incident(#[n(0)] Incident),
     /// The user received a ticket from another user.
     #[n(4)]
     Received(#[n(0)] TicketId),
@@ -155,7 +161,7 @@ impl News {
     /// The queue for this notice. Refunds come in large numbers when an event is cancelled.
     pub(super) fn mail(&self) -> Mail {
         match self {
-            Self::Changed { .. } | Self::Refunded { .. } | Self::Lost(_) => Mail::Bulk,
+            Self::Changed { .. } | Self::Refunded { .. } | Self::Lost(_) | Self::Incident(_) => Mail::Bulk,
             _ => Mail::Transactional,
         }
     }
@@ -180,8 +186,10 @@ impl AccountLedger {
                 (ticket.user, ticket.event, of_ticket(self.ticket(ticket.user, ticket.id), ticket, is_buyer))
             }
             Delivery::SeatsHeld { user, event, hold, is_revoked } => {
-                return self.queue_seats_notice(*user, *event, *hold, *is_revoked);
+                let news = if *is_revoked { News::SeatsRevoked(*hold) } else { News::SeatsHeld(*hold) };
+                return self.queue_once(*user, *event, news);
             }
+            Delivery::Incident { user, event, incident } => return self.queue_once(*user, *event, News::Incident(*incident)),
         };
         if let Some(news) = news {
             self.queue(Notice { user, event: Some(event), news, to: None });
@@ -191,10 +199,9 @@ impl AccountLedger {
         }
     }
 
-    /// Queues a notice about seats that are held for a user, or no longer are, once for each hold.
-    fn queue_seats_notice(&mut self, user: UserId, event: EventId, hold: HoldId, is_revoked: bool) {
-        let (id, news) = if is_revoked { (!hold.0, News::SeatsRevoked(hold)) } else { (hold.0, News::SeatsHeld(hold)) };
-        let request = Request { id: RequestId(id), fingerprint: 0 };
+    /// Queues a notice that belongs to no stored record. A repeated delivery queues nothing.
+    fn queue_once(&mut self, user: UserId, event: EventId, news: News) {
+        let request = Request { id: RequestId(hash_record(NOTICE, &news)), fingerprint: 0 };
         self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
             ledger.queue(Notice { user, event: Some(event), news, to: None });
             Ok(AccountOutcome::Done)
@@ -307,6 +314,7 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<News> {
     let refunded = new.refunded.saturating_sub(refunded_before);
     match new.state {
         OrderState::Cancelled if before != OrderState::Cancelled => Some(News::PaymentFailed(new.id)),
+        OrderState::ChargedBack if before != OrderState::ChargedBack => Some(News::ChargedBack(new.id)),
         _ if new.refunded < refunded_before => Some(News::RefundFailed { order: new.id, amount: refunded_before - new.refunded }),
         OrderState::PartRefunded | OrderState::Refunded if refunded > 0 || before != new.state => {
             Some(News::Refunded { order: new.id, amount: refunded })

@@ -4,6 +4,7 @@ use super::{Audited, BlobChunk, Event, EventViews, Performer, SaleSummary, Venue
 use crate::ids::{EventId, Request};
 use crate::level::Level;
 use crate::webhooks::WebhookCommand;
+use alloc::string::String;
 use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -75,6 +76,9 @@ pub enum CatalogCommand {
     /// Raise the group's feature level. No effect if the group has reached it. Refused while a node runs a build that does not know it.
     #[n(12)]
     Raise(#[n(0)] Level),
+    /// The provider's list of events is handled up to this position, of at most 2,048 bytes.
+    #[n(13)]
+    PaymentCursor(#[n(0)] String),
     /// A privileged command, with the account and address that sent it.
     #[n(99)]
     Audited(#[cbor(n(0), with = "crate::codec::audited")] Audited<CatalogCommand>),

@@ -1,7 +1,8 @@
-//! Records that event groups send to user groups: tickets, orders, and seats that are held for a buyer on a waiting list.
+//! Records that event groups send to user groups: tickets, orders, and the reasons for some e-mails.
 
 use crate::ids::{EventId, HoldId, OrderId, UserId};
 use crate::money::Currency;
+use crate::orders::DisputeState;
 use crate::states::OrderState;
 use crate::tickets::TicketRecord;
 use crate::time::Timestamp;
@@ -63,6 +64,42 @@ pub enum Delivery {
         #[n(3)]
         is_revoked: bool,
     },
+    /// An order needs its organiser's attention. The receiver stores only the e-mail about it.
+    #[n(3)]
+    Incident {
+        /// The organiser.
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        incident: Incident,
+    },
+}
+
+/// Something that happened to the payment of an order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Incident {
+    #[n(0)]
+    pub order: OrderId,
+    #[n(1)]
+    pub kind: IncidentKind,
+    /// The amount of the refund or dispute, in minor units.
+    #[n(2)]
+    pub amount: u64,
+    /// The position of the refund or dispute in the order. It tells equal incidents apart.
+    #[n(3)]
+    pub number: u32,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum IncidentKind {
+    #[n(0)]
+    RefundFailed,
+    /// A dispute reached this state.
+    #[n(1)]
+    Dispute(#[n(0)] DisputeState),
 }
 
 impl Delivery {
@@ -71,7 +108,7 @@ impl Delivery {
         match self {
             Self::Ticket(ticket) => ticket.user,
             Self::Order(order) => order.user,
-            Self::SeatsHeld { user, .. } => *user,
+            Self::SeatsHeld { user, .. } | Self::Incident { user, .. } => *user,
         }
     }
 }

@@ -4,9 +4,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::ids::{AttemptId, EventId, OrderId, RefundId, Request, TicketId};
-use crate::orders::Actor;
-use crate::orders::DisputeState;
+use crate::ids::{AttemptId, EventId, OrderId, RefundId, Request, TicketId, UserId};
+use crate::orders::{Actor, DisputeState, RefundReport};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
@@ -65,7 +64,7 @@ impl RefundPolicy {
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
 pub enum MoneyCommand {
-    /// The provider knows the attempt, and may be waiting for the buyer.
+    /// The provider knows the attempt, and may be waiting for the buyer. If the attempt has failed already, it must be cancelled there.
     #[n(0)]
     Note {
         #[n(0)]
@@ -80,18 +79,11 @@ pub enum MoneyCommand {
         /// Where the buyer must confirm the payment (3-D Secure), at most 2,048 bytes; `None` = nowhere.
         #[n(4)]
         action: Option<String>,
+        /// How long the buyer may take for that, in milliseconds from the start of the attempt.
+        #[n(5)]
+        bank_time_ms: u64,
     },
-    /// The attempt is given up. It must be cancelled at the provider and can no longer be confirmed.
-    #[n(1)]
-    GiveUp {
-        #[n(0)]
-        event: EventId,
-        #[n(1)]
-        order: OrderId,
-        #[n(2)]
-        attempt: AttemptId,
-    },
-    /// The provider released the reservation of an order that was fully refunded before its capture.
+    /// The provider cancelled a failed attempt, or the reservation of an order that was fully refunded before its capture.
     #[n(2)]
     Voided {
         #[n(0)]
@@ -114,7 +106,8 @@ pub enum MoneyCommand {
         #[n(3)]
         code: String,
     },
-    /// Refund an order: void these tickets, or all that are left, or refund a free amount without voiding any (staff only).
+    /// Refund an order: void these tickets, or all that are left, or refund a free amount without voiding any (staff only). When staff
+    /// refund all that is left, this includes what failed refunds still owe.
     #[n(4)]
     Refund {
         #[n(0)]
@@ -123,7 +116,6 @@ pub enum MoneyCommand {
         event: EventId,
         #[n(2)]
         order: OrderId,
-        /// The new refund's id, which is the idempotency key at the provider.
         #[n(3)]
         refund: RefundId,
         /// The tickets to void. If this is empty and no amount is given, all that are left.
@@ -148,28 +140,55 @@ pub enum MoneyCommand {
         #[n(10)]
         step: u64,
     },
-    /// The provider completed the refund.
+    /// The provider reported refunds of an order's payment, whoever made them.
     #[n(5)]
-    RefundDone {
+    RefundsReported {
         #[n(0)]
         event: EventId,
         #[n(1)]
         order: OrderId,
+        /// At most [`REPORTS_MAX`](crate::limits::REPORTS_MAX), failed ones first.
         #[n(2)]
-        refund: RefundId,
-    },
-    /// The provider refused the refund for good. The tickets stay void, and staff must return the money in another way.
-    #[n(6)]
-    RefundFailed {
-        #[n(0)]
-        event: EventId,
-        #[n(1)]
-        order: OrderId,
-        #[n(2)]
-        refund: RefundId,
-        /// The provider's code, at most 64 bytes.
+        refunds: Vec<RefundReport>,
+        /// The account that is told of a failure.
         #[n(3)]
+        organiser: UserId,
+    },
+    /// The provider refused to create a refund. The tickets stay void, and staff can try again.
+    #[n(6)]
+    RefundRefused {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        refund: RefundId,
+        /// The amount that was refused, in minor units. If the refund has shrunk since, the command has no effect.
+        #[n(3)]
+        amount: u64,
+        /// The provider's code, at most 64 bytes.
+        #[n(4)]
         code: String,
+        /// The account that is told.
+        #[n(5)]
+        organiser: UserId,
+    },
+    /// Staff paid what failed refunds owed in another way, such as by bank transfer. Recorded as a refund of zero.
+    #[n(1)]
+    PaidElsewhere {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        order: OrderId,
+        #[n(3)]
+        refund: RefundId,
+        #[n(4)]
+        staff: UserId,
+        /// How it was paid, at most 255 bytes.
+        #[n(5)]
+        reason: String,
     },
     /// Refund the next orders of a cancelled event.
     #[n(7)]
@@ -179,8 +198,11 @@ pub enum MoneyCommand {
         /// The number of orders: 1 to 200.
         #[n(1)]
         limit: u32,
+        /// The provider refunds only multiples of this amount; 0 = any amount.
+        #[n(2)]
+        step: u64,
     },
-    /// The provider reported the state of a dispute.
+    /// The provider reported the state of a dispute. A lost one voids all tickets.
     #[n(8)]
     Dispute {
         #[n(0)]
@@ -195,6 +217,9 @@ pub enum MoneyCommand {
         /// The disputed amount, in minor units.
         #[n(4)]
         amount: u64,
+        /// The account that is told.
+        #[n(5)]
+        organiser: UserId,
     },
 }
 
@@ -202,12 +227,12 @@ impl MoneyCommand {
     pub fn event(&self) -> EventId {
         match self {
             Self::Note { event, .. }
-            | Self::GiveUp { event, .. }
             | Self::Voided { event, .. }
             | Self::CaptureFailed { event, .. }
             | Self::Refund { event, .. }
-            | Self::RefundDone { event, .. }
-            | Self::RefundFailed { event, .. }
+            | Self::RefundsReported { event, .. }
+            | Self::RefundRefused { event, .. }
+            | Self::PaidElsewhere { event, .. }
             | Self::RefundNext { event, .. }
             | Self::Dispute { event, .. } => *event,
         }
@@ -216,7 +241,7 @@ impl MoneyCommand {
     /// The request id of the commands that a client sends.
     pub fn request(&self) -> Option<Request> {
         match self {
-            Self::Refund { request, .. } => Some(*request),
+            Self::Refund { request, .. } | Self::PaidElsewhere { request, .. } => Some(*request),
             _ => None,
         }
     }

@@ -1,15 +1,15 @@
-//! Refunds and disputes. Both belong to an order and its payment, never to a seat.
+//! Refunds. They belong to an order and its payment, never to a seat.
 
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::Order;
+use super::{DisputeState, Order};
 use crate::ids::{AttemptId, EventId, OrderId, RefundId, UserId};
 use crate::money::Currency;
 use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
-use strum::{IntoStaticStr, VariantNames};
 
 /// On whose behalf a command acts on a hold, an order or a ticket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -24,21 +24,20 @@ pub enum Actor {
     /// A worker of the system.
     #[n(2)]
     System,
+    /// Someone at the payment provider, such as staff in its dashboard.
+    #[n(3)]
+    Provider,
 }
 
 /// The most partial refunds without tickets per order. After that, only the full remaining amount can be refunded.
 pub const REFUNDS_MAX: usize = 100;
 
-/// The most disputes that an order keeps. A new one replaces the oldest.
-pub const DISPUTES_MAX: usize = 8;
-
 /// A refund.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Refund {
-    /// Also the idempotency key at the provider.
     #[n(0)]
     pub id: RefundId,
-    /// In minor units.
+    /// In minor units. Until the provider has the refund, it shrinks if the money reaches the buyer in another way.
     #[n(1)]
     pub amount: u64,
     /// Ordinals of the tickets that the refund voided, ascending.
@@ -55,36 +54,66 @@ pub struct Refund {
     /// The provider's code if the refund failed; else empty.
     #[cbor(n(7), with = "crate::codec::shared")]
     pub code: Arc<str>,
+    /// The provider's own id of the refund; empty until the provider reports it.
+    #[cbor(n(8), with = "crate::codec::shared")]
+    pub reference: Arc<str>,
+    /// The part of a failed refund that no later refund has made up for, in minor units.
+    #[n(9)]
+    pub owed: u64,
 }
 
-/// The state of a dispute.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
-#[cbor(index_only)]
-#[strum(serialize_all = "snake_case", const_into_str)]
-pub enum DisputeState {
-    #[n(0)]
-    Open,
-    /// The buyer's bank did not reverse the payment.
-    #[n(1)]
-    Won,
-    /// The buyer's bank reversed the payment.
-    #[n(2)]
-    Lost,
-}
-
-/// A dispute, as reported by the provider.
+/// A refund as the provider reports it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct Dispute {
-    /// The provider's own id of the dispute.
-    #[cbor(n(0), with = "crate::codec::shared")]
-    pub id: Arc<str>,
+pub struct RefundReport {
+    /// The provider's own id of the refund, 1 to 255 bytes.
+    #[n(0)]
+    pub reference: String,
+    /// Our id of it; `None` if it was made at the provider.
     #[n(1)]
-    pub state: DisputeState,
-    /// The disputed amount, in minor units.
+    pub refund: Option<RefundId>,
+    /// Ordinals of the tickets that we refunded with it. They matter after a restore, when the ledger may not have the refund.
     #[n(2)]
-    pub amount: u64,
+    pub tickets: Vec<u16>,
+    /// In minor units.
     #[n(3)]
-    pub opened_at: Timestamp,
+    pub amount: u64,
+    /// `Requested` while it is pending.
+    #[n(4)]
+    pub state: RefundState,
+    /// The provider's code if it failed, at most 64 bytes; else empty.
+    #[n(5)]
+    pub code: String,
+}
+
+impl Refund {
+    /// A refund without tickets that the provider does not have yet. A refund of zero is done at once.
+    pub(crate) fn new(id: RefundId, amount: u64, by: Actor, reason: &str, at: Timestamp) -> Self {
+        let state = if amount == 0 { RefundState::Done } else { RefundState::Requested };
+        let (tickets, code, reference) = (Vec::new(), Arc::default(), Arc::default());
+        Self { id, amount, tickets, reason: reason.into(), state, requested_at: at, by, code, reference, owed: 0 }
+    }
+
+    /// Whether the provider must still be asked for it.
+    pub fn is_unsent(&self) -> bool {
+        self.state == RefundState::Requested && self.reference.is_empty()
+    }
+
+    /// Whether the provider has it, and it has not failed.
+    pub fn is_at_provider(&self) -> bool {
+        self.state != RefundState::Failed && !self.reference.is_empty()
+    }
+
+    /// Whether the provider's report of this state would be news.
+    pub fn is_before(&self, state: RefundState) -> bool {
+        matches!(
+            (self.state, state),
+            (RefundState::Requested, RefundState::Done | RefundState::Failed) | (RefundState::Done, RefundState::Failed)
+        )
+    }
+
+    pub(crate) fn fail(&mut self, code: &str) {
+        (self.state, self.code, self.owed) = (RefundState::Failed, code.into(), self.amount);
+    }
 }
 
 impl Order {
@@ -94,7 +123,39 @@ impl Order {
 
     /// The amount that can still be refunded, in minor units.
     pub fn refundable(&self) -> u64 {
-        self.total.saturating_sub(self.refunded)
+        self.total.saturating_sub(self.refunded).saturating_sub(self.disputed(DisputeState::Lost))
+    }
+
+    /// The total of the refunds that the provider has paid or is paying, in minor units.
+    pub fn refunded_at_provider(&self) -> u64 {
+        total(self.refunds.iter().filter(|refund| refund.is_at_provider()))
+    }
+
+    /// What the buyer lacks because refunds failed, in minor units. Staff must refund it again.
+    pub fn owed(&self) -> u64 {
+        self.refunds.iter().fold(0_u64, |sum, refund| sum.saturating_add(refund.owed)).min(self.refundable())
+    }
+
+    /// Counts an amount towards the failed refunds, oldest first.
+    pub(crate) fn make_up(&mut self, mut amount: u64) {
+        for refund in &mut self.refunds {
+            let part = refund.owed.min(amount);
+            refund.owed -= part;
+            amount -= part;
+        }
+    }
+
+    /// Reduces unsent refunds to what the provider has left of the payment, and recomputes `refunded`.
+    pub(crate) fn recount_refunds(&mut self) {
+        let mut left = self.total.saturating_sub(self.refunded_at_provider()).saturating_sub(self.disputed(DisputeState::Lost));
+        for refund in self.refunds.iter_mut().filter(|refund| refund.is_unsent()) {
+            refund.amount = refund.amount.min(left);
+            left -= refund.amount;
+            if refund.amount == 0 {
+                refund.state = RefundState::Done;
+            }
+        }
+        self.refunded = total(self.refunds.iter().filter(|refund| refund.state != RefundState::Failed));
     }
 
     /// The discount of the promo code, in minor units.
@@ -113,9 +174,11 @@ impl Order {
         self.is_confirmed() && !self.has_valid_ticket() && self.refunded == self.total
     }
 
-    /// The state of a confirmed order that follows from its tickets and refunds.
+    /// The state of a confirmed order that follows from its tickets, refunds and disputes.
     pub(crate) fn state_by_refunds(&self) -> OrderState {
-        if !self.has_valid_ticket() {
+        if self.state == OrderState::ChargedBack || self.disputes.iter().any(|dispute| dispute.state == DisputeState::Lost) {
+            OrderState::ChargedBack
+        } else if !self.has_valid_ticket() {
             OrderState::Refunded
         } else if self.refunded > 0 || self.tickets.iter().any(|ticket| ticket.void) {
             OrderState::PartRefunded
@@ -125,21 +188,21 @@ impl Order {
     }
 }
 
-/// A refund that the provider must still be asked for. Its payment was captured.
+fn total<'a>(refunds: impl Iterator<Item = &'a Refund>) -> u64 {
+    refunds.fold(0, |sum, refund| sum.saturating_add(refund.amount))
+}
+
+/// A refund that is not complete. Its payment was captured.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenRefund {
     pub event: EventId,
     pub order: OrderId,
     /// The attempt whose payment is refunded.
     pub attempt: AttemptId,
-    /// The provider's own id of the attempt; empty = unknown.
+    /// The provider's own id of the attempt.
     pub reference: Arc<str>,
-    /// The provider's token for the payment method of the attempt.
-    pub method: Arc<str>,
-    /// The captured amount, in minor units.
-    pub total: u64,
     pub currency: Currency,
-    pub refund: RefundId,
-    /// The amount to refund, in minor units.
-    pub amount: u64,
+    /// See [`Order::is_disputed`].
+    pub is_disputed: bool,
+    pub refund: Refund,
 }

@@ -2,9 +2,9 @@
 
 use super::*;
 
-use AttemptState::{Authorized, Cancelling, CaptureFailed, Captured, Created, Failed, RequiresAction, Unknown, Voided};
+use AttemptState::{Authorized, CaptureFailed, Captured, Created, Failed, RequiresAction, Unknown, Voided};
 
-const STATES: [AttemptState; 9] = [Created, Unknown, RequiresAction, Cancelling, Authorized, Captured, Voided, CaptureFailed, Failed];
+const STATES: [AttemptState; 8] = [Created, Unknown, RequiresAction, Authorized, Captured, Voided, CaptureFailed, Failed];
 
 fn attempt(state: AttemptState) -> Attempt {
     Attempt {
@@ -18,6 +18,7 @@ fn attempt(state: AttemptState) -> Attempt {
         deadline: Steady(7),
         action: None,
         decided_at: Timestamp(0),
+        must_cancel: false,
     }
 }
 
@@ -26,17 +27,13 @@ fn an_attempt_moves_only_along_its_arrows() {
     let arrows = [
         (Created, Unknown),
         (Created, RequiresAction),
-        (Created, Cancelling),
         (Created, Authorized),
         (Created, Failed),
         (Unknown, RequiresAction),
-        (Unknown, Cancelling),
         (Unknown, Authorized),
         (Unknown, Failed),
-        (RequiresAction, Cancelling),
         (RequiresAction, Authorized),
         (RequiresAction, Failed),
-        (Cancelling, Failed),
         (Authorized, Captured),
         (Authorized, Voided),
         (Authorized, CaptureFailed),
@@ -57,12 +54,10 @@ fn a_late_failure_cannot_undo_money_and_money_cannot_undo_a_failure() {
         (Authorized, Failed),
         (Failed, Authorized),
         (Created, Captured),
-        (Cancelling, Authorized),
         (Voided, Captured),
         (Captured, Voided),
         (Captured, CaptureFailed),
         (CaptureFailed, Captured),
-        (Authorized, Cancelling),
     ];
     for (from, to) in refused {
         assert_eq!(attempt(from).step(to), Move::Refused, "{from:?} to {to:?}");
@@ -74,15 +69,6 @@ fn every_repeat_is_harmless() {
     for state in STATES {
         assert_eq!(attempt(state).step(state), Move::Repeat, "{state:?}");
     }
-}
-
-#[test]
-fn only_attempts_that_can_still_be_authorized_are_given_up() {
-    for state in STATES {
-        let due = attempt(state).gives_up_at();
-        assert_eq!(due.is_some(), matches!(state, Created | Unknown | RequiresAction), "{state:?}");
-    }
-    assert_eq!(Attempt { deadline: Steady(0), ..attempt(Created) }.gives_up_at(), None);
 }
 
 #[test]

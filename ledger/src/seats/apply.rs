@@ -25,7 +25,7 @@ use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::promos::PromoAction;
 use crate::requests::{Requests, Write};
 use crate::states::SaleState;
-use crate::time::{Now, Steady};
+use crate::time::{Millis, Now, Steady};
 
 /// Earlier times are raised to this one, because zero means "never" in the records.
 const FIRST_US: u64 = 1;
@@ -317,7 +317,7 @@ impl SeatLedger {
         }
     }
 
-    /// Gives up every payment attempt whose deadline has passed, in order of deadline. The payment worker then cancels it at the provider.
+    /// Fails every payment attempt whose deadline has passed, in order of deadline. So no fault of the provider keeps seats pinned.
     fn give_up(&mut self, changes: &mut Vec<Change>) {
         let now = self.now.steady;
         while let Some((_, event, order)) = self.agenda.as_mut().and_then(|agenda| {
@@ -325,7 +325,8 @@ impl SeatLedger {
             if due { agenda.give_ups.pop_first() } else { None }
         }) {
             if let Some(mut tx) = self.tx(event, changes) {
-                tx.mark_cancelling(order);
+                tx.give_up(order);
+                tx.offer_seats();
             }
         }
     }
@@ -399,8 +400,9 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
 /// Runs a command about money.
 fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
     match command {
-        MoneyCommand::Note { order, attempt, reference, action, .. } => tx.record_reference(*order, *attempt, reference, action.as_deref()),
-        MoneyCommand::GiveUp { order, attempt, .. } => tx.give_up(*order, *attempt),
+        MoneyCommand::Note { order, attempt, reference, action, bank_time_ms, .. } => {
+            tx.record_reference(*order, *attempt, reference, action.as_deref().map(|url| (url, Millis(*bank_time_ms))))
+        }
         MoneyCommand::Voided { order, attempt, .. } => tx.mark_voided(*order, *attempt),
         MoneyCommand::CaptureFailed { order, attempt, code, .. } => tx.mark_capture_failed(*order, *attempt, code),
         MoneyCommand::Refund { order, refund, tickets, amount, actor, reason, block, until, step, .. } => new(tx.refund(&RefundRequest {
@@ -414,10 +416,15 @@ fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
             until: *until,
             step: *step,
         })),
-        MoneyCommand::RefundDone { order, refund, .. } => tx.mark_refund_done(*order, *refund),
-        MoneyCommand::RefundFailed { order, refund, code, .. } => tx.mark_refund_failed(*order, *refund, code),
-        MoneyCommand::RefundNext { limit, .. } => new(tx.refund_next(*limit)),
-        MoneyCommand::Dispute { order, dispute, state, amount, .. } => tx.dispute(*order, dispute, *state, *amount),
+        MoneyCommand::RefundsReported { order, refunds, organiser, .. } => tx.record_refunds(*order, refunds, *organiser),
+        MoneyCommand::RefundRefused { order, refund, amount, code, organiser, .. } => {
+            tx.record_refusal(*order, *refund, *amount, code, *organiser)
+        }
+        MoneyCommand::PaidElsewhere { order, refund, staff, reason, .. } => new(tx.paid_elsewhere(*order, *refund, *staff, reason)),
+        MoneyCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
+        MoneyCommand::Dispute { order, dispute, state, amount, organiser, .. } => {
+            tx.record_dispute(*order, dispute, *state, *amount, *organiser)
+        }
     }
 }
 

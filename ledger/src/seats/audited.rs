@@ -49,6 +49,9 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditA
         SeatCommand::Money(MoneyCommand::Refund { order, tickets, reason, .. }) => {
             (Some(AuditAction::OrderRefunded), text(*order), describe_refund(outcome, tickets.len(), reason))
         }
+        SeatCommand::Money(MoneyCommand::PaidElsewhere { order, reason, .. }) => {
+            (Some(AuditAction::OrderRefunded), text(*order), format!("failed refunds paid in another way: {reason}"))
+        }
         SeatCommand::Ticket { event, action: TicketAction::SetGate { gate, users, is_closed }, .. } => {
             let detail = if *is_closed { format!("{gate}: closed") } else { format!("{gate}: {} people", users.len()) };
             (Some(AuditAction::GateChanged), text(*event), detail)

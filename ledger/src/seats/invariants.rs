@@ -100,6 +100,8 @@ impl SeatLedger {
         must!((&fresh.pinned, &fresh.owed) == (&agenda.pinned, &agenda.owed), "the open attempts do not match the orders");
         must!(fresh.give_ups == agenda.give_ups, "the deadlines of attempts do not match the orders");
         must!(fresh.refunds == agenda.refunds, "the open refunds do not match the orders");
+        must!(fresh.pending_refunds == agenda.pending_refunds, "the pending refunds do not match the orders");
+        must!((&fresh.owing, &fresh.disputed) == (&agenda.owing, &agenda.disputed), "the orders that need attention do not match");
         must!(fresh.backlog == agenda.backlog, "the backlog of refunds does not match the orders");
         must!(agenda.cancelled.is_empty(), "cancelled deadlines were not processed");
         let known: BTreeSet<_> = agenda.ended.iter().copied().collect();

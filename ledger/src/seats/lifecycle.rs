@@ -21,7 +21,7 @@ pub(crate) fn not_found(what: &str) -> Rejection {
 pub(crate) fn may_act(actor: Actor, owner: UserId) -> bool {
     match actor {
         Actor::User(user) => user == owner,
-        Actor::Staff(_) | Actor::System => true,
+        Actor::Staff(_) | Actor::System | Actor::Provider => true,
     }
 }
 

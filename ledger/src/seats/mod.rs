@@ -11,8 +11,8 @@
 //!              schedule: deadlines, ended holds, open attempts                                         derived
 //! ```
 //! Seats: `seating_index` (a plan's index), `free_seats` (bits), `best_available` and `rules` (which seats go together).
-//! Commands: `hold` with `sale_round`, `lifecycle`, `pay`, `refund`, `undo`, `scan`, `transfer`, `promo_codes`, `allocation`,
-//! `reprice`, `queue_commands`, `waitlist`, `audited`.
+//! Commands: `hold` with `sale_round`, `lifecycle`, `pay`, `refund`, `provider_reports`, `undo`, `scan`, `transfer`, `promo_codes`,
+//! `allocation`, `reprice`, `queue_commands`, `waitlist`, `audited`.
 //! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
 //! change the other records.
 
@@ -33,6 +33,7 @@ mod pay;
 mod prices;
 mod promo_codes;
 mod promos;
+mod provider_reports;
 mod queue;
 mod queue_commands;
 mod records;
@@ -59,7 +60,7 @@ pub use prices::{DueStep, PriceView};
 pub use promos::{AllocationView, Promo, Tally};
 pub use queue::{Closing, Draw, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
-pub use refund_progress::RefundProgress;
+pub use refund_progress::{Incidents, RefundProgress};
 pub use tickets::{Conflict, DeadCode, Gate};
 #[cfg(feature = "next-level")]
 pub(crate) use transaction::Transaction;

@@ -1,8 +1,10 @@
 //! From a hold to tickets: pin, authorize, confirm. Also what happens when the provider declines or does not respond in time.
 //!
-//! `PayBegin` pins the seats, so that they cannot expire. `Confirm` sells them in one entry. After `PayFail` the buyer can try again while
-//! attempts and time are left. Messages about an attempt carry no request id. They are recognised by order and attempt, and a repeat gets
-//! the first reply, marked as replayed.
+//! `PayBegin` pins the seats, so that they cannot expire. `Confirm` sells them in one entry. After `PayFail`, or the attempt's deadline,
+//! the buyer can try again while attempts and time are left. Messages about an attempt carry no request id. They are recognised by order
+//! and attempt, and a repeat gets the first reply, marked as replayed.
+//!
+//! The first reference that is recorded for an attempt is its only one. If the provider has the attempt twice, the other is cancelled.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -13,11 +15,11 @@ use super::transaction::Transaction;
 use crate::command::Delivery;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::orders::Actor;
-use crate::orders::{ATTEMPT_TIME, ATTEMPT_TIME_MIN, ATTEMPTS_MAX, Attempt, Move, Order, Ticket, TicketPlace};
+use crate::orders::{Attempt, BANK_TIME_MIN, Move, Order, RESPONSE_TIME, Ticket, TicketPlace, failure};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::promos::Shares;
 use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
-use crate::time::{Now, Timestamp};
+use crate::time::{Millis, Now, Timestamp};
 
 /// The outcome of a command, and whether the command repeats an earlier one.
 pub(crate) type Decision = Result<(SeatOutcome, bool), Rejection>;
@@ -26,8 +28,8 @@ pub(crate) type Decision = Result<(SeatOutcome, bool), Rejection>;
 enum Payment<'a> {
     /// The total is zero.
     Free,
-    /// By the order's last attempt, which is authorized under this reference at the provider. An empty reference keeps the known one.
-    Attempt(&'a str),
+    /// By this attempt, which is authorized under this reference at the provider. An empty reference keeps the known one.
+    Attempt(AttemptId, &'a str),
 }
 
 impl Transaction<'_> {
@@ -59,15 +61,13 @@ impl Transaction<'_> {
             hold.state = HoldState::Paying;
             hold.order = Some(order);
         });
-        let limit = hold.hard_limit(self.sale.terms.hold_ttl);
-        let now = self.now.steady;
-        let deadline = now.plus(ATTEMPT_TIME).min(limit).max(now.plus(ATTEMPT_TIME_MIN));
+        let deadline = self.now.steady.plus(RESPONSE_TIME);
         let new = Attempt { method: method.into(), deadline, ..Attempt::new(attempt, AttemptState::Created, self.now) };
         self.change_order(order, |order| {
             order.attempts.push(new);
             order.card = card.unwrap_or(0);
         });
-        self.change_attempt(order, |_| ());
+        self.change_attempt(order, attempt, |_| ());
         match self.sale.hold(id, self.now) {
             Some(info) => Ok(SeatOutcome::Paying(info)),
             None => Err(not_found("hold")),
@@ -82,17 +82,14 @@ impl Transaction<'_> {
         }
         match step {
             Move::Repeat => Ok((SeatOutcome::Confirmed(known.confirmation(self.sale.terms.currency)), true)),
-            Move::Refused if known.attempts.last().is_some_and(|last| last.state == AttemptState::Cancelling) => {
-                Err(wrong("the attempt is being cancelled: void its authorization at the provider"))
-            }
             Move::Refused => Err(wrong("the attempt already failed: void its authorization at the provider")),
-            Move::Moves if self.sale.head.state == SaleState::Cancelled => {
-                Err(wrong("the sale is cancelled: void the authorization at the provider"))
+            Move::Moves if known.attempts.last().is_some_and(|last| is_duplicate(last, reference)) => {
+                Err(wrong("the attempt has another reference: void this authorization at the provider"))
             }
             Move::Moves => {
                 let hold = self.sale.hold_of(known).filter(|hold| hold.state == HoldState::Paying).cloned();
                 let hold = hold.ok_or_else(|| wrong("the order's hold is not being paid"))?;
-                self.sell(&hold, order, Payment::Attempt(reference)).map(|outcome| (outcome, false))
+                self.sell(&hold, order, Payment::Attempt(attempt, reference)).map(|outcome| (outcome, false))
             }
         }
     }
@@ -104,22 +101,35 @@ impl Transaction<'_> {
             return Err(wrong("the attempt is already authorized and cannot fail"));
         }
         let hold_id = self.sale.hold_of(known).ok_or_else(|| not_found("hold"))?.id;
-        let tries = known.attempts.len();
-        if step == Move::Repeat {
-            return self.hold_outcome(hold_id).map(|outcome| (outcome, true));
+        if step == Move::Moves {
+            self.fail_attempt(order, code);
         }
-        self.change_attempt(order, |attempt| {
+        self.hold_outcome(hold_id).map(|outcome| (outcome, step == Move::Repeat))
+    }
+
+    /// Fails an order's live attempt because its deadline has passed.
+    pub(crate) fn give_up(&mut self, order: OrderId) {
+        let last = self.sale.orders.get(&order).and_then(|order| order.attempts.last());
+        let is_at_bank = last.is_some_and(|last| last.state == AttemptState::RequiresAction);
+        self.fail_attempt(order, if is_at_bank { failure::TIMED_OUT } else { failure::PROVIDER_ERROR });
+    }
+
+    /// Fails an order's live attempt, and unpins its seats. The payment worker then cancels it at the provider.
+    pub(crate) fn fail_attempt(&mut self, id: OrderId, code: &str) {
+        let Some(last) = self.sale.orders.get(&id).and_then(|order| order.attempts.last()).filter(|last| last.is_live()) else { return };
+        self.change_attempt(id, last.id, |attempt| {
             attempt.state = AttemptState::Failed;
             attempt.code = code.into();
             attempt.action = None;
+            attempt.must_cancel = !attempt.reference.is_empty();
         });
-        self.unpin(hold_id, tries);
-        self.hold_outcome(hold_id).map(|outcome| (outcome, false))
+        let Some(order) = self.sale.orders.get(&id) else { return };
+        self.unpin(order.hold, order.has_attempts_left());
     }
 
     /// Returns a pinned hold to its owner after a payment did not succeed. Ends the hold instead if the sale is cancelled, or if no
     /// attempts or time are left.
-    fn unpin(&mut self, id: HoldId, tries: usize) {
+    fn unpin(&mut self, id: HoldId, has_attempts_left: bool) {
         let Some(hold) = self.sale.holds.get(&id).cloned() else { return };
         let ttl = self.sale.terms.hold_ttl;
         let limit = hold.hard_limit(ttl);
@@ -128,7 +138,7 @@ impl Transaction<'_> {
             self.end_hold(id, HoldState::Revoked);
         } else if self.now.steady >= limit {
             self.end_hold(id, HoldState::Expired);
-        } else if tries >= ATTEMPTS_MAX {
+        } else if !has_attempts_left {
             self.end_hold(id, HoldState::Released);
         } else {
             self.move_items(hold.items.as_slice(), SeatState::Pinned, SeatState::Held, id.0);
@@ -144,55 +154,35 @@ impl Transaction<'_> {
     pub(crate) fn pay_unknown(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (_, step) = self.attempt(order, attempt, AttemptState::Unknown)?;
         if step == Move::Moves {
-            self.change_attempt(order, |attempt| attempt.state = AttemptState::Unknown);
+            self.change_attempt(order, attempt, |attempt| attempt.state = AttemptState::Unknown);
         }
         Ok((SeatOutcome::Done, step != Move::Moves))
     }
 
-    /// Records the provider's reference of an attempt, and the URL at which the buyer must act. A late message changes nothing.
-    pub(crate) fn record_reference(&mut self, order: OrderId, attempt: AttemptId, reference: &str, action: Option<&str>) -> Decision {
+    /// Records the provider's reference of an attempt. `action` is the URL at which the buyer must act, and how long they may take from
+    /// the start of the attempt. A late message changes nothing, except that a failed attempt learns what to cancel.
+    pub(crate) fn record_reference(&mut self, order: OrderId, id: AttemptId, reference: &str, action: Option<(&str, Millis)>) -> Decision {
         let to = if action.is_some() { AttemptState::RequiresAction } else { AttemptState::Unknown };
-        let (known, step) = self.attempt(order, attempt, to)?;
-        let last = known.attempts.last().filter(|last| last.id == attempt && last.is_live());
-        let Some(last) = last else { return Ok((SeatOutcome::Done, true)) };
-        let named = last.reference.is_empty() && !reference.is_empty();
-        let moves = step == Move::Moves;
-        let elsewhere = last.state == AttemptState::RequiresAction && action.is_some() && action != last.action.as_deref();
-        if !named && !moves && !elsewhere {
+        let (known, step) = self.attempt(order, id, to)?;
+        let before = known.attempts.iter().find(|attempt| attempt.id == id).ok_or_else(|| not_found("attempt"))?;
+        let mut attempt = before.clone();
+        if attempt.reference.is_empty() && !reference.is_empty() {
+            attempt.reference = reference.into();
+            attempt.must_cancel = attempt.state == AttemptState::Failed;
+        }
+        if step == Move::Moves {
+            attempt.state = to;
+        }
+        if let Some((url, time)) = action.filter(|_| attempt.state == AttemptState::RequiresAction) {
+            let limit = self.sale.hold_of(known).map_or(attempt.begun, |hold| hold.hard_limit(self.sale.terms.hold_ttl));
+            attempt.deadline = attempt.begun.plus(time).min(limit.max(attempt.begun.plus(BANK_TIME_MIN)));
+            attempt.action = Some(url.into());
+        }
+        if attempt == *before || is_duplicate(before, reference) {
             return Ok((SeatOutcome::Done, true));
         }
-        self.change_attempt(order, |attempt| {
-            if moves {
-                attempt.state = to;
-            }
-            if attempt.state == AttemptState::RequiresAction && action.is_some() {
-                attempt.action = action.map(Into::into);
-            }
-            if named {
-                attempt.reference = reference.into();
-            }
-        });
+        self.change_attempt(order, id, |known| *known = attempt);
         Ok((SeatOutcome::Done, false))
-    }
-
-    /// Decides to cancel an attempt. It can never be confirmed afterwards.
-    pub(crate) fn give_up(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
-        match self.attempt(order, attempt, AttemptState::Cancelling)?.1 {
-            Move::Repeat => Ok((SeatOutcome::Done, true)),
-            Move::Refused => Err(wrong("the attempt is already authorized")),
-            Move::Moves => {
-                self.mark_cancelling(order);
-                Ok((SeatOutcome::Done, false))
-            }
-        }
-    }
-
-    /// Marks an order's last attempt as `Cancelling`.
-    pub(crate) fn mark_cancelling(&mut self, order: OrderId) {
-        self.change_attempt(order, |attempt| {
-            attempt.state = AttemptState::Cancelling;
-            attempt.action = None;
-        });
     }
 
     /// Records that the money was captured.
@@ -201,7 +191,7 @@ impl Transaction<'_> {
             Move::Repeat => Ok((SeatOutcome::Done, true)),
             Move::Refused => Err(wrong("the attempt was never authorized")),
             Move::Moves => {
-                self.change_attempt(order, |attempt| attempt.state = AttemptState::Captured);
+                self.change_attempt(order, attempt, |attempt| attempt.state = AttemptState::Captured);
                 Ok((SeatOutcome::Done, false))
             }
         }
@@ -218,7 +208,7 @@ impl Transaction<'_> {
     /// Checks that the hold's order can take another attempt.
     fn check_can_retry(&self, id: OrderId, attempt: AttemptId) -> Result<OrderId, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
-        if order.state != OrderState::AwaitingPayment || order.attempts.len() >= ATTEMPTS_MAX {
+        if order.state != OrderState::AwaitingPayment || !order.has_attempts_left() {
             return Err(wrong("the order accepts no further attempts"));
         }
         if order.attempt(attempt).is_some() {
@@ -263,9 +253,9 @@ impl Transaction<'_> {
                 order.card = hold.origin;
                 confirm(order);
             }),
-            Payment::Attempt(reference) => {
+            Payment::Attempt(attempt, reference) => {
                 self.change_order(id, confirm);
-                self.change_attempt(id, |attempt| {
+                self.change_attempt(id, attempt, |attempt| {
                     attempt.state = AttemptState::Authorized;
                     attempt.action = None;
                     if !reference.is_empty() {
@@ -312,6 +302,11 @@ impl Transaction<'_> {
         self.emit_seats(sold, from, SeatState::Sold);
         tickets
     }
+}
+
+/// Whether the provider has the attempt a second time, under this reference.
+fn is_duplicate(attempt: &Attempt, reference: &str) -> bool {
+    !attempt.reference.is_empty() && !reference.is_empty() && *attempt.reference != *reference
 }
 
 fn new_order(hold: &Hold, id: OrderId) -> Order {

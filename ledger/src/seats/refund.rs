@@ -1,11 +1,9 @@
-//! Refunds of orders and tickets, refunds of cancelled events, failed captures, and disputes.
+//! Refunds of orders and tickets, refunds of cancelled events, and failed captures. What the provider reports is in `provider_reports`.
 //!
-//! A refund voids its tickets, frees their seats and reserves its amount in one entry. The provider is asked afterwards, with the refund's
-//! id as the idempotency key. Refunds belong to an order and its payment, never to a seat: a seat that is sold again belongs to another
-//! order.
+//! A refund voids its tickets, frees their seats and reserves its amount in one entry. The provider is asked afterwards. Refunds belong to
+//! an order and its payment, never to a seat: a seat that is sold again belongs to another order.
 
 use alloc::format;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::lifecycle::{may_act, not_found};
@@ -17,7 +15,7 @@ use crate::command::{Delivery, RefundWho};
 use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
 use crate::money::Money;
 use crate::orders::Actor;
-use crate::orders::{DISPUTES_MAX, Dispute, DisputeState, Move, Order, REFUNDS_MAX, Refund, TicketPlace, order_of};
+use crate::orders::{Move, Order, REFUNDS_MAX, Refund, TicketPlace, order_of};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 use crate::time::Timestamp;
@@ -38,6 +36,14 @@ pub(crate) struct RefundRequest<'a> {
     pub(crate) step: u64,
 }
 
+impl RefundRequest<'_> {
+    /// The amount of failed refunds that this request repeats, in minor units.
+    fn owed(&self, order: &Order) -> u64 {
+        let is_whole = self.tickets.is_empty() && self.amount.is_none();
+        if is_whole && !matches!(self.actor, Actor::User(_)) { order.owed() } else { 0 }
+    }
+}
+
 /// The id of the refund that an order gets when its event is cancelled. It ends with an ordinal that no ticket has.
 pub(crate) const fn refund_of_cancellation(order: OrderId) -> RefundId {
     RefundId(order.0 | 0xffff)
@@ -55,22 +61,20 @@ impl Transaction<'_> {
         let ordinals = ordinals(order, wanted)?;
         self.check_voidable(order, &ordinals, wanted.actor)?;
         let amount = self.amount(order, &ordinals, wanted)?;
+        if amount > 0 && order.is_disputed() && wanted.actor != Actor::System {
+            return Err(wrong(
+                "the payment is disputed, and the buyer's bank has withdrawn the money: refund it only if the dispute is won",
+            ));
+        }
         let amounts = order.refunds.iter().filter(|refund| refund.tickets.is_empty()).count();
         if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.refundable() {
             return Err(wrong("the order has the maximum number of partial refunds: refund the whole remaining amount"));
         }
-        let refund = Refund {
-            id: wanted.refund,
-            amount,
-            tickets: ordinals,
-            reason: wanted.reason.into(),
-            state: if amount == 0 { RefundState::Done } else { RefundState::Requested },
-            requested_at: self.now.at,
-            by: wanted.actor,
-            code: Arc::default(),
-        };
-        let (state, ordinals) = (refund.state, refund.tickets.clone());
+        let made_up = if ordinals.is_empty() { amount } else { wanted.owed(order) };
+        let refund = Refund { tickets: ordinals.clone(), ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at) };
+        let state = refund.state;
         self.void(wanted.order, &ordinals, wanted.block, |order| {
+            order.make_up(made_up);
             order.refunded = order.refunded.saturating_add(amount);
             order.refunds.push(refund);
             order.state = order.state_by_refunds();
@@ -84,6 +88,7 @@ impl Transaction<'_> {
         let policy = &self.sale.terms.refunds;
         let prices = ordinals.iter().filter_map(|&ordinal| order.tickets.get(usize::from(ordinal))).map(|ticket| ticket.price);
         let value = prices.fold(0_u64, u64::saturating_add);
+        let is_retry = ordinals.is_empty() && wanted.amount.is_none_or(|amount| amount <= order.owed());
         match (wanted.actor, policy.who) {
             (Actor::User(_), RefundWho::Staff | RefundWho::Nobody) => {
                 return Err(wrong("the event's refund policy does not let buyers refund tickets"));
@@ -92,7 +97,7 @@ impl Transaction<'_> {
             (Actor::User(_), _) if [policy.until, wanted.until].into_iter().flatten().any(|until| until <= self.now.clock) => {
                 return Err(wrong("the period in which buyers can refund tickets has ended"));
             }
-            (Actor::Staff(_), RefundWho::Nobody) => return Err(wrong("the event's refund policy does not allow refunds")),
+            (Actor::Staff(_), RefundWho::Nobody) if !is_retry => return Err(wrong("the event's refund policy does not allow refunds")),
             _ => (),
         }
         let step = wanted.step.max(1);
@@ -107,14 +112,14 @@ impl Transaction<'_> {
             (None, actor) => {
                 let is_buyer = matches!(actor, Actor::User(_));
                 let amount = if is_buyer { policy.refund(value, ordinals.len() as u64) } else { value };
-                let amount = amount.min(order.refundable());
+                let amount = amount.saturating_add(wanted.owed(order)).min(order.refundable());
                 Ok(amount - amount % step)
             }
         }
     }
 
     /// Voids tickets of a confirmed order, frees or blocks their seats, changes the order, and delivers the new records.
-    fn void(&mut self, id: OrderId, ordinals: &[u16], block: bool, change: impl FnOnce(&mut Order)) {
+    pub(super) fn void(&mut self, id: OrderId, ordinals: &[u16], block: bool, change: impl FnOnce(&mut Order)) {
         let Some(order) = self.sale.orders.get(&id) else { return };
         let (user, event) = (order.user, self.sale.id);
         let places: Vec<TicketPlace> =
@@ -169,7 +174,7 @@ impl Transaction<'_> {
     }
 
     /// Refunds the next orders of a cancelled event in full.
-    pub(crate) fn refund_next(&mut self, limit: u32) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn refund_next(&mut self, limit: u32, step: u64) -> Result<SeatOutcome, Rejection> {
         if self.sale.head.state != SaleState::Cancelled {
             return Err(wrong("the event is not cancelled"));
         }
@@ -188,59 +193,49 @@ impl Transaction<'_> {
                 reason,
                 block: false,
                 until: None,
-                step: 0,
+                step,
             })?;
         }
         Ok(SeatOutcome::Done)
     }
 
-    /// Records that the provider paid a refund.
-    pub(crate) fn mark_refund_done(&mut self, order: OrderId, refund: RefundId) -> Decision {
-        self.end_refund(order, refund, RefundState::Done, "")
-    }
-
-    /// Records that the provider rejected a refund for good. Its amount can be refunded again.
-    pub(crate) fn mark_refund_failed(&mut self, order: OrderId, refund: RefundId, code: &str) -> Decision {
-        self.end_refund(order, refund, RefundState::Failed, code)
-    }
-
-    fn end_refund(&mut self, id: OrderId, refund: RefundId, state: RefundState, code: &str) -> Decision {
+    /// Records that staff paid what failed refunds owed in another way.
+    pub(crate) fn paid_elsewhere(&mut self, id: OrderId, refund: RefundId, staff: UserId, reason: &str) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
-        let known = order.refund(refund).ok_or_else(|| not_found("refund"))?;
-        if known.state != RefundState::Requested {
-            return if known.state == state { Ok((SeatOutcome::Done, true)) } else { Err(wrong("the refund is already closed")) };
+        if order.refund(refund).is_some() {
+            return Err(wrong("a refund with this id exists"));
         }
-        let captured = order.attempts.last().is_some_and(|last| last.state == AttemptState::Captured);
-        if !captured {
-            return Err(wrong("the money was not captured"));
+        if order.owed() == 0 {
+            return Err(wrong("the order has no failed refund that is still owed"));
         }
-        let change = |order: &mut Order| {
-            let amount = close(order, refund, state, code);
-            if state == RefundState::Failed {
-                order.refunded = order.refunded.saturating_sub(amount);
-                order.state = order.state_by_refunds();
-            }
-        };
-        if state == RefundState::Failed {
-            self.void(id, &[], false, change);
-        } else {
-            self.change_order(id, change);
-            self.schedule_refunds(id);
-        }
-        self.emit_refund(id, refund, state);
-        Ok((SeatOutcome::Done, false))
+        let record = Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at);
+        self.change_order(id, |order| {
+            order.make_up(u64::MAX);
+            order.refunds.push(record);
+        });
+        self.schedule_refunds(id);
+        self.emit_refund(id, refund, RefundState::Done);
+        Ok(SeatOutcome::Voided { order: id, refund: 0, currency: self.sale.terms.currency })
     }
 
-    /// Records that the reservation of a fully refunded order was voided. Its refunds are done, because no money was captured.
+    /// Records that the provider cancelled a failed attempt, or the reservation of a fully refunded order. That order's refunds are done,
+    /// because no money was captured.
     pub(crate) fn mark_voided(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Voided)?;
+        if let Some(failed) = known.attempts.iter().find(|known| known.id == attempt && known.state == AttemptState::Failed) {
+            if !failed.must_cancel {
+                return Ok((SeatOutcome::Done, true));
+            }
+            self.change_attempt(order, attempt, |attempt| attempt.must_cancel = false);
+            return Ok((SeatOutcome::Done, false));
+        }
         match step {
             Move::Repeat => return Ok((SeatOutcome::Done, true)),
             Move::Refused => return Err(wrong("the attempt is not authorized, or already captured")),
             Move::Moves if !known.is_fully_refunded() => return Err(wrong("the order is still valid: capture the money instead")),
             Move::Moves => (),
         }
-        self.change_attempt(order, |attempt| attempt.state = AttemptState::Voided);
+        self.change_attempt(order, attempt, |attempt| attempt.state = AttemptState::Voided);
         self.close_refunds(order, RefundState::Done, "");
         Ok((SeatOutcome::Done, false))
     }
@@ -254,15 +249,14 @@ impl Transaction<'_> {
             Move::Moves if known.is_fully_refunded() => return self.mark_voided(order, attempt),
             Move::Moves => (),
         }
-        let standing = known.tickets.iter().zip(0_u16..).filter(|(ticket, _)| !ticket.void).map(|(_, ordinal)| ordinal);
-        let standing: Vec<u16> = standing.collect();
-        self.change_attempt(order, |attempt| {
+        let valid = known.valid_ordinals();
+        self.change_attempt(order, attempt, |attempt| {
             attempt.state = AttemptState::CaptureFailed;
             attempt.code = code.into();
         });
         self.close_refunds(order, RefundState::Failed, "not_captured");
         self.uncount_sale(order);
-        self.void(order, &standing, false, |order| {
+        self.void(order, &valid, false, |order| {
             order.refunded = 0;
             order.state = OrderState::Cancelled;
         });
@@ -275,40 +269,21 @@ impl Transaction<'_> {
         let open = order.refunds.iter().filter(|refund| refund.state == RefundState::Requested);
         let open: Vec<RefundId> = open.map(|refund| refund.id).collect();
         self.change_order(id, |order| {
-            for &refund in &open {
-                close(order, refund, state, code);
+            for refund in order.refunds.iter_mut().filter(|refund| open.contains(&refund.id)) {
+                (refund.state, refund.code) = (state, code.into());
             }
         });
         self.schedule_refunds(id);
         open.into_iter().for_each(|refund| self.emit_refund(id, refund, state));
     }
 
-    /// Records a dispute, or its new state.
-    pub(crate) fn dispute(&mut self, order: OrderId, dispute: &str, state: DisputeState, amount: u64) -> Decision {
-        let known = self.sale.orders.get(&order).ok_or_else(|| not_found("order"))?;
-        let place = known.disputes.iter().position(|one| &*one.id == dispute);
-        match place {
-            Some(place) if known.disputes[place].state >= state => return Ok((SeatOutcome::Done, true)),
-            _ => (),
-        }
-        let opened_at = self.now.at;
-        self.change_order(order, |order| match place.and_then(|place| order.disputes.get_mut(place)) {
-            Some(known) => known.state = state,
-            None => {
-                order.disputes.drain(..(order.disputes.len() + 1).saturating_sub(DISPUTES_MAX));
-                order.disputes.push(Dispute { id: dispute.into(), state, amount, opened_at });
-            }
-        });
-        Ok((SeatOutcome::Done, false))
-    }
-
-    fn schedule_refunds(&mut self, order: OrderId) {
+    pub(super) fn schedule_refunds(&mut self, order: OrderId) {
         if let Some(order) = self.sale.orders.get(&order) {
             self.agenda.note_refunds(self.sale.id, order);
         }
     }
 
-    fn emit_refund(&mut self, order: OrderId, refund: RefundId, state: RefundState) {
+    pub(super) fn emit_refund(&mut self, order: OrderId, refund: RefundId, state: RefundState) {
         self.changes.push(Change::Refund { event: self.sale.id, order, refund, state });
     }
 
@@ -325,24 +300,16 @@ impl Transaction<'_> {
                 let what = if ticket.void { TicketChange::Void } else { TicketChange::Issued };
                 Some(Change::Ticket { event, ticket: ticket.id, user: ticket.user, what })
             }
-            Delivery::Order(_) | Delivery::SeatsHeld { .. } => None,
+            Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => None,
         }));
     }
-}
-
-/// Ends a refund and returns its amount.
-fn close(order: &mut Order, refund: RefundId, state: RefundState, code: &str) -> u64 {
-    let Some(known) = order.refunds.iter_mut().find(|known| known.id == refund) else { return 0 };
-    known.state = state;
-    known.code = code.into();
-    known.amount
 }
 
 /// The ordinals of the tickets that a refund voids, ascending.
 fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejection> {
     let mut ordinals: Vec<u16> = match (wanted.tickets, wanted.amount) {
         ([], Some(_)) => Vec::new(),
-        ([], None) => order.tickets.iter().zip(0_u16..).filter(|(ticket, _)| !ticket.void).map(|(_, ordinal)| ordinal).collect(),
+        ([], None) => order.valid_ordinals(),
         (named, _) => named.iter().map(|&ticket| order_of(ticket).1).collect(),
     };
     ordinals.sort_unstable();
@@ -352,7 +319,7 @@ fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejec
             return Err(wrong("a ticket is already void"));
         }
     }
-    if !order.is_confirmed() || (ordinals.is_empty() && wanted.amount.is_none()) {
+    if !order.is_confirmed() || (ordinals.is_empty() && wanted.amount.is_none() && wanted.owed(order) == 0) {
         return Err(wrong("the order has no tickets to refund"));
     }
     Ok(ordinals)

@@ -1,8 +1,11 @@
-//! Progress of the refunds of a cancelled event.
+//! What staff must know about an event's money: the progress of its refunds, and the orders that need their attention.
+
+use alloc::vec::Vec;
 
 use super::event::EventSale;
+use crate::ids::OrderId;
 use crate::orders::Order;
-use crate::states::RefundState;
+use crate::states::{OrderState, RefundState};
 
 /// Numbers of orders by the state of their refunds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -13,38 +16,50 @@ pub struct RefundProgress {
     pub done: u64,
     /// Orders with valid tickets, or with a refund that the provider has not decided.
     pub pending: u64,
-    /// Orders with a refund that the provider rejected for good. Staff must act.
+    /// Orders with a failed refund that is still owed. Staff must act.
     pub failed: u64,
 }
 
+/// Orders with a failed refund or a dispute, ascending.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Incidents {
+    /// A refund failed, and is still owed.
+    pub refund_failed: Vec<OrderId>,
+    /// A dispute is not decided.
+    pub disputed: Vec<OrderId>,
+    pub charged_back: Vec<OrderId>,
+}
+
 impl EventSale {
+    /// All orders, ascending by id.
+    pub fn orders(&self) -> impl Iterator<Item = &Order> {
+        self.orders.sorted().into_iter().map(|(_, order)| order)
+    }
+
     /// Counts the orders by the state of their refunds. Reads all orders.
     pub fn refund_progress(&self) -> RefundProgress {
         let mut progress = RefundProgress::default();
-        for (_, order) in self.orders.sorted().into_iter().filter(|(_, order)| order.is_confirmed()) {
+        for order in self.orders().filter(|order| order.is_confirmed()) {
             progress.orders += 1;
-            let has = |state| order.refunds.iter().any(|refund| refund.state == state);
-            let pending = order.has_valid_ticket() || has(RefundState::Requested);
-            let failed = has(RefundState::Failed) && owed(order) > 0;
-            match (pending, failed) {
-                (true, _) => progress.pending += 1,
-                (false, true) => progress.failed += 1,
-                (false, false) => progress.done += 1,
+            if order.has_valid_ticket() || order.refunds.iter().any(|refund| refund.state == RefundState::Requested) {
+                progress.pending += 1;
+            } else if order.owed() > 0 {
+                progress.failed += 1;
+            } else {
+                progress.done += 1;
             }
         }
         progress
     }
-}
 
-/// The amount of failed refunds, less later refunds without tickets by which staff made up for them, in minor units.
-fn owed(order: &Order) -> u64 {
-    let mut owed = 0_u64;
-    for refund in &order.refunds {
-        match refund.state {
-            RefundState::Failed => owed = owed.saturating_add(refund.amount),
-            _ if refund.tickets.is_empty() => owed = owed.saturating_sub(refund.amount),
-            _ => (),
+    /// Finds the orders with a failed refund or a dispute. Reads all orders.
+    pub fn incidents(&self) -> Incidents {
+        let mut found = Incidents::default();
+        for order in self.orders() {
+            found.refund_failed.extend((order.owed() > 0).then_some(order.id));
+            found.disputed.extend(order.has_undecided_dispute().then_some(order.id));
+            found.charged_back.extend((order.state == OrderState::ChargedBack).then_some(order.id));
         }
+        found
     }
-    owed
 }

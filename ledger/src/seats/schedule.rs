@@ -22,12 +22,18 @@ pub(crate) struct Agenda {
     pub(crate) ended: VecDeque<(Steady, EventId, HoldId)>,
     /// Attempts that keep seats pinned, ordered by id.
     pub(crate) pinned: BTreeSet<(AttemptId, EventId, OrderId)>,
-    /// Attempts whose money must be captured or voided.
+    /// Attempts that must be captured or cancelled.
     pub(crate) owed: BTreeSet<(AttemptId, EventId, OrderId)>,
-    /// When attempts are given up, unless they are decided before.
+    /// When attempts fail, unless they are decided before.
     pub(crate) give_ups: BTreeSet<(Steady, EventId, OrderId)>,
     /// Refunds to request from the provider.
     pub(crate) refunds: BTreeSet<(RefundId, EventId, OrderId)>,
+    /// Refunds that are pending at the provider.
+    pub(crate) pending_refunds: BTreeSet<(RefundId, EventId, OrderId)>,
+    /// Orders whose buyers lack money because a refund failed.
+    pub(crate) owing: BTreeSet<(EventId, OrderId)>,
+    /// Orders with an undecided dispute.
+    pub(crate) disputed: BTreeSet<(EventId, OrderId)>,
     /// Orders of cancelled events that still have valid tickets.
     pub(crate) backlog: BTreeSet<(EventId, OrderId)>,
 }
@@ -47,9 +53,7 @@ impl Agenda {
                 }
             }
             for order in sale.orders.sorted().into_iter().map(|(_, order)| order) {
-                if let Some(last) = order.attempts.last() {
-                    agenda.schedule_attempt(event, order, last);
-                }
+                order.attempts.iter().for_each(|attempt| agenda.schedule_attempt(event, order.id, attempt));
                 agenda.note_refunds(event, order);
                 if sale.head.state == SaleState::Cancelled && order.has_valid_ticket() {
                     agenda.backlog.insert((event, order.id));
@@ -69,34 +73,32 @@ impl Agenda {
         self.deadlines.first().into_iter().chain(give_up).min()
     }
 
-    /// Updates the entries of an order's last attempt.
-    pub(crate) fn schedule_attempt(&mut self, event: EventId, order: &Order, last: &Attempt) {
-        let key = (last.id, event, order.id);
-        for (attempts, belongs) in [(&mut self.pinned, last.is_live()), (&mut self.owed, last.is_open() && !last.is_live())] {
-            if belongs {
-                attempts.insert(key);
-            } else {
-                attempts.remove(&key);
-            }
+    /// Updates the entries of an attempt. The caller has removed its previous deadline.
+    pub(crate) fn schedule_attempt(&mut self, event: EventId, order: OrderId, attempt: &Attempt) {
+        set(&mut self.pinned, (attempt.id, event, order), attempt.is_live());
+        set(&mut self.owed, (attempt.id, event, order), attempt.is_open() && !attempt.is_live());
+        if attempt.is_live() {
+            self.give_ups.insert((attempt.deadline, event, order));
         }
-        if last.deadline.0 == 0 {
-            return;
-        }
-        match last.gives_up_at() {
-            Some(at) => self.give_ups.insert((at, event, order.id)),
-            None => self.give_ups.remove(&(last.deadline, event, order.id)),
-        };
     }
 
-    /// Updates the entries of an order's refunds.
+    /// Updates the entries of an order's refunds and disputes.
     pub(crate) fn note_refunds(&mut self, event: EventId, order: &Order) {
         for refund in &order.refunds {
-            if refund.state == RefundState::Requested {
-                self.refunds.insert((refund.id, event, order.id));
-            } else {
-                self.refunds.remove(&(refund.id, event, order.id));
-            }
+            let key = (refund.id, event, order.id);
+            set(&mut self.refunds, key, refund.is_unsent());
+            set(&mut self.pending_refunds, key, refund.state == RefundState::Requested && !refund.is_unsent());
         }
+        set(&mut self.owing, (event, order.id), order.owed() > 0);
+        set(&mut self.disputed, (event, order.id), order.has_undecided_dispute());
+    }
+}
+
+fn set<T: Ord>(all: &mut BTreeSet<T>, key: T, belongs: bool) {
+    if belongs {
+        all.insert(key);
+    } else {
+        all.remove(&key);
     }
 }
 

@@ -20,11 +20,12 @@ use crate::machine::Machine;
 use crate::money::Currency;
 use crate::orders::Actor;
 use crate::orders::Confirmation;
-use crate::orders::DisputeState;
+use crate::orders::{DisputeState, RefundReport};
 use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
 use crate::plan::encode_plan;
 use crate::plan::tests::small;
 use crate::plan::{AreaIndex, SeatIndex, SectionIndex};
+use crate::states::RefundState;
 use crate::states::{HoldState, SaleState};
 use crate::testing::{check_round_trips, frames, restore};
 use crate::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction};
@@ -165,22 +166,25 @@ fn money() -> Vec<MoneyCommand> {
         until: None,
         step: 0,
     };
+    let (organiser, action, refund) = (USER, Some("https://pay.example/1".to_string()), Some(RefundId::new(5, SLOT, 201)));
+    let report =
+        RefundReport { reference: "re_1".into(), refund, tickets: vec![0], amount: 2000, state: RefundState::Done, code: String::new() };
     vec![
         given(201, vec![TicketId::of_order(order, 0)], Some(2000), Actor::Staff(USER)),
         given(202, vec![], Some(1), Actor::System),
-        MoneyCommand::RefundDone { event, order, refund: RefundId::new(5, SLOT, 201) },
-        MoneyCommand::RefundFailed { event, order, refund: RefundId::new(5, SLOT, 202), code: code.clone() },
-        MoneyCommand::Dispute { event, order, dispute: "dp_1".to_string(), state: DisputeState::Open, amount: 2500 },
-        MoneyCommand::Note { event, order, attempt, reference: "pi_1".to_string(), action: Some("https://pay.example/1".to_string()) },
-        MoneyCommand::GiveUp { event, order, attempt },
+        MoneyCommand::RefundsReported { event, order, refunds: vec![report], organiser },
+        MoneyCommand::RefundRefused { event, order, refund: RefundId::new(5, SLOT, 202), amount: 1, code: code.clone(), organiser },
+        MoneyCommand::Dispute { event, order, dispute: "dp_1".to_string(), state: DisputeState::Inquiry, amount: 2500, organiser },
+        MoneyCommand::Note { event, order, attempt, reference: "pi_1".to_string(), action, bank_time_ms: 600_000 },
+        MoneyCommand::PaidElsewhere { request: request(203), event, order, refund: RefundId(203), staff: USER, reason },
         MoneyCommand::Voided { event, order, attempt },
         MoneyCommand::CaptureFailed { event, order: order_id(2), attempt: attempt_id(9), code },
-        MoneyCommand::RefundNext { event, limit: 7 },
+        MoneyCommand::RefundNext { event, limit: 7, step: 0 },
     ]
 }
 
 /// Numbers of the commands of [`scenario`] that are refused.
-const REFUSED: [u64; 5] = [19, 27, 28, 29, 30];
+const REFUSED: [u64; 4] = [19, 28, 29, 30];
 
 fn lived() -> SeatLedger {
     lived_through(usize::MAX)

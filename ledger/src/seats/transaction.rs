@@ -11,7 +11,7 @@ use super::schedule::Agenda;
 use crate::change::Change;
 use crate::command::Delivery;
 use crate::digest::Accumulator;
-use crate::ids::{HoldId, OrderId, UserId};
+use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::level::Level;
 use crate::orders::{Attempt, Order, TicketPlace};
 use crate::outbox::{Outbox, target_of};
@@ -243,23 +243,25 @@ impl Transaction<'_> {
         self.sale.recount_card(paid, pays);
     }
 
-    /// Changes an order's last attempt.
-    pub(crate) fn change_attempt(&mut self, id: OrderId, change: impl FnOnce(&mut Attempt)) {
-        let at = self.now.at;
+    /// Changes an attempt of an order.
+    pub(crate) fn change_attempt(&mut self, id: OrderId, attempt: AttemptId, change: impl FnOnce(&mut Attempt)) {
+        let (event, at) = (self.sale.id, self.now.at);
+        let Some(order) = self.sale.orders.get(&id) else { return };
+        let Some(place) = order.attempt(attempt) else { return };
+        let was_live = order.attempts[place].is_live();
+        if was_live {
+            self.agenda.give_ups.remove(&(order.attempts[place].deadline, event, id));
+        }
         self.change_order(id, |order| {
-            if let Some(last) = order.attempts.last_mut() {
-                let was_live = last.is_live();
-                change(last);
-                if was_live && !last.is_live() {
-                    last.decided_at = at;
-                }
+            let attempt = &mut order.attempts[place];
+            change(attempt);
+            if was_live && !attempt.is_live() {
+                attempt.decided_at = at;
             }
         });
-        let event = self.sale.id;
-        let Some(order) = self.sale.orders.get(&id) else { return };
-        let Some(last) = order.attempts.last() else { return };
-        self.agenda.schedule_attempt(event, order, last);
-        self.changes.push(Change::Attempt { event, order: id, attempt: last.id, state: last.state });
+        let Some(changed) = self.sale.orders.get(&id).map(|order| &order.attempts[place]) else { return };
+        self.agenda.schedule_attempt(event, id, changed);
+        self.changes.push(Change::Attempt { event, order: id, attempt, state: changed.state });
     }
 
     /// Puts records into the outbox for the user's slot.

@@ -9,12 +9,13 @@ use super::records::Cell;
 use super::transaction::Transaction;
 use crate::command::{BlockAction, SaleAction, SaleTerms};
 use crate::ids::HoldId;
+use crate::orders::failure;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::plan::SeatIndex;
 use crate::states::{HoldState, SaleState, SeatState};
 
 impl Transaction<'_> {
-    /// Changes the sale's state. Cancelling revokes every hold that is not being paid, and leaves a backlog of orders to refund.
+    /// Changes the sale's state. Cancelling revokes every hold, fails the payments in progress, and leaves a backlog of orders to refund.
     pub(crate) fn move_sale(&mut self, action: SaleAction) -> Result<SeatOutcome, Rejection> {
         use SaleState::{Cancelled, Closed, OnSale, Paused, Published};
         let state = self.sale.head.state;
@@ -35,12 +36,13 @@ impl Transaction<'_> {
             self.start_prices();
         }
         if next == Cancelled {
-            let active: Vec<HoldId> = {
-                let holds = self.sale.holds.sorted().into_iter();
-                holds.filter(|(_, hold)| hold.state == HoldState::Active).map(|(&id, _)| id).collect()
-            };
-            for hold in active {
-                self.end_hold(hold, HoldState::Revoked);
+            let holds = self.sale.holds.sorted().into_iter();
+            let live: Vec<_> = holds.filter(|(_, hold)| hold.is_live()).map(|(&id, hold)| (id, hold.state, hold.order)).collect();
+            for (hold, state, order) in live {
+                match order.filter(|_| state == HoldState::Paying) {
+                    Some(order) => self.fail_attempt(order, failure::EVENT_CANCELLED),
+                    None => self.end_hold(hold, HoldState::Revoked),
+                }
             }
             let event = self.sale.id;
             let orders = self.sale.orders.sorted().into_iter();

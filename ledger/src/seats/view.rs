@@ -1,5 +1,6 @@
 //! Queries of readers and workers. Nothing here changes the ledger.
 
+use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -10,7 +11,7 @@ use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Ticket
 use crate::orders::{OpenAttempt, OpenRefund};
 use crate::outbox::Outbox;
 use crate::outcome::HoldInfo;
-use crate::states::{AttemptState, RefundState, SaleState};
+use crate::states::AttemptState;
 use crate::tickets::TicketRecord;
 use crate::time::{Now, Timestamp};
 
@@ -63,13 +64,13 @@ impl SeatLedger {
         events.flat_map(|sale| sale.offers_to(email, self.now.at).into_iter().filter_map(|ticket| sale.ticket(ticket))).collect()
     }
 
-    /// Payment attempts that need the payment worker: at most `pinned` that keep seats pinned, then at most `owed` whose money must be
-    /// captured or voided. Each kind is ordered by id. The cost is proportional to the size of the result.
+    /// Payment attempts that need the payment worker: at most `pinned` that keep seats pinned, then at most `owed` that must be captured or
+    /// cancelled. Each kind is ordered by id. The cost is proportional to the size of the result.
     pub fn open_attempts(&self, pinned: usize, owed: usize) -> Vec<OpenAttempt> {
-        match &self.agenda {
-            Some(agenda) => self.attempts_of(agenda, pinned, owed),
-            None => self.attempts_of(&Agenda::of(&self.events), pinned, owed),
-        }
+        self.with_agenda(|agenda| {
+            let attempts = agenda.pinned.iter().take(pinned).chain(agenda.owed.iter().take(owed));
+            attempts.filter_map(|&(attempt, event, order)| self.open_attempt(event, order, attempt)).collect()
+        })
     }
 
     /// One payment attempt, if it still needs the payment worker.
@@ -78,33 +79,42 @@ impl SeatLedger {
         let order = sale.orders.get(&order)?;
         let attempt = order.attempts.iter().find(|known| known.id == attempt && known.is_open())?.clone();
         let (total, currency) = (order.total, sale.terms.currency);
-        let must_cancel = match attempt.state {
-            AttemptState::Authorized => order.is_fully_refunded(),
-            AttemptState::Cancelling => true,
-            _ => sale.head.state == SaleState::Cancelled,
-        };
+        let must_cancel = attempt.must_cancel || (attempt.state == AttemptState::Authorized && order.is_fully_refunded());
         Some(OpenAttempt { event, order: order.id, user: order.user, total, currency, attempt, must_cancel })
     }
 
     /// Refunds to request from the provider, ordered by id, at most `max`. Their payments have been captured.
     pub fn open_refunds(&self, max: usize) -> Vec<OpenRefund> {
-        match &self.agenda {
-            Some(agenda) => self.refunds_of(agenda, max),
-            None => self.refunds_of(&Agenda::of(&self.events), max),
-        }
+        self.with_agenda(|agenda| self.refunds_of(&agenda.refunds, RefundId(0), max))
     }
 
-    /// Like [`SeatLedger::open_refunds`], for one order.
-    pub fn open_refunds_of(&self, event: EventId, order: OrderId) -> Vec<OpenRefund> {
-        let Some(known) = self.event(event).and_then(|sale| sale.orders.get(&order)) else { return Vec::new() };
-        let open = known.refunds.iter().filter(|refund| refund.state == RefundState::Requested);
-        open.filter_map(|refund| self.open_refund(event, order, refund.id)).collect()
+    /// Refunds that are pending at the provider, ordered by id: at most `max`, starting at `from`.
+    pub fn pending_refunds(&self, from: RefundId, max: usize) -> Vec<OpenRefund> {
+        self.with_agenda(|agenda| self.refunds_of(&agenda.pending_refunds, from, max))
+    }
+
+    /// One refund of a captured payment, in any state.
+    pub fn open_refund(&self, event: EventId, order: OrderId, refund: RefundId) -> Option<OpenRefund> {
+        let sale = self.event(event)?;
+        let known = sale.orders.get(&order)?;
+        let (paid, refund) = (known.captured()?, known.refund(refund)?.clone());
+        let (reference, currency) = (paid.reference.clone(), sale.terms.currency);
+        Some(OpenRefund { event, order, attempt: paid.id, reference, currency, is_disputed: known.is_disputed(), refund })
+    }
+
+    /// The number of orders whose buyers lack money because a refund failed.
+    pub fn owing_count(&self) -> usize {
+        self.with_agenda(|agenda| agenda.owing.len())
+    }
+
+    /// The number of orders with an undecided dispute.
+    pub fn disputed_count(&self) -> usize {
+        self.with_agenda(|agenda| agenda.disputed.len())
     }
 
     /// The first cancelled event with orders that still have to be refunded.
     pub fn refund_backlog(&self) -> Option<EventId> {
-        let first = |agenda: &Agenda| agenda.backlog.first().map(|first| first.0);
-        self.agenda.as_ref().map_or_else(|| first(&Agenda::of(&self.events)), first)
+        self.with_agenda(|agenda| agenda.backlog.first().map(|first| first.0))
     }
 
     /// Whether the plan is stored completely, so that events can be created on it.
@@ -131,31 +141,15 @@ impl SeatLedger {
         self.outbox.undelivered(user)
     }
 
-    fn refunds_of(&self, agenda: &Agenda, max: usize) -> Vec<OpenRefund> {
-        let open = agenda.refunds.iter().filter_map(|&(refund, event, order)| self.open_refund(event, order, refund));
-        open.take(max).collect()
+    fn with_agenda<T>(&self, look: impl FnOnce(&Agenda) -> T) -> T {
+        match &self.agenda {
+            Some(agenda) => look(agenda),
+            None => look(&Agenda::of(&self.events)),
+        }
     }
 
-    fn open_refund(&self, event: EventId, order: OrderId, refund: RefundId) -> Option<OpenRefund> {
-        let sale = self.event(event)?;
-        let known = sale.orders.get(&order)?;
-        let paid = known.attempts.last().filter(|last| last.state == AttemptState::Captured)?;
-        let amount = known.refund(refund)?.amount;
-        Some(OpenRefund {
-            event,
-            order,
-            attempt: paid.id,
-            reference: paid.reference.clone(),
-            method: paid.method.clone(),
-            total: known.total,
-            currency: sale.terms.currency,
-            refund,
-            amount,
-        })
-    }
-
-    fn attempts_of(&self, agenda: &Agenda, pinned: usize, owed: usize) -> Vec<OpenAttempt> {
-        let attempts = agenda.pinned.iter().take(pinned).chain(agenda.owed.iter().take(owed));
-        attempts.filter_map(|&(attempt, event, order)| self.open_attempt(event, order, attempt)).collect()
+    fn refunds_of(&self, refunds: &BTreeSet<(RefundId, EventId, OrderId)>, from: RefundId, max: usize) -> Vec<OpenRefund> {
+        let refunds = refunds.range((from, EventId(0), OrderId(0))..);
+        refunds.filter_map(|&(refund, event, order)| self.open_refund(event, order, refund)).take(max).collect()
     }
 }

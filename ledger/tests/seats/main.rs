@@ -3,6 +3,7 @@
 
 mod house;
 mod money;
+mod money_random;
 mod oracle;
 mod price;
 mod price_random;

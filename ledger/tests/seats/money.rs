@@ -1,12 +1,15 @@
-//! Commands about money, as text: `note o1 p1 [ref=x] [url=x]`, `giveup|voided o1 p1`, `nocapture o1 p1`,
-//! `refund o1 [o1/0 ...] [amount=N] [block] id=r1`, `refunded|norefund o1 r1`, `refundnext [limit=N]`, `dispute o1 d1 Open amount=N`.
+//! Commands about money, as text: `note o1 p1 [ref=x] [url=x] [bank=SECONDS]`, `voided o1 p1`, `nocapture o1 p1`,
+//! `refund o1 [o1/0 ...] [amount=N] [block] id=r1`, `norefund o1 r1 amount=N`, `elsewhere o1 r1`, `refundnext [limit=N] [step=N]`,
+//! `dispute o1 d1 Open amount=N`, and `reported o1 r1:5000:Done ...`. Reported refunds that are named `x1`, `x2`, ... were made at the
+//! provider. A fourth part, as in `r1:5000:Done:0`, is a ticket.
 
 use boxoffice_ledger::command::MoneyCommand;
 use boxoffice_ledger::ids::{RefundId, Request};
-use boxoffice_ledger::orders::DisputeState;
+use boxoffice_ledger::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::states::RefundState;
 
 use crate::house::{SLOT, event};
-use crate::script::{Words, actor, attempt_id, moment, number, order_id, repeated, ticket_id};
+use crate::script::{Words, actor, attempt_id, moment, number, order_id, repeated, ticket_id, user_id};
 
 pub fn refund_id(name: &str) -> RefundId {
     RefundId::new(1, SLOT, number(name))
@@ -17,6 +20,7 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
     let order = || order_id(names[0]);
     let attempt = || attempt_id(names[1]);
     let code = || words.get("code").map_or_else(|| "no".into(), repeated);
+    let organiser = user_id(9);
     match kind {
         "note" => MoneyCommand::Note {
             event,
@@ -24,8 +28,8 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
             attempt: attempt(),
             reference: words.get("ref").map_or_else(String::new, repeated),
             action: words.get("url").map(repeated),
+            bank_time_ms: words.number("bank").unwrap_or(600) * 1000,
         },
-        "giveup" => MoneyCommand::GiveUp { event, order: order(), attempt: attempt() },
         "voided" => MoneyCommand::Voided { event, order: order(), attempt: attempt() },
         "nocapture" => MoneyCommand::CaptureFailed { event, order: order(), attempt: attempt(), code: code() },
         "refund" => MoneyCommand::Refund {
@@ -41,24 +45,46 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
             until: words.get("until").map(moment),
             step: words.get("step").map_or(0, |text| text.parse().unwrap()),
         },
-        "refunded" => MoneyCommand::RefundDone { event, order: order(), refund: refund_of(names) },
-        "norefund" => MoneyCommand::RefundFailed { event, order: order(), refund: refund_of(names), code: code() },
-        "refundnext" => MoneyCommand::RefundNext { event, limit: words.number("limit").unwrap_or(100) as u32 },
-        "dispute" => MoneyCommand::Dispute {
-            event,
-            order: order(),
-            dispute: repeated(names[1]),
-            state: [DisputeState::Open, DisputeState::Won, DisputeState::Lost]
-                .into_iter()
-                .find(|state| format!("{state:?}") == names[2])
-                .unwrap(),
-            amount: words.number("amount").unwrap(),
-        },
+        "reported" => {
+            let refunds = names[1..].iter().map(|text| report(names[0], text)).collect();
+            MoneyCommand::RefundsReported { event, order: order(), refunds, organiser }
+        }
+        "norefund" => {
+            let (refund, amount) = (refund_of(names[0], names[1]), words.number("amount").unwrap_or(0));
+            MoneyCommand::RefundRefused { event, order: order(), refund, amount, code: code(), organiser }
+        }
+        "elsewhere" => {
+            MoneyCommand::PaidElsewhere { request, event, order: order(), refund: refund_id(names[1]), staff: organiser, reason: code() }
+        }
+        "refundnext" => {
+            MoneyCommand::RefundNext { event, limit: words.number("limit").unwrap_or(100) as u32, step: words.number("step").unwrap_or(0) }
+        }
+        "dispute" => {
+            use DisputeState::{Closed, Inquiry, Lost, Open, Won};
+            let (state, amount) = (named([Inquiry, Closed, Open, Lost, Won], names[2]), words.number("amount").unwrap());
+            MoneyCommand::Dispute { event, order: order(), dispute: repeated(names[1]), state, amount, organiser }
+        }
         other => panic!("no such command: {other}"),
     }
 }
 
+fn named<T: std::fmt::Debug>(all: impl IntoIterator<Item = T>, name: &str) -> T {
+    all.into_iter().find(|one| format!("{one:?}") == name).unwrap()
+}
+
+fn report(order: &str, text: &str) -> RefundReport {
+    let parts: Vec<&str> = text.split(':').collect();
+    RefundReport {
+        reference: format!("re_{}", parts[0]),
+        refund: (!parts[0].starts_with('x')).then(|| refund_of(order, parts[0])),
+        tickets: parts[3..].iter().map(|ordinal| ordinal.parse().unwrap()).collect(),
+        amount: parts[1].parse().unwrap(),
+        state: named([RefundState::Requested, RefundState::Done, RefundState::Failed], parts[2]),
+        code: String::new(),
+    }
+}
+
 /// `r1`, or `event` for the refund that the order gets when its event is cancelled.
-fn refund_of(names: &[&str]) -> RefundId {
-    if names[1] == "event" { RefundId(order_id(names[0]).0 | 0xffff) } else { refund_id(names[1]) }
+fn refund_of(order: &str, name: &str) -> RefundId {
+    if name == "event" { RefundId(order_id(order).0 | 0xffff) } else { refund_id(name) }
 }

@@ -8,10 +8,11 @@ use boxoffice_ledger::command::{
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::orders::DisputeState;
+use boxoffice_ledger::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
@@ -130,10 +131,12 @@ fn money(
     (order, attempt, actor): (OrderId, AttemptId, Actor),
 ) -> MoneyCommand {
     let event = event();
-    let refund = refund_id(&format!("r{}", seat % 5));
+    let (refund, organiser) = (refund_id(&format!("r{}", seat % 5)), user_id(9));
     match kind {
-        24 => MoneyCommand::Note { event, order, attempt, reference: "ref".into(), action: flag.then(|| "url".into()) },
-        25 if flag => MoneyCommand::GiveUp { event, order, attempt },
+        24 => {
+            MoneyCommand::Note { event, order, attempt, reference: "ref".into(), action: flag.then(|| "url".into()), bank_time_ms: 600_000 }
+        }
+        25 if flag => MoneyCommand::PaidElsewhere { request, event, order, refund, staff: organiser, reason: String::new() },
         25 => MoneyCommand::Voided { event, order, attempt },
         26 => MoneyCommand::CaptureFailed { event, order, attempt, code: "no".into() },
         27..=29 => MoneyCommand::Refund {
@@ -149,12 +152,17 @@ fn money(
             until: None,
             step: 0,
         },
-        30 => MoneyCommand::RefundDone { event, order, refund },
-        31 => MoneyCommand::RefundFailed { event, order, refund, code: "no".into() },
-        32 if flag => MoneyCommand::RefundNext { event, limit: seat % 4 },
+        30 => {
+            let state = [RefundState::Requested, RefundState::Done, RefundState::Failed][usize::from(pick)];
+            let (reference, refund) = (format!("re_{}", seat % 7), flag.then_some(refund));
+            let report = RefundReport { reference, refund, tickets: vec![], amount: 1000 * (small % 6), state, code: String::new() };
+            MoneyCommand::RefundsReported { event, order, refunds: vec![report], organiser }
+        }
+        31 => MoneyCommand::RefundRefused { event, order, refund, amount: 5000, code: "no".into(), organiser },
+        32 if flag => MoneyCommand::RefundNext { event, limit: seat % 4, step: 0 },
         _ => {
             let state = [DisputeState::Open, DisputeState::Won, DisputeState::Lost][usize::from(pick)];
-            MoneyCommand::Dispute { event, order, dispute: format!("d{small}"), state, amount: small }
+            MoneyCommand::Dispute { event, order, dispute: format!("d{small}"), state, amount: small, organiser }
         }
     }
 }
@@ -393,12 +401,12 @@ fn hostile() -> impl Strategy<Value = SeatCommand> {
                     block: flag,
                 },
                 13 => SeatCommand::Block { request, event, seats, action: BlockAction::Kill, reason: text },
-                14 => SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference: text.clone(), action: Some(text) }),
+                14 => SeatCommand::Money(hostile_note(event, order, attempt, text, a)),
                 15 => {
                     let tickets = numbers.iter().map(|&number| TicketId(order.0 | u128::from(number))).collect();
                     SeatCommand::Money(hostile_refund((request, event, order), RefundId(user.0), tickets, actor, text, flag, (a, b, c)))
                 }
-                16 | 17 => SeatCommand::Money(MoneyCommand::RefundNext { event, limit: a as u32 }),
+                16 | 17 => SeatCommand::Money(MoneyCommand::RefundNext { event, limit: a as u32, step: b }),
                 18..=20 => {
                     let action = hostile_action(kind, event, user, TicketId(order.0), (a, b, c), text, flag);
                     SeatCommand::Ticket { request, event, action }
@@ -407,6 +415,10 @@ fn hostile() -> impl Strategy<Value = SeatCommand> {
             }
         })
         .prop_map(house::by_staff)
+}
+
+fn hostile_note(event: EventId, order: OrderId, attempt: AttemptId, text: String, bank_time_ms: u64) -> MoneyCommand {
+    MoneyCommand::Note { event, order, attempt, reference: text.clone(), action: Some(text), bank_time_ms }
 }
 
 fn hostile_refund(

@@ -217,6 +217,7 @@ pub fn change(sale: &EventSale, change: &Change) -> String {
         Change::Sale { state, .. } => format!("sale={state:?}"),
         Change::Outbox { target } => format!("outbox {target}"),
         Change::Refund { refund, state, .. } => format!("{}={state:?}", refund_name(*refund)),
+        Change::Dispute { state, .. } => format!("dispute={state:?}"),
         Change::Price { level, change, .. } => format!("price {}: {}->{}", level.0, change.from, change.to),
         other => format!("{other:?}"),
     }
@@ -235,10 +236,11 @@ fn ticket_word(what: TicketChange) -> &'static str {
     }
 }
 
-/// `r1`, or `event/o1` for the refund that an order gets when its event is cancelled.
+/// `r1`, or `event/o1` for the refund that an order gets when its event is cancelled, or `x` for one that was made at the provider.
 pub fn refund_name(refund: RefundId) -> String {
     match refund.0 & 0xffff {
         0xffff => format!("event/{}", order_name(OrderId(refund.0 & !0xffff))),
+        _ if refund.made_at_ms() > 1 => "x".into(),
         _ => format!("r{}", refund.0 & NUMBER),
     }
 }
@@ -247,11 +249,12 @@ pub fn refunds(order: &Order) -> String {
     let refunds =
         order.refunds.iter().map(|refund| format!("{}={:?} {} {:?}", refund_name(refund.id), refund.state, refund.amount, refund.tickets));
     let disputes = order.disputes.iter().map(|dispute| format!("{}={:?} {}", dispute.id, dispute.state, dispute.amount));
-    refunds.chain(disputes).collect::<Vec<_>>().join(", ")
+    let owed = (order.owed() > 0).then(|| format!("owed {}", order.owed()));
+    refunds.chain(disputes).chain(owed).collect::<Vec<_>>().join(", ")
 }
 
 pub fn open_refund(open: &OpenRefund) -> String {
-    format!("{}/{}/{}:{}", order_name(open.order), attempt_name(open.attempt), refund_name(open.refund), open.amount)
+    format!("{}/{}/{}:{}", order_name(open.order), attempt_name(open.attempt), refund_name(open.refund.id), open.refund.amount)
 }
 
 pub fn open_attempt(open: &OpenAttempt) -> String {
@@ -286,6 +289,7 @@ pub fn delivery(record: &Delivery) -> String {
             order.receipt,
             order.tickets
         ),
+        Delivery::Incident { user, incident, .. } => format!("tell {}: {:?} {}", user_name(*user), incident.kind, incident.amount),
         Delivery::SeatsHeld { user, is_revoked: true, .. } => format!("seats revoked for {}", user_name(*user)),
         Delivery::SeatsHeld { user, .. } => format!("seats held for {}", user_name(*user)),
     }

@@ -98,7 +98,7 @@ impl OutboxRecords {
                 match record {
                     Delivery::Ticket(ticket) => drop(waiting.tickets.insert((ticket.user, ticket.id, ticket.epoch))),
                     Delivery::Order(order) => drop(waiting.orders.insert((order.user, order.id, order.revision))),
-                    Delivery::SeatsHeld { .. } => {}
+                    Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => {}
                 }
             }
         }

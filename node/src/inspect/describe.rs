@@ -123,7 +123,6 @@ fn of_seats(command: &SeatCommand) -> CommandView {
 fn of_money(command: &MoneyCommand) -> Pairs {
     let (event, mut about) = match command {
         MoneyCommand::Note { event, order, attempt, .. }
-        | MoneyCommand::GiveUp { event, order, attempt }
         | MoneyCommand::Voided { event, order, attempt }
         | MoneyCommand::CaptureFailed { event, order, attempt, .. } => {
             (event, vec![("order", order.to_string()), ("attempt", attempt.to_string())])
@@ -131,11 +130,13 @@ fn of_money(command: &MoneyCommand) -> Pairs {
         MoneyCommand::Refund { event, order, refund, tickets, .. } => {
             (event, vec![("order", order.to_string()), ("refund", refund.to_string()), ("tickets", joined(tickets))])
         }
-        MoneyCommand::RefundDone { event, order, refund } | MoneyCommand::RefundFailed { event, order, refund, .. } => {
+        MoneyCommand::PaidElsewhere { event, order, refund, .. } | MoneyCommand::RefundRefused { event, order, refund, .. } => {
             (event, vec![("order", order.to_string()), ("refund", refund.to_string())])
         }
-        MoneyCommand::RefundNext { event, limit } => (event, vec![("limit", limit.to_string())]),
-        MoneyCommand::Dispute { event, order, .. } => (event, vec![("order", order.to_string())]),
+        MoneyCommand::RefundNext { event, limit, .. } => (event, vec![("limit", limit.to_string())]),
+        MoneyCommand::RefundsReported { event, order, .. } | MoneyCommand::Dispute { event, order, .. } => {
+            (event, vec![("order", order.to_string())])
+        }
     };
     about.insert(0, ("event", event.to_string()));
     about
@@ -293,7 +294,7 @@ mod tests {
             actor: user,
             address: "192.0.2.7".into(),
             version: None,
-            command: Box::new(SeatCommand::Money(MoneyCommand::RefundNext { event, limit: 9 })),
+            command: Box::new(SeatCommand::Money(MoneyCommand::RefundNext { event, limit: 9, step: 0 })),
         };
         let asked = SeatCommand::Audited(asked);
         assert_eq!(of_seats(&asked).name, "refund_next");

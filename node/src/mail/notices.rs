@@ -33,13 +33,18 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
         }
         News::RefundFailed { order: id, amount } => {
             let money = Money { amount, currency: order(id)?.currency };
-            let text = format!("We could not refund {money} to your payment method. Contact the organiser to get your money another way.");
+            let text =
+                format!("We could not refund {money} to your payment method. The organiser has been told, and still owes you this money.");
             (format!("Your refund for {name} failed"), format!("{text}\n\n{}", facts(event)))
         }
         News::PaymentFailed(id) => {
             let subject = format!("Your order for {name} is cancelled");
             let why = "Your payment failed, so your order is cancelled and its tickets are not valid. You were not charged.";
             (subject, format!("{why}\n\n{}", ordered(ledger, event, order(id)?)))
+        }
+        News::ChargedBack(id) => {
+            let why = "Your bank has reversed the payment for this order, so its tickets are no longer valid.";
+            (format!("Your tickets for {name} are no longer valid"), format!("{why}\n\n{}", ordered(ledger, event, order(id)?)))
         }
         News::Received(id) => {
             let place = ledger.ticket(notice.user, id).map(place).unwrap_or_default();

@@ -1,12 +1,13 @@
-//! The interface to payment providers. Every call names its attempt or refund, so a repeated call has no further effect. Nothing in here
-//! retries or guesses: without a response the state is unknown until the caller asks again.
+//! The interface to payment providers. Nothing in here retries or guesses: without a response the state is unknown until the caller asks
+//! again. A provider remembers idempotency keys only for a while, so the caller looks for an object before it repeats its creation.
 
+pub mod events;
+pub mod health;
 pub mod http;
 pub mod none;
 pub mod pacer;
 pub mod signature;
 pub mod stripe;
-pub mod webhook;
 
 use std::sync::Arc;
 
@@ -15,11 +16,14 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::ProviderKind;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_ledger::orders::{DisputeState, RefundReport};
 
+use events::{Events, ProviderEvent};
+use health::Requests;
 use none::NoProvider;
 use pacer::Pacer;
+use signature::Refused;
 use stripe::{Access, StripeProvider};
-use webhook::{Received, Refused};
 
 use crate::secret;
 
@@ -44,73 +48,88 @@ pub enum ProviderStatus {
         /// The part of it that was refunded, in minor units.
         refunded: u64,
     },
-    /// Declined for good.
+    /// It was not authorized.
     Declined {
-        /// The provider's code.
+        /// The provider's decline code if the buyer or their card is the reason. Else one of [`boxoffice_ledger::orders::failure`].
         code: String,
     },
     /// Cancelled, by us or because the authorization expired: no money is reserved.
     Cancelled,
 }
 
-/// State of a refund at the provider, as of now.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ProviderRefundStatus {
-    /// In progress: repeat the call to ask again.
-    Pending,
-    /// The refund succeeded.
-    Done,
-    /// It failed for good.
-    Failed {
-        /// The provider's code.
-        code: String,
-    },
-}
-
-/// What a provider needs to know about an attempt. All of it is in the ledger, so that any node can repeat any call with the same content.
+/// An attempt to create. All of it is in the ledger, so that any node can repeat the call with the same content.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Charge {
-    /// The attempt's id: the idempotency key of its creation.
-    pub attempt: AttemptId,
-    pub order: OrderId,
-    pub event: EventId,
+    pub origin: Origin,
     pub total: Money,
     /// The provider's token of the payment method.
     pub method: String,
-    /// The provider's own id of the attempt, once it is known.
-    pub reference: Option<String>,
+    /// When the attempt began, in seconds since the Unix epoch.
+    pub begun_s: u64,
+}
+
+/// A refund to create.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NewRefund<'a> {
+    pub id: RefundId,
+    pub origin: Origin,
+    /// The provider's id of the payment.
+    pub reference: &'a str,
+    pub amount: Money,
+    /// Ordinals of the tickets that it pays back.
+    pub tickets: &'a [u16],
+}
+
+/// The provider's response to a new refund.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Refunding {
+    Created(RefundReport),
+    /// It was not created, for the reason with this code.
+    Refused(String),
+    /// An earlier request for it ended with an error of the provider, which may still create it. The provider repeats that error until it
+    /// forgets the key. Another key could pay twice.
+    Undecided,
+}
+
+/// A dispute as the provider reports it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DisputeReport {
+    /// The provider's id of the dispute.
+    pub id: String,
+    pub state: DisputeState,
+    /// In minor units.
+    pub amount: u64,
 }
 
 /// Where an attempt comes from, as recorded in its metadata at the provider.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Origin {
     pub attempt: AttemptId,
     pub order: OrderId,
     pub event: EventId,
-    /// The cluster that created it.
-    pub cluster: String,
 }
 
 /// State of an attempt, and the provider's own id of it. The id is empty when the provider refused to create anything; the state is then
-/// [`Standing::Declined`].
+/// [`ProviderStatus::Declined`].
 pub type ProviderAttempt = (ProviderStatus, String);
 
-/// A payment of this cluster in the provider's list.
+/// An attempt of this cluster, as the provider has it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
+pub struct ProviderPayment {
     pub origin: Origin,
     /// The provider's own id of it.
     pub reference: String,
-    /// Its state, without refunds.
     pub status: ProviderStatus,
     pub total: Money,
+    /// Whether it has or had a dispute.
+    pub is_disputed: bool,
 }
 
 /// A page of the provider's list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Payments {
     /// Newest first.
-    pub payments: Vec<Listed>,
+    pub payments: Vec<ProviderPayment>,
     /// Cursor of the next page, if there is one.
     pub next: Option<String>,
 }
@@ -131,6 +150,7 @@ pub struct Payable {
     pub most: u64,
 }
 
+/// A payment provider. `reference` is always its id of a payment. After [`NoResponse`], a change may have happened or not.
 #[async_trait]
 pub trait PaymentProvider: Send + Sync + 'static {
     /// The totals that it accepts in this currency; `None` = it does not support the currency.
@@ -144,66 +164,54 @@ pub trait PaymentProvider: Send + Sync + 'static {
     }
 
     /// A fingerprint of the card behind a payment method, the same for each token of the card; `None` if it is not a card.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: unknown.
     async fn card(&self, _method: &str) -> Result<Option<String>, NoResponse> {
         Ok(None)
     }
 
-    /// Creates and confirms the attempt, to be captured later. A repeated call changes nothing and returns the current state.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: it may have happened or not.
+    /// Creates and confirms the attempt, to be captured later. While the provider remembers the key, a repeat returns the current state.
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse>;
 
-    /// The state of the attempt. Without a reference this repeats the creation with the same key, which creates the attempt if the provider
-    /// never saw it. The caller then continues with it or cancels it.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: ask again later.
-    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse>;
+    /// Looks for an attempt whose reference is unknown. Creates nothing.
+    async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse>;
 
-    /// Cancels the attempt unless it is captured, and returns its state afterwards. If a capture was faster, it stays captured.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: it may have happened or not.
-    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse>;
+    /// A payment; `None` if the provider has none of this cluster with this reference.
+    async fn payment(&self, reference: &str) -> Result<Option<ProviderPayment>, NoResponse>;
 
-    /// Captures the reserved money. [`Standing::Cancelled`] or [`Standing::Declined`] means that it can no longer be captured.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: call again later.
-    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse>;
+    /// Cancels a payment unless it is captured or processing, and returns its state afterwards.
+    async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse>;
 
-    /// Refunds `amount` minor units of a captured attempt. A repeated call refunds nothing more and returns the current state.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: it may have happened or not.
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse>;
+    /// Captures the reserved money, and returns the state afterwards. If that is declined or cancelled, it can no longer be captured.
+    async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse>;
 
-    /// The origin of the attempt with this provider's id; `None` when it is not from this cluster. For messages that do not name it
-    /// themselves.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: ask again later.
-    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoResponse>;
+    /// Refunds captured money. Only while the provider remembers the key does a repeat refund nothing more: ask for
+    /// [`PaymentProvider::refunds`] first.
+    async fn refund(&self, refund: &NewRefund<'_>) -> Result<Refunding, NoResponse>;
 
-    /// A page of this cluster's attempts that the provider created at `since_s` (seconds since the Unix epoch) or later. `after` is the
+    /// All refunds of a payment, whoever made them, oldest first.
+    async fn refunds(&self, reference: &str) -> Result<Vec<RefundReport>, NoResponse>;
+
+    /// All disputes about a payment.
+    async fn disputes(&self, reference: &str) -> Result<Vec<DisputeReport>, NoResponse>;
+
+    /// A page of this cluster's payments that the provider created at `since_s` (seconds since the Unix epoch) or later. `after` is the
     /// cursor from the previous page.
-    ///
-    /// # Errors
-    /// [`NoResponse`]: ask again later.
     async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse>;
 
-    /// Verifies and parses a webhook message: its raw body and signature header, at `now_s` seconds since the Unix epoch.
+    /// What happened after `cursor`, which is empty at first. If the provider no longer has all these events, the next pages describe
+    /// every object that it created since `since_s` instead.
+    async fn events(&self, cursor: &str, since_s: u64) -> Result<Events, NoResponse>;
+
+    /// Verifies and parses a webhook message: its raw body and signature header, at `now_s` seconds since the Unix epoch. `None` if it
+    /// does not concern this cluster.
     ///
     /// # Errors
     /// [`Refused`]: the message is malformed, or its signature is invalid or too old.
-    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Received, Refused>;
+    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Option<ProviderEvent>, Refused>;
 
-    /// Records that the message with this id was handled, so that a repeat is dropped. Until then the provider may send it again.
-    fn remember(&self, message: &str);
+    /// How the provider has responded to this node.
+    fn requests(&self) -> Requests {
+        Requests::default()
+    }
 }
 
 /// Opens the configured provider, and the pacer that all requests to it pass.

@@ -1,11 +1,14 @@
-//! No provider: a cluster without `[payment]` in its configuration sells free tickets only. Attempts that an earlier configuration left
-//! open stay open, because their state is unknown.
+//! No provider: a cluster without `[payment]` in its configuration sells free tickets only. Captures and refunds that an earlier
+//! configuration left open stay open.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::RefundId;
+use boxoffice_ledger::orders::RefundReport;
 
-use super::webhook::{Received, Refused};
-use super::{Charge, NoResponse, Origin, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus};
+use super::events::{Events, ProviderEvent};
+use super::signature::Refused;
+use super::{
+    Charge, DisputeReport, NewRefund, NoResponse, PaymentProvider, Payments, ProviderAttempt, ProviderPayment, ProviderStatus, Refunding,
+};
 
 pub struct NoProvider;
 
@@ -19,23 +22,31 @@ impl PaymentProvider for NoProvider {
         Err(NoResponse)
     }
 
-    async fn fetch_state(&self, _charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
+    async fn find(&self, _charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse> {
         Err(NoResponse)
     }
 
-    async fn cancel(&self, _charge: &Charge) -> Result<ProviderStatus, NoResponse> {
+    async fn payment(&self, _reference: &str) -> Result<Option<ProviderPayment>, NoResponse> {
         Err(NoResponse)
     }
 
-    async fn capture(&self, _charge: &Charge) -> Result<ProviderStatus, NoResponse> {
+    async fn cancel(&self, _reference: &str) -> Result<ProviderStatus, NoResponse> {
         Err(NoResponse)
     }
 
-    async fn refund(&self, _charge: &Charge, _refund: RefundId, _amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
+    async fn capture(&self, _reference: &str) -> Result<ProviderStatus, NoResponse> {
         Err(NoResponse)
     }
 
-    async fn origin(&self, _reference: &str) -> Result<Option<Origin>, NoResponse> {
+    async fn refund(&self, _refund: &NewRefund<'_>) -> Result<Refunding, NoResponse> {
+        Err(NoResponse)
+    }
+
+    async fn refunds(&self, _reference: &str) -> Result<Vec<RefundReport>, NoResponse> {
+        Err(NoResponse)
+    }
+
+    async fn disputes(&self, _reference: &str) -> Result<Vec<DisputeReport>, NoResponse> {
         Err(NoResponse)
     }
 
@@ -43,9 +54,11 @@ impl PaymentProvider for NoProvider {
         Err(NoResponse)
     }
 
-    fn receive(&self, _body: &[u8], _signature: &str, _now_s: u64) -> Result<Received, Refused> {
-        Err(Refused::Forged)
+    async fn events(&self, _cursor: &str, _since_s: u64) -> Result<Events, NoResponse> {
+        Err(NoResponse)
     }
 
-    fn remember(&self, _message: &str) {}
+    fn receive(&self, _body: &[u8], _signature: &str, _now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
+        Err(Refused::Forged)
+    }
 }

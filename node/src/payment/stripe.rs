@@ -1,11 +1,11 @@
 //! The adapter for Stripe, and for the sandbox provider, which has the same API at another address.
 //!
-//! The idempotency key of a creation is the attempt's id, that of a refund the refund's id. Captures and cancellations have no key: they
+//! The idempotency key of a creation is the attempt's id, that of a refund its id and amount. Captures and cancellations have no key: they
 //! cannot happen twice, and Stripe repeats a stored failure under the same key for a day, which would hide that they have become possible.
-//! The provider forgets a key after 24 hours. If an attempt's reference is still unknown by then, the next look-up creates the attempt
-//! again.
+//! `docs/payments.md` lists the behaviour of Stripe that this relies on.
 
 mod amounts;
+mod events;
 mod reading;
 mod wire;
 
@@ -15,22 +15,39 @@ mod tests;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::RefundId;
-use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::orders::{RefundReport, failure};
 use serde_json::Value;
 
-pub use amounts::{has_valid_decimals, minor_units, payable, read as read_amount};
-pub use reading::{is_reference, payment_status, refund_status};
+pub use amounts::{has_valid_decimals, minor_units, payable};
+pub use events::receive;
+use reading::is_reference;
 pub use wire::API_VERSION;
 use wire::{ApiResponse, Wire};
 
+use super::events::{Events, ProviderEvent};
+use super::health::Requests;
 use super::pacer::Pacer;
-use super::webhook::{Inbox, Received, Refused};
-use super::{Charge, NoResponse, Origin, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus};
+use super::signature::Refused;
+use super::{
+    Charge, DisputeReport, NewRefund, NoResponse, Origin, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderPayment,
+    ProviderStatus, Refunding,
+};
 
-/// Intents per page, and the maximum number of pages, when an attempt is searched.
-const PAGE: &str = "100";
+const INTENTS: &str = "/v1/payment_intents";
+const REFUNDS: &str = "/v1/refunds";
+const DISPUTES: &str = "/v1/disputes";
+
+/// The search for an attempt reads at most this many pages of intents, back to this many seconds before it began. If it misses the intent,
+/// the key still prevents a second one. And if the key is forgotten too, one of the two is cancelled when its event arrives.
+const SEARCH_PAGES_MAX: usize = 5;
+const SEARCH_MARGIN_S: u64 = 15;
+
+/// The most pages of refunds or disputes of one payment.
 const PAGES_MAX: usize = 20;
+
+/// Stripe's limit for a value in metadata, in characters.
+const METADATA_MAX: usize = 500;
 
 /// Includes the latest charge in each response: it has the refunded amount.
 const EXPAND: (&str, &str) = ("expand[]", "latest_charge");
@@ -55,7 +72,7 @@ pub struct StripeProvider {
     wire: Wire,
     return_url: String,
     cluster: String,
-    inbox: Inbox,
+    webhook_secrets: Vec<Vec<u8>>,
 }
 
 impl StripeProvider {
@@ -65,105 +82,64 @@ impl StripeProvider {
     /// When TLS cannot be set up, or the key is not a valid header value.
     pub fn new(access: Access) -> anyhow::Result<Self> {
         let wire = Wire::new(&access.base_url, &access.key, access.pacer)?;
-        let inbox = Inbox::new(access.webhook_secrets, access.cluster.clone());
-        Ok(Self { wire, return_url: access.return_url, cluster: access.cluster, inbox })
+        let webhook_secrets = access.webhook_secrets.into_iter().map(String::into_bytes).collect();
+        Ok(Self { wire, return_url: access.return_url, cluster: access.cluster, webhook_secrets })
     }
 
-    async fn create(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        let (attempt, amount) = (charge.attempt.to_string(), amounts::write(charge.total));
-        let currency = charge.total.currency.code().to_ascii_lowercase();
-        let metadata = self.metadata(charge);
-        let mut form = vec![
-            ("amount", amount.as_str()),
-            ("currency", &currency),
-            ("payment_method", &charge.method),
-            ("confirm", "true"),
-            ("capture_method", "manual"),
-            ("return_url", &self.return_url),
-            EXPAND,
-        ];
-        form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
-        match self.wire.post("/v1/payment_intents", Some(&attempt), &form).await? {
-            // A replayed response has the state at creation, so fetch the current one. If that fails, the reference is still worth
-            // returning.
-            ApiResponse::Object { object, replayed: true } | ApiResponse::Refused { object: Some(object), replayed: true, .. } => {
-                let reference = reading::id(&object)?;
-                self.fetch(reference).await.or_else(|NoResponse| Ok((ProviderStatus::Processing, reference.to_owned())))
-            }
-            ApiResponse::Object { object, .. } | ApiResponse::Refused { object: Some(object), .. } => provider_attempt(&object),
-            ApiResponse::Refused { code, .. } => Ok((ProviderStatus::Declined { code }, String::new())),
-            ApiResponse::KeyReused => {
-                tracing::error!(%attempt, "the provider knows this attempt with other parameters; was the configuration changed?");
-                self.search(&attempt).await
-            }
-        }
-    }
-
-    /// The metadata from which [`Origin::of_metadata`] reads.
-    fn metadata(&self, charge: &Charge) -> [(&'static str, String); 4] {
+    /// The metadata from which [`reading::origin`] reads.
+    fn metadata(&self, origin: Origin) -> [(&'static str, String); 4] {
         [
-            ("metadata[attempt]", charge.attempt.to_string()),
-            ("metadata[order]", charge.order.to_string()),
+            ("metadata[attempt]", origin.attempt.to_string()),
+            ("metadata[order]", origin.order.to_string()),
             ("metadata[cluster]", self.cluster.clone()),
-            ("metadata[event]", charge.event.to_string()),
+            ("metadata[event]", origin.event.to_string()),
         ]
-    }
-
-    async fn fetch(&self, reference: &str) -> Result<ProviderAttempt, NoResponse> {
-        provider_attempt(&self.intent(reference).await?.ok_or(NoResponse)?)
     }
 
     /// The intent with this reference; `None` when the provider has none.
     async fn intent(&self, reference: &str) -> Result<Option<Value>, NoResponse> {
-        if !is_reference(reference) {
-            return Ok(None);
-        }
-        match self.wire.get(&format!("/v1/payment_intents/{reference}"), &[EXPAND]).await? {
-            ApiResponse::Object { object, .. } => Ok(Some(object)),
-            ApiResponse::Refused { .. } | ApiResponse::KeyReused => Ok(None),
-        }
+        if is_reference(reference) { self.wire.get(&format!("{INTENTS}/{reference}"), &[EXPAND]).await } else { Ok(None) }
     }
 
-    /// Searches the newest intents for an attempt, by its metadata.
-    async fn search(&self, attempt: &str) -> Result<ProviderAttempt, NoResponse> {
-        let mut last = String::new();
+    /// Cancels or captures an intent. Returns its state afterwards, whether that worked or not.
+    async fn step(&self, reference: &str, verb: &str) -> Result<ProviderStatus, NoResponse> {
+        if !is_reference(reference) {
+            return Err(NoResponse);
+        }
+        let intent = match self.wire.post(&format!("{INTENTS}/{reference}/{verb}"), None, &[EXPAND]).await? {
+            ApiResponse::Object { object, .. } => object,
+            ApiResponse::Denied(_) => return Err(NoResponse),
+            ApiResponse::Refused(_) | ApiResponse::KeySpent => self.intent(reference).await?.ok_or(NoResponse)?,
+        };
+        reading::payment_status(&intent).ok_or(NoResponse)
+    }
+
+    /// All objects of a list that belong to a payment, oldest first.
+    async fn all_of(&self, path: &str, reference: &str) -> Result<Vec<Value>, NoResponse> {
+        let (mut all, mut after) = (Vec::new(), None);
         for _ in 0..PAGES_MAX {
-            let mut query = vec![("limit", PAGE)];
-            query.extend((!last.is_empty()).then_some(("starting_after", last.as_str())));
-            let ApiResponse::Object { object, .. } = self.wire.get("/v1/payment_intents", &query).await? else { return Err(NoResponse) };
-            let intents = object["data"].as_array().ok_or(NoResponse)?;
-            if let Some(found) = intents.iter().find(|intent| intent["metadata"]["attempt"] == attempt) {
-                return self.fetch(reading::id(found)?).await;
-            }
-            match intents.last() {
-                Some(intent) if object["has_more"] == true => last = reading::id(intent)?.to_owned(),
-                _ => break,
+            let page = self.wire.list(path, &[("payment_intent", reference)], after.as_deref()).await?.ok_or(NoResponse)?;
+            all.extend(page.objects);
+            after = page.next;
+            if after.is_none() {
+                all.reverse();
+                return Ok(all);
             }
         }
         Err(NoResponse)
     }
 
-    /// The provider's id of an attempt. Without a known reference this repeats the creation, which also returns the attempt's state.
-    async fn reference(&self, charge: &Charge) -> Result<(Option<ProviderStatus>, String), NoResponse> {
-        match &charge.reference {
-            Some(reference) => Ok((None, reference.clone())),
-            None => self.create(charge).await.map(|(status, reference)| (Some(status), reference)),
+    /// The result of a creation that the provider refused.
+    fn refused_attempt(&self, charge: &Charge, error: &Value) -> ProviderAttempt {
+        let (code, attempt) = (reading::failure_code(error), charge.origin.attempt);
+        match code.as_str() {
+            failure::PROVIDER_ERROR => self.wire.record_account_error(INTENTS, error),
+            failure::UNKNOWN_METHOD => {
+                tracing::warn!(%attempt, "the provider does not know a payment method: check the checkout page's key");
+            }
+            _ => self.wire.clear_account_error(),
         }
-    }
-
-    /// Cancels or captures an intent. Returns its state afterwards, whether that worked or not.
-    async fn step(&self, charge: &Charge, verb: &str) -> Result<ProviderStatus, NoResponse> {
-        let (status, reference) = self.reference(charge).await?;
-        if let Some(over @ (ProviderStatus::Declined { .. } | ProviderStatus::Cancelled)) = status {
-            return Ok(over);
-        }
-        if !is_reference(&reference) {
-            return Err(NoResponse);
-        }
-        match self.wire.post(&format!("/v1/payment_intents/{reference}/{verb}"), None, &[EXPAND]).await? {
-            ApiResponse::Object { object, .. } => status_of(&object),
-            ApiResponse::Refused { .. } | ApiResponse::KeyReused => self.fetch(&reference).await.map(|(status, _)| status),
-        }
+        (ProviderStatus::Declined { code }, reading::id(&error["payment_intent"]).unwrap_or_default().to_owned())
     }
 }
 
@@ -177,84 +153,111 @@ impl PaymentProvider for StripeProvider {
         if !is_reference(method) {
             return Ok(None);
         }
-        match self.wire.get(&format!("/v1/payment_methods/{method}"), &[]).await? {
-            ApiResponse::Object { object, .. } => Ok(object["card"]["fingerprint"].as_str().map(str::to_owned)),
-            // A payment with this method is refused too, with a reason.
-            ApiResponse::Refused { .. } | ApiResponse::KeyReused => Ok(None),
-        }
+        // A payment with an unknown method is refused too, with a reason.
+        let found = self.wire.get(&format!("/v1/payment_methods/{method}"), &[]).await?;
+        Ok(found.and_then(|method| method["card"]["fingerprint"].as_str().map(str::to_owned)))
     }
 
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        self.fetch_state(charge).await
-    }
-
-    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        match &charge.reference {
-            Some(reference) => self.fetch(reference).await,
-            None => self.create(charge).await,
+        let (key, amount) = (charge.origin.attempt.to_string(), amounts::write(charge.total));
+        let currency = charge.total.currency.code().to_ascii_lowercase();
+        let metadata = self.metadata(charge.origin);
+        let mut form = vec![
+            ("amount", amount.as_str()),
+            ("currency", &currency),
+            ("payment_method", &charge.method),
+            ("confirm", "true"),
+            ("capture_method", "manual"),
+            ("return_url", &self.return_url),
+            EXPAND,
+        ];
+        form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
+        let provider_error = || (ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }, String::new());
+        match self.wire.post(INTENTS, Some(&key), &form).await? {
+            // A replayed response has the state at creation. If the current one is not available, the reference is still worth returning.
+            ApiResponse::Object { object, replayed: true } => {
+                let reference = reading::id(&object)?;
+                let current = self.intent(reference).await.ok().flatten().as_ref().and_then(reading::payment_status);
+                Ok((current.unwrap_or(ProviderStatus::Processing), reference.to_owned()))
+            }
+            ApiResponse::Object { object, .. } => {
+                self.wire.clear_account_error();
+                reading::attempt(&object)
+            }
+            ApiResponse::Refused(error) => Ok(self.refused_attempt(charge, &error)),
+            ApiResponse::Denied(_) => Ok(provider_error()),
+            ApiResponse::KeySpent => Ok(self.find(charge).await?.unwrap_or_else(provider_error)),
         }
     }
 
-    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
-        self.step(charge, "cancel").await
-    }
-
-    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
-        self.step(charge, "capture").await
-    }
-
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
-        let (_, reference) = self.reference(charge).await?;
-        let (key, amount) = (refund.to_string(), amounts::write(Money { amount, ..charge.total }));
-        let metadata = self.metadata(charge);
-        let mut form = vec![("payment_intent", reference.as_str()), ("amount", &amount), ("metadata[refund]", &key)];
-        form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
-        match self.wire.post("/v1/refunds", Some(&key), &form).await? {
-            ApiResponse::Object { object, replayed: false } => Ok(refund_status(&object)),
-            ApiResponse::Object { object, .. } => match self.wire.get(&format!("/v1/refunds/{}", reading::id(&object)?), &[]).await? {
-                ApiResponse::Object { object, .. } => Ok(refund_status(&object)),
-                ApiResponse::Refused { .. } | ApiResponse::KeyReused => Err(NoResponse),
-            },
-            ApiResponse::Refused { code, .. } => Ok(ProviderRefundStatus::Failed { code }),
-            ApiResponse::KeyReused => {
-                tracing::error!(refund = %key, "the provider knows this refund with other parameters");
-                Err(NoResponse)
+    async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse> {
+        let (attempt, since) = (charge.origin.attempt.to_string(), charge.begun_s.saturating_sub(SEARCH_MARGIN_S).to_string());
+        let mut after = None;
+        for _ in 0..SEARCH_PAGES_MAX {
+            let page = self.wire.list(INTENTS, &[("created[gte]", &since)], after.as_deref()).await?.ok_or(NoResponse)?;
+            if let Some(found) = page.objects.iter().rfind(|intent| intent["metadata"]["attempt"] == attempt) {
+                return reading::attempt(found).map(Some);
+            }
+            after = page.next;
+            if after.is_none() {
+                break;
             }
         }
+        Ok(None)
     }
 
-    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoResponse> {
-        let intent = self.intent(reference).await?;
-        let origin = intent.and_then(|intent| Origin::of_metadata(&intent["metadata"]));
-        Ok(origin.filter(|origin| origin.cluster == self.cluster))
+    async fn payment(&self, reference: &str) -> Result<Option<ProviderPayment>, NoResponse> {
+        self.intent(reference).await?.and_then(|intent| reading::payment(&intent, &self.cluster)).transpose()
+    }
+
+    async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
+        self.step(reference, "cancel").await
+    }
+
+    async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
+        self.step(reference, "capture").await
+    }
+
+    async fn refund(&self, refund: &NewRefund<'_>) -> Result<Refunding, NoResponse> {
+        let (id, amount) = (refund.id.to_string(), amounts::write(refund.amount));
+        let tickets = refund.tickets.iter().map(u16::to_string).collect::<Vec<_>>().join(",");
+        let metadata = self.metadata(refund.origin);
+        let mut form = vec![("payment_intent", refund.reference), ("amount", &amount), ("metadata[refund]", &id)];
+        form.extend((1..=METADATA_MAX).contains(&tickets.len()).then_some(("metadata[tickets]", tickets.as_str())));
+        form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
+        match self.wire.post(REFUNDS, Some(&format!("{id}-{amount}")), &form).await? {
+            ApiResponse::Object { object, .. } => reading::refund(&object).map(Refunding::Created),
+            ApiResponse::Refused(error) => Ok(Refunding::Refused(reading::code(&error))),
+            ApiResponse::Denied(_) => Err(NoResponse),
+            ApiResponse::KeySpent => Ok(Refunding::Undecided),
+        }
+    }
+
+    async fn refunds(&self, reference: &str) -> Result<Vec<RefundReport>, NoResponse> {
+        self.all_of(REFUNDS, reference).await?.iter().map(reading::refund).collect()
+    }
+
+    async fn disputes(&self, reference: &str) -> Result<Vec<DisputeReport>, NoResponse> {
+        self.all_of(DISPUTES, reference).await?.iter().map(reading::dispute).collect()
     }
 
     async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
         let since = since_s.to_string();
-        let mut query = vec![("limit", PAGE), ("created[gte]", since.as_str())];
-        query.extend(after.map(|after| ("starting_after", after)));
-        let ApiResponse::Object { object, .. } = self.wire.get("/v1/payment_intents", &query).await? else { return Err(NoResponse) };
-        let intents = object["data"].as_array().ok_or(NoResponse)?;
-        let next = intents.last().filter(|_| object["has_more"] == true).map(|last| reading::id(last).map(str::to_owned)).transpose()?;
-        let ours = intents.iter().filter_map(|intent| Some((Origin::of_metadata(&intent["metadata"])?, intent)));
-        let ours = ours.filter(|(origin, _)| origin.cluster == self.cluster);
-        let payments = ours.map(|(origin, intent)| reading::listed(origin, intent)).collect::<Result<_, _>>()?;
-        Ok(Payments { payments, next })
+        let query = [("created[gte]", since.as_str()), ("expand[]", "data.latest_charge")];
+        let page = self.wire.list(INTENTS, &query, after).await?.ok_or(NoResponse)?;
+        let payments = page.objects.iter().filter_map(|intent| reading::payment(intent, &self.cluster)).collect::<Result<_, _>>()?;
+        Ok(Payments { payments, next: page.next })
     }
 
-    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Received, Refused> {
-        self.inbox.receive(body, signature, now_s)
+    async fn events(&self, cursor: &str, since_s: u64) -> Result<Events, NoResponse> {
+        events::after(&self.wire, &self.cluster, cursor, since_s).await
     }
 
-    fn remember(&self, message: &str) {
-        self.inbox.remember(message);
+    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
+        receive(&self.webhook_secrets, &self.cluster, body, signature, now_s)
     }
-}
 
-fn status_of(intent: &Value) -> Result<ProviderStatus, NoResponse> {
-    payment_status(intent).ok_or(NoResponse)
-}
-
-fn provider_attempt(intent: &Value) -> Result<ProviderAttempt, NoResponse> {
-    Ok((status_of(intent)?, reading::id(intent)?.to_owned()))
+    fn requests(&self) -> Requests {
+        self.wire.requests()
+    }
 }

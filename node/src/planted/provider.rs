@@ -3,26 +3,25 @@
 //! | bug | what is wrong |
 //! |---|---|
 //! | `double-charge` | each try to reserve money is a new payment for the provider |
-//! | `free-without-answer` | a payment counts as declined if the provider does not respond soon, although money may be reserved |
+//! | `events-ignored` | the provider's list of events is skipped, so money that is reserved after its attempt failed stays reserved |
 //! | `capture-forgotten` | money counts as captured although the provider was never asked to |
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{AttemptId, RefundId};
+use boxoffice_ledger::ids::AttemptId;
 use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::orders::RefundReport;
 use boxoffice_raft::planted::has;
-use tokio::time::timeout;
 
 use crate::new_id;
-use crate::payment::webhook::{Received, Refused};
+use crate::payment::events::{Events, ProviderEvent};
+use crate::payment::health::Requests;
+use crate::payment::signature::Refused;
 use crate::payment::{
-    Charge, NoResponse, Origin, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus,
+    Charge, DisputeReport, NewRefund, NoResponse, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderPayment, ProviderStatus,
+    Refunding,
 };
-
-/// How long `free-without-answer` waits. The simulated provider takes up to 80 ms, if it responds at all.
-const RESPONSE_MAX: Duration = Duration::from_millis(100);
 
 pub struct PlantedProvider(pub Arc<dyn PaymentProvider>);
 
@@ -43,49 +42,58 @@ impl PaymentProvider for PlantedProvider {
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         let mut charge = charge.clone();
         if has("double-charge") {
-            charge.attempt = AttemptId(new_id::entropy());
+            charge.origin.attempt = AttemptId(new_id::entropy());
         }
-        if !has("free-without-answer") {
-            return self.0.authorize(&charge).await;
-        }
-        match timeout(RESPONSE_MAX, self.0.authorize(&charge)).await {
-            Ok(Ok(seen)) => Ok(seen),
-            Ok(Err(_)) | Err(_) => Ok((ProviderStatus::Declined { code: "timed_out".to_owned() }, String::new())),
-        }
+        self.0.authorize(&charge).await
     }
 
-    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        self.0.fetch_state(charge).await
+    async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse> {
+        self.0.find(charge).await
     }
 
-    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
-        self.0.cancel(charge).await
+    async fn payment(&self, reference: &str) -> Result<Option<ProviderPayment>, NoResponse> {
+        self.0.payment(reference).await
     }
 
-    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
+    async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
+        self.0.cancel(reference).await
+    }
+
+    async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
         if has("capture-forgotten") {
-            return Ok(ProviderStatus::Captured { amount: charge.total.amount, refunded: 0 });
+            let amount = self.0.payment(reference).await?.ok_or(NoResponse)?.total.amount;
+            return Ok(ProviderStatus::Captured { amount, refunded: 0 });
         }
-        self.0.capture(charge).await
+        self.0.capture(reference).await
     }
 
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
-        self.0.refund(charge, refund, amount).await
+    async fn refund(&self, refund: &NewRefund<'_>) -> Result<Refunding, NoResponse> {
+        self.0.refund(refund).await
     }
 
-    async fn origin(&self, reference: &str) -> Result<Option<Origin>, NoResponse> {
-        self.0.origin(reference).await
+    async fn refunds(&self, reference: &str) -> Result<Vec<RefundReport>, NoResponse> {
+        self.0.refunds(reference).await
+    }
+
+    async fn disputes(&self, reference: &str) -> Result<Vec<DisputeReport>, NoResponse> {
+        self.0.disputes(reference).await
     }
 
     async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
         self.0.list(since_s, after).await
     }
 
-    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Received, Refused> {
+    async fn events(&self, cursor: &str, since_s: u64) -> Result<Events, NoResponse> {
+        let mut page = self.0.events(cursor, since_s).await?;
+        page.events.retain(|_| !has("events-ignored"));
+        Ok(page)
+    }
+
+    fn receive(&self, body: &[u8], signature: &str, now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
         self.0.receive(body, signature, now_s)
     }
 
-    fn remember(&self, message: &str) {
-        self.0.remember(message);
+    fn requests(&self) -> Requests {
+        self.0.requests()
     }
 }

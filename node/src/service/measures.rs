@@ -58,7 +58,7 @@ impl Service {
         all.extend(self.of_deliveries());
         all.extend(self.of_requests());
         all.extend(self.of_workers());
-        all.push(self.of_payments());
+        all.extend(self.of_payments());
         all.extend(self.of_levels());
         all.extend(self.of_backups());
         all.extend(of_process());
@@ -134,17 +134,6 @@ impl Service {
             .into_iter()
             .map(|(of, certificate)| Sample { labels: vec![("of", of.to_owned())], value: certificate.seconds_left(now) as f64 });
         Measure::gauges("certificate_seconds_left", "Remaining validity of each certificate; negative once it has expired", left.collect())
-    }
-
-    fn of_payments(&self) -> Measure {
-        let (refused, late) = self.pacer.limited();
-        let limited = [("provider", refused), ("node", late)];
-        let samples = limited.map(|(by, value)| Sample { labels: vec![("by", by.to_owned())], value });
-        Measure::counters(
-            "payment_requests_limited",
-            "Requests that the payment provider refused because there were too many, or that this node delayed while buyers were waiting",
-            samples.into(),
-        )
     }
 
     fn of_workers(&self) -> Vec<Measure> {

@@ -22,7 +22,9 @@ mod notices;
 mod orders;
 mod payable;
 mod paying;
-mod payment_webhook;
+mod payment_check;
+mod payment_events;
+mod payment_measures;
 mod prices;
 mod promos;
 mod queue;
@@ -30,6 +32,7 @@ mod readiness;
 mod reads;
 mod reconcile;
 mod recovery;
+mod refunding;
 mod search;
 mod seat_map_history;
 mod status;
@@ -71,6 +74,7 @@ use crate::media::Library;
 use crate::overload::HoldLimiter;
 use crate::passwords::Passwords;
 use crate::payment::PaymentProvider;
+use crate::payment::health::EventStats;
 use crate::payment::pacer::Pacer;
 use crate::replica::Replica;
 use crate::search_index::SearchIndex;
@@ -82,7 +86,7 @@ pub use catalog::chunks;
 pub use import::{Names, is_imported};
 pub use links::LinkRequest;
 pub use payable::CARDS_MAX;
-pub use payment_webhook::EDGE_OWNS_MS;
+pub use payment_events::{EDGE_OWNS_MS, Later};
 pub use queue::{Join, Joins};
 pub use reconcile::{StepOutcome, clip};
 pub use webhooks::scope_of;
@@ -126,6 +130,7 @@ pub struct Service {
     pub provider: Arc<dyn PaymentProvider>,
     /// Paces the requests to the payment provider.
     pub pacer: Arc<Pacer>,
+    pub payment_events: EventStats,
     /// Cards of payment methods, as hashes; see `payable.rs`.
     pub cards: Cache<u64, Option<u64>>,
     /// How long buyers may take at their bank, in milliseconds.

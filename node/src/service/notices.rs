@@ -13,7 +13,7 @@ use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::webhooks::Webhook;
 
 use super::{Service, context_of_system};
-use crate::mail::{Email, SendError, notices, templates};
+use crate::mail::{Email, SendError, incidents, notices, templates};
 
 /// Maximum number of items in an e-mail about what was set up with an account.
 const LISTED_MAX: usize = 30;
@@ -63,6 +63,7 @@ impl Service {
                 let link = format!("{}/#/tickets", self.links);
                 Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
             }
+            News::Incident(incident) => Ok(Some(incidents::render(to, event, incident))),
             News::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
             News::OfferWithdrawn(_) => Ok(Some(templates::offer_withdrawn(to, &notices::facts(event)))),
             News::OfferExpired(ticket) => self.offer_expired(notice, ticket, to, event),

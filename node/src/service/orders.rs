@@ -2,18 +2,17 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, OrderView, Orders, Progress, Read, RefundCounts, RefundInput,
-    RefundView, SaleStage, SaleStatus, SaleView, WriteContext, Written,
+    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Incidents, OrderView, Orders, Progress, Read, RefundCounts,
+    RefundInput, RefundView, SaleStage, SaleStatus, SaleView, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Rfc3339, Text, money};
 use boxoffice_ledger::command::{Event, MoneyCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::orders::{Attempt, Order, Refund};
+use boxoffice_ledger::orders::{Attempt, DisputeState, Order, Refund};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::states::AttemptState;
 
 use super::{Service, audited, refused};
 
@@ -26,7 +25,7 @@ impl Orders for Service {
     async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
         let WriteContext { cx, caller, request } = write;
         let ((event, currency, view), _) = self.order_of(cx, caller, order).await?;
-        let needs_staff = input.staff || input.block || input.amount.is_some();
+        let needs_staff = input.staff || input.block || input.amount.is_some() || input.paid_elsewhere;
         let actor = if view.order.user == caller.user && !needs_staff {
             Actor::User(caller.user)
         } else {
@@ -34,18 +33,22 @@ impl Orders for Service {
             Actor::Staff(caller.user)
         };
         let refund = refund_of(request, event);
-        let command = SeatCommand::Money(MoneyCommand::Refund {
-            request,
-            event,
-            order,
-            refund,
-            tickets: input.tickets,
-            amount: input.amount,
-            actor,
-            reason: input.reason,
-            block: input.block,
-            until: self.catalog.read().event(event).and_then(Event::refunds_until),
-            step: self.payable_totals(currency).total_step,
+        let command = SeatCommand::Money(if input.paid_elsewhere {
+            MoneyCommand::PaidElsewhere { request, event, order, refund, staff: caller.user, reason: input.reason }
+        } else {
+            MoneyCommand::Refund {
+                request,
+                event,
+                order,
+                refund,
+                tickets: input.tickets,
+                amount: input.amount,
+                actor,
+                reason: input.reason,
+                block: input.block,
+                until: self.catalog.read().event(event).and_then(Event::refunds_until),
+                step: self.payable_totals(currency).total_step,
+            }
         });
         let command = if let Actor::Staff(_) = actor { SeatCommand::Audited(audited(cx, caller, command)) } else { command };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
@@ -66,15 +69,19 @@ impl Orders for Service {
         self.own_event(cx, caller, event).await?;
         let end = self.catalog.read().event(event).map(Event::sales_end).ok_or(Failure::NotFound("event"))?;
         let seats = self.seats(event)?;
-        let look = |ledger: &SeatLedger| {
-            let sale = self.sale_in(ledger, seats.index(), event, end)?;
-            let progress = ledger.event(event)?.refund_progress();
-            let counts = RefundCounts { orders: progress.orders, done: progress.done, pending: progress.pending, failed: progress.failed };
-            let refunds = (sale.stage == SaleStage::Cancelled).then_some(counts);
-            let SaleView { available, held, sold, capacity, .. } = sale;
-            Some(SaleStatus { event: Text(event), state: Named(sale.stage), available, held, sold, capacity, refunds })
+        let look = |ledger: &SeatLedger| Some((self.sale_in(ledger, seats.index(), event, end)?, ledger.frozen(event)?));
+        let Read { value: (sale, frozen), revision, age_ms } = self.find(cx, seats, look).await?.ok_or(Failure::NotFound("event"))?;
+        let refunds = (sale.stage == SaleStage::Cancelled).then(|| frozen.refund_progress());
+        let refunds = refunds.map(|all| RefundCounts { orders: all.orders, done: all.done, pending: all.pending, failed: all.failed });
+        let found = frozen.incidents();
+        let incidents = Incidents {
+            refund_failed: found.refund_failed.into(),
+            disputed: found.disputed.into(),
+            charged_back: found.charged_back.into(),
         };
-        self.find(cx, seats, look).await?.ok_or(Failure::NotFound("event"))
+        let SaleView { available, held, sold, capacity, .. } = sale;
+        let value = SaleStatus { event: Text(event), state: Named(sale.stage), available, held, sold, capacity, refunds, incidents };
+        Ok(Read { value, revision, age_ms })
     }
 
     async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
@@ -93,6 +100,8 @@ impl Orders for Service {
             receipt: (known.receipt > 0).then_some(known.receipt),
             tickets: view.tickets,
             refunded: known.refunded,
+            charged_back: known.disputed(DisputeState::Lost),
+            owed: known.owed(),
             refunds: known.refunds.iter().map(|refund| refund_view(order, refund, currency)).collect(),
             disputes: if mine { Vec::new() } else { disputes(&known, currency) },
             attempts: if mine { Vec::new() } else { known.attempts.iter().map(attempt_view).collect() },
@@ -130,19 +139,32 @@ impl Service {
 /// The state of an order's payment; `None` for free orders, and before the first attempt.
 pub(super) fn progress(order: &Order) -> Option<Progress> {
     let last = order.attempts.last()?;
-    let code = matches!(last.state, AttemptState::Failed | AttemptState::CaptureFailed).then(|| last.code.to_string());
-    Some(Progress::new(last.state, last.action.as_deref().map(ToOwned::to_owned), code))
+    let (decline_code, error_code) = codes(last);
+    Some(Progress { error_code, ..Progress::new(last.state, last.action.as_deref().map(ToOwned::to_owned), decline_code) })
+}
+
+/// The code of a failed attempt: first if it is a decline, second if the buyer is not the reason.
+fn codes(attempt: &Attempt) -> (Option<String>, Option<String>) {
+    let code = non_empty(&attempt.code);
+    if attempt.is_our_failure() { (None, code) } else { (code, None) }
+}
+
+fn non_empty(text: &str) -> Option<String> {
+    (!text.is_empty()).then(|| text.to_owned())
 }
 
 fn attempt_view(attempt: &Attempt) -> AttemptView {
     let decided_at = Some(attempt.decided_at).filter(|at| at.0 != 0);
+    let (decline_code, error_code) = codes(attempt);
     AttemptView {
         id: Text(attempt.id),
         state: Named(attempt.state),
         begun_at: Rfc3339(attempt.begun_at),
         decided_at: decided_at.map(Rfc3339),
         pinned_ms: decided_at.map(|at| at.as_millis().saturating_sub(attempt.begun_at.as_millis())),
-        decline_code: Some(attempt.code.to_string()).filter(|code| !code.is_empty()),
+        decline_code,
+        error_code,
+        provider_id: non_empty(&attempt.reference),
     }
 }
 
@@ -155,7 +177,8 @@ fn refund_view(order: OrderId, refund: &Refund, currency: Currency) -> RefundVie
         reason: refund.reason.to_string(),
         state: Named(refund.state),
         requested_at: Rfc3339(refund.requested_at),
-        failure_code: (!refund.code.is_empty()).then(|| refund.code.to_string()),
+        failure_code: non_empty(&refund.code),
+        provider_id: non_empty(&refund.reference),
     }
 }
 

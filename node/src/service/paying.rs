@@ -7,10 +7,10 @@ use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Booking, Caller, Checkout, Context, Failure, HoldView, Payment, Progress, Revision, WriteContext, Written,
 };
-use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
+use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
 use boxoffice_ledger::money::Money;
-use boxoffice_ledger::orders::{ATTEMPTS_MAX, Attempt};
+use boxoffice_ledger::orders::failure;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::requests;
 use boxoffice_ledger::seats::SeatLedger;
@@ -18,11 +18,11 @@ use boxoffice_ledger::states::{AttemptState, HoldState};
 use boxoffice_raft::crash_point;
 
 use super::booking::check_same_slot;
+use super::events::invalid;
 use super::orders::progress;
-use super::reconcile::{Subject, clip, confirms, decline_of};
 use super::{Applied, Service, refused};
 use crate::new_id;
-use crate::payment::{Charge, ProviderAttempt, ProviderStatus};
+use crate::payment::{Charge, NoResponse, Origin, ProviderAttempt};
 
 /// Part of a request's time that is reserved for recording the provider's response.
 const WRITE_TIME: Duration = Duration::from_secs(2);
@@ -30,7 +30,7 @@ const WRITE_TIME: Duration = Duration::from_secs(2);
 /// A payment that this request handles.
 struct ActivePayment {
     cx: Context,
-    subject: Subject,
+    origin: Origin,
     info: HoldInfo,
     revision: Revision,
     replayed: bool,
@@ -41,9 +41,26 @@ impl ActivePayment {
         Written { value, revision, replayed: self.replayed }
     }
 
-    fn pending(&self, state: AttemptState, next_action: Option<String>, revision: Revision) -> Written<Payment> {
-        let payment = Some(Progress::new(state, next_action, None));
-        self.written(Payment::Pending(HoldView { hold: self.info.clone(), payment }), revision)
+    fn pending(&self, progress: Option<Progress>, revision: Revision) -> Written<Payment> {
+        self.written(Payment::Pending(HoldView { hold: self.info.clone(), payment: progress }), revision)
+    }
+
+    fn unknown(&self, revision: Revision) -> Written<Payment> {
+        self.pending(Some(Progress::new(AttemptState::Unknown, None, None)), revision)
+    }
+
+    fn charge(&self, method: String, begun_ms: u64) -> Charge {
+        let total = Money { amount: self.info.total, currency: self.info.currency };
+        Charge { origin: self.origin, total, method, begun_s: begun_ms / 1000 }
+    }
+
+    /// The response to an attempt that failed with this code. Only the buyer's own failures are declines.
+    fn failure(&self, code: String, hold: HoldInfo) -> Failure {
+        match code.as_str() {
+            failure::PROVIDER_ERROR => Failure::ProviderError,
+            failure::UNKNOWN_METHOD => invalid("/payment_method", "unknown", "is not a payment method that the payment provider knows"),
+            _ => Failure::Declined { code, hold: Box::new(hold) }.replayed(self.replayed),
+        }
     }
 }
 
@@ -71,9 +88,13 @@ impl Checkout for Service {
             SeatOutcome::Confirmed(confirmation) => Ok(Written { value: Payment::Confirmed(confirmation), revision, replayed }),
             SeatOutcome::Paying(info) => {
                 let order = info.order.unwrap_or(order);
-                let begun = ActivePayment { cx, subject: Subject { event, order, attempt }, info, revision, replayed };
+                let begun = ActivePayment { cx, origin: Origin { event, order, attempt }, info, revision, replayed };
                 // These futures are large, and free orders do not need them.
-                if replayed { Box::pin(self.resume_payment(begun)).await } else { Box::pin(self.authorize(begun, method)).await }
+                if replayed {
+                    return Box::pin(self.resume_payment(begun)).await;
+                }
+                let charge = begun.charge(method, self.clock().as_millis());
+                Box::pin(self.authorize(begun, self.provider.authorize(&charge))).await
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
             _ => Err(Failure::Unknown),
@@ -83,8 +104,8 @@ impl Checkout for Service {
 
 impl Service {
     /// Cancels an attempt that waits at the buyer's bank, because the buyer pays in another way or releases the hold. From then on the
-    /// attempt can never be confirmed. If the provider does not cancel it at once, the payment worker continues. `new` is the attempt of a
-    /// request to pay. A request that repeats an earlier one cancels nothing, and neither does one for which no attempt is left.
+    /// attempt can never be confirmed, and the payment worker cancels it at the provider. `new` is the attempt of a request to pay. A
+    /// request that repeats an earlier one cancels nothing, and neither does one for which no attempt is left.
     ///
     /// # Errors
     /// `AttemptLive` while another payment is in progress. This refusal is not in the log, so the same request can succeed later.
@@ -111,18 +132,11 @@ impl Service {
         // The other payment may have ended already, and this node has not applied that yet.
         let (revision, _) = self.barrier(cx, group).await?;
         let Some(order) = paid_by_another() else { return Ok(()) };
-        let can_retry = new.is_none() || order.attempts.len() < ATTEMPTS_MAX;
-        let waits = |last: &&Attempt| matches!(last.state, AttemptState::RequiresAction | AttemptState::Cancelling);
-        if let Some(last) = order.attempts.last().filter(waits).filter(|_| can_retry) {
-            let (order, attempt) = (order.id, last.id);
-            Box::pin(self.write_payment(cx, SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt }), event)).await?;
+        let can_retry = new.is_none() || order.has_attempts_left();
+        if let Some(last) = order.attempts.last().filter(|last| last.state == AttemptState::RequiresAction && can_retry) {
+            let fail = SeatCommand::PayFail { event, order: order.id, attempt: last.id, code: failure::CANCELLED.into() };
+            Box::pin(self.write_payment(cx, fail, event)).await?;
             self.barrier(cx, group).await?;
-            let open = seats.read().open_attempt(event, order, attempt);
-            if let Some(open) = open {
-                let until = cx.deadline.checked_sub(WRITE_TIME).unwrap_or(cx.deadline);
-                let _ = tokio::time::timeout_at(until.into(), Box::pin(self.reconcile(&open))).await;
-                self.barrier(cx, group).await?;
-            }
             if paid_by_another().is_none() {
                 return Ok(());
             }
@@ -136,68 +150,36 @@ impl Service {
         if held.hold.total == 0 { Ok(()) } else { Err(Failure::NoProvider) }
     }
 
-    /// Authorizes the payment at the provider, and records the response.
-    async fn authorize(&self, begun: ActivePayment, method: String) -> BackendResult<Written<Payment>> {
-        let charge = Charge {
-            attempt: begun.subject.attempt,
-            order: begun.subject.order,
-            event: begun.subject.event,
-            total: Money { amount: begun.info.total, currency: begun.info.currency },
-            method,
-            reference: None,
-        };
+    /// Waits for the provider's response to an authorization, and records it.
+    async fn authorize(
+        &self,
+        begun: ActivePayment,
+        request: impl Future<Output = Result<ProviderAttempt, NoResponse>>,
+    ) -> BackendResult<Written<Payment>> {
+        let Origin { event, order, attempt } = begun.origin;
         let until = begun.cx.deadline.checked_sub(WRITE_TIME).unwrap_or(begun.cx.deadline);
-        let seen = tokio::time::timeout_at(until.into(), self.provider.authorize(&charge)).await;
+        let seen = tokio::time::timeout_at(until.into(), request).await;
         crash_point!("saga.after_authorize");
-        match seen {
-            Ok(Ok(seen)) => self.record_authorization(begun, seen).await,
-            Ok(Err(_)) | Err(_) => {
-                // The money may be reserved. The attempt stays open, and the payment worker asks the provider until there is a response.
-                let Subject { event, order, attempt } = begun.subject;
-                let noted = self.write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event).await;
-                crash_point!("saga.after_unknown");
-                let revision = noted.map_or(begun.revision, |applied| applied.revision);
-                Ok(begun.pending(AttemptState::Unknown, None, revision))
-            }
-        }
-    }
-
-    /// Records the provider's response: the order is confirmed, its seats are held again, or the payment is still pending.
-    async fn record_authorization(&self, begun: ActivePayment, (status, reference): ProviderAttempt) -> BackendResult<Written<Payment>> {
-        let Subject { event, order, attempt } = begun.subject;
-        let total = begun.info.total;
-        let (state, action, command) = match &status {
-            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, .. } if confirms(&status, total) => {
-                (AttemptState::Authorized, None, SeatCommand::Confirm { event, order, attempt, authorized: *amount, reference })
-            }
-            ProviderStatus::Authorized { .. } | ProviderStatus::Captured { .. } => {
-                (AttemptState::Cancelling, None, SeatCommand::Money(MoneyCommand::GiveUp { event, order, attempt }))
-            }
-            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
-                let code = decline_of(&status);
-                (AttemptState::Failed, None, SeatCommand::PayFail { event, order, attempt, code })
-            }
-            ProviderStatus::RequiresAction { url } => {
-                let action = Some(clip(url, 2048));
-                let note = MoneyCommand::Note { event, order, attempt, reference, action: action.clone() };
-                (AttemptState::RequiresAction, action, SeatCommand::Money(note))
-            }
-            ProviderStatus::Processing => {
-                let note = MoneyCommand::Note { event, order, attempt, reference, action: None };
-                (AttemptState::Unknown, None, SeatCommand::Money(note))
-            }
+        let Ok(Ok(seen)) = seen else {
+            // The money may be reserved. The payment worker asks the provider until there is a response, or the attempt's time is over.
+            let noted = self.write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event).await;
+            crash_point!("saga.after_unknown");
+            return Ok(begun.unknown(noted.map_or(begun.revision, |applied| applied.revision)));
         };
-        let Ok(applied) = self.write_payment(begun.cx, command, event).await else {
+        let command = self.command_for(begun.origin, begun.info.total, seen);
+        let Ok(applied) = self.write_payment(begun.cx, command.clone(), event).await else {
             // The result is unknown to the buyer only. The ledger has the attempt, and the worker asks the provider again.
-            return Ok(begun.pending(AttemptState::Unknown, None, begun.revision));
+            return Ok(begun.unknown(begun.revision));
         };
         crash_point!("saga.after_settle");
-        let revision = applied.revision;
-        match applied.outcome {
-            SeatOutcome::Confirmed(confirmation) => Ok(begun.written(Payment::Confirmed(confirmation), revision)),
-            SeatOutcome::Hold(hold) => Err(Failure::Declined { code: decline_of(&status), hold: Box::new(hold) }.replayed(begun.replayed)),
-            SeatOutcome::Rejected(rejection) => refused(rejection, revision, begun.replayed),
-            _ => Ok(begun.pending(state, action, revision)),
+        match (applied.outcome, command) {
+            (SeatOutcome::Confirmed(confirmation), _) => Ok(begun.written(Payment::Confirmed(confirmation), applied.revision)),
+            (SeatOutcome::Hold(hold), SeatCommand::PayFail { code, .. }) if !applied.replayed => Err(begun.failure(code, hold)),
+            // The buyer must act, or the attempt has ended in another way meanwhile.
+            _ => match self.payment_result(&begun, applied.revision).await {
+                Err(Failure::NoQuorum(_) | Failure::Overloaded(_)) => Ok(begun.unknown(applied.revision)),
+                result => result,
+            },
         }
     }
 
@@ -209,27 +191,29 @@ impl Service {
 
     /// Handles a retry of a payment: returns the result of the attempt, or continues it.
     async fn resume_payment(&self, begun: ActivePayment) -> BackendResult<Written<Payment>> {
-        let Subject { event, order, attempt } = begun.subject;
+        let Origin { event, order, attempt } = begun.origin;
+        let result = self.payment_result(&begun, begun.revision).await?;
+        let open = self.seats(event)?.read().open_attempt(event, order, attempt);
+        let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else { return Ok(result) };
+        let charge = begun.charge(open.attempt.method.to_string(), open.attempt.begun_at.as_millis());
+        self.authorize(begun, self.find_or_authorize(&charge)).await
+    }
+
+    /// The state of the attempt in the ledger, as the response to its request.
+    async fn payment_result(&self, begun: &ActivePayment, revision: Revision) -> BackendResult<Written<Payment>> {
+        let Origin { event, order, attempt } = begun.origin;
         self.barrier(begun.cx, self.event_group(event)).await?;
         let order = self.seats(event)?.read().order(event, order).ok_or(Failure::NotFound("order"))?.order;
         let found = order.attempts.iter().find(|known| known.id == attempt).ok_or(Failure::Unknown)?;
-        let revision = begun.revision;
         match found.state {
             AttemptState::Authorized | AttemptState::Captured | AttemptState::Voided => {
                 Ok(begun.written(Payment::Confirmed(order.confirmation(begun.info.currency)), revision))
             }
             AttemptState::Failed | AttemptState::CaptureFailed => {
-                let hold = self.seats(event)?.read().hold(event, order.hold).unwrap_or(begun.info);
-                Err(Failure::Declined { code: found.code.to_string(), hold: Box::new(hold) })
+                let hold = self.seats(event)?.read().hold(event, order.hold).unwrap_or_else(|| begun.info.clone());
+                Err(begun.failure(found.code.to_string(), hold))
             }
-            AttemptState::Created => {
-                let method = found.method.to_string();
-                self.authorize(begun, method).await
-            }
-            AttemptState::Unknown | AttemptState::RequiresAction | AttemptState::Cancelling => {
-                let action = progress(&order).and_then(|progress| progress.next_action).map(|action| action.url);
-                Ok(begun.pending(found.state, action, revision))
-            }
+            AttemptState::Created | AttemptState::Unknown | AttemptState::RequiresAction => Ok(begun.pending(progress(&order), revision)),
         }
     }
 }

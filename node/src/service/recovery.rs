@@ -8,9 +8,9 @@ use boxoffice_ledger::backups::Recovery;
 use boxoffice_ledger::orders::OpenAttempt;
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::reconcile::{Ended, StepOutcome};
+use super::reconcile::StepOutcome;
 use super::{Service, context_of_system};
-use crate::payment::{Charge, Listed, NoResponse, Origin, ProviderStatus};
+use crate::payment::{NoResponse, Origin, ProviderPayment, ProviderStatus};
 
 /// Concurrent calls to the provider.
 const AT_ONCE: usize = 32;
@@ -61,7 +61,7 @@ impl Service {
         let attempts = self.open_attempts();
         if !self.provider.takes_payments() {
             if !attempts.is_empty() {
-                tracing::error!(open = attempts.len(), "pending payments need a payment provider: their seats stay reserved");
+                tracing::error!(open = attempts.len(), "open payments need a payment provider");
             }
             return Ok(Settled::default());
         }
@@ -90,7 +90,7 @@ impl Service {
     }
 
     /// This cluster's payments that the provider created after the cut, or shortly before.
-    async fn payments_after(&self, recovery: &Recovery) -> Result<Vec<Listed>, NoResponse> {
+    async fn payments_after(&self, recovery: &Recovery) -> Result<Vec<ProviderPayment>, NoResponse> {
         let since_s = (recovery.cut_at.0 / 1_000_000).saturating_sub(CLOCKS_S);
         let (mut found, mut after) = (Vec::new(), None);
         loop {
@@ -110,29 +110,19 @@ impl Service {
     }
 
     /// Voids or refunds a payment that the restored state does not have. Returns whether there was any money to return.
-    async fn return_money(&self, payment: Listed) -> Result<bool, NoResponse> {
-        let (attempt, order, amount) = (payment.origin.attempt, payment.origin.order, payment.total.amount);
-        let had_money = match payment.status {
+    async fn return_money(&self, payment: ProviderPayment) -> Result<bool, NoResponse> {
+        let ProviderPayment { origin, reference, status, total, .. } = payment;
+        match status {
             ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => return Ok(false),
-            ProviderStatus::Captured { amount, refunded } => refunded < amount,
-            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => true,
-        };
-        let charge = Charge {
-            attempt,
-            order: payment.origin.order,
-            event: payment.origin.event,
-            total: payment.total,
-            method: String::new(),
-            reference: Some(payment.reference.clone()),
-        };
-        let Some(ended) = self.end_at_provider(charge).await? else { return Err(NoResponse) };
-        let how = match ended {
-            Ended::Refunded => "refunded",
-            Ended::Cancelled | Ended::Declined(_) => "voided",
-        };
-        if had_money {
-            tracing::warn!(%attempt, %order, reference = payment.reference, amount, how, "refunded a payment made after the backup");
+            ProviderStatus::Captured { amount, refunded } if refunded >= amount => return Ok(false),
+            _ => {}
         }
-        Ok(had_money)
+        if !self.end_at_provider(origin, &reference, total.currency).await? {
+            return Err(NoResponse);
+        }
+        let (attempt, order, amount) = (origin.attempt, origin.order, total.amount);
+        let how = if matches!(status, ProviderStatus::Captured { .. }) { "refunded" } else { "voided" };
+        tracing::warn!(%attempt, %order, reference, amount, how, "refunded a payment made after the backup");
+        Ok(true)
     }
 }

@@ -16,6 +16,7 @@ mod media;
 mod members;
 mod notices;
 mod outbox;
+mod payment_events;
 mod payments;
 mod pricing;
 mod provisioning;
@@ -72,6 +73,7 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     workers.spawn(crate::members::track_registry(Arc::clone(service)));
     workers.spawn(provisioning::run(Arc::clone(service)));
     workers.spawn(recovery::run(Arc::clone(service)));
+    workers.spawn(payment_events::run(Arc::clone(service)));
     workers.spawn(catalog_news::run(Arc::clone(service)));
     workers.spawn(views::run(Arc::clone(service)));
     workers.spawn(join_lists::run(Arc::clone(service)));

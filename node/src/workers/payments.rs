@@ -1,6 +1,6 @@
 //! Completes the payments and refunds of an event group, on its leader. It captures authorized payments, resolves attempts whose response
-//! was lost or whose node crashed, cancels abandoned ones, sends refunds, and refunds the orders of cancelled events. It never guesses:
-//! while the provider does not respond, seats stay pinned and refunds stay open.
+//! was lost or whose node crashed, cancels failed ones, sends refunds, and refunds the orders of cancelled events. It never guesses: while
+//! the provider does not respond, this work stays open.
 //!
 //! The open work is read from the ledger, so a new leader continues where the previous one stopped. This node only remembers when to retry
 //! each job.
@@ -79,7 +79,7 @@ impl Job {
     fn key(&self) -> Key {
         match self {
             Self::Attempt(open) => Key::Attempt(open.attempt.id),
-            Self::Refund(open) => Key::Refund(open.refund),
+            Self::Refund(open) => Key::Refund(open.refund.id),
             Self::Backlog(event) => Key::Backlog(*event),
         }
     }
@@ -102,7 +102,7 @@ impl Job {
     /// When the request that started the job stops handling it; `None` if it already has.
     fn free_at(&self, now: Steady) -> Option<Instant> {
         let begun = match self {
-            Self::Attempt(open) if open.attempt.state == AttemptState::Created && !open.must_cancel => open.attempt.begun,
+            Self::Attempt(open) if open.attempt.state == AttemptState::Created => open.attempt.begun,
             _ => return None,
         };
         let left = EDGE_OWNS_MS.checked_sub(now.since(begun).0)?;

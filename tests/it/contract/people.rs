@@ -32,6 +32,10 @@ impl Script<'_, '_> {
             self.call(&operator, "checkGroup", &[("group", group)], Value::Null).await;
             self.call(&operator, "getLog", &[("group", group), ("from", "1"), ("limit", "5")], Value::Null).await;
         }
+        self.call(&operator, "listLedgerPayments", &[("limit", "1")], Value::Null).await;
+        self.call(&operator, "listProviderPayments", &[], Value::Null).await;
+        let admin = self.cluster.client(1, Role::Admin);
+        self.call(&admin, "rotateSigningKey", &[], Value::Null).await;
     }
 
     /// The first admin, and an account from its registration to its last log-out.

@@ -1,4 +1,4 @@
-//! Refunds by buyers and staff, failed captures, and disputes.
+//! Refunds by buyers and staff, and failed captures.
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::shop::{self, Terms};
@@ -62,16 +62,6 @@ async fn a_reservation_that_cannot_be_captured_cancels_the_order() {
     assert_eq!(seen["payment"], "capture_failed");
     assert_eq!(shop.at_provider(&order).await["captured"], 0);
     assert_eq!(shop.seat(3).await, 0, "the seat is on sale again");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_dispute_is_shown_to_staff() {
-    let shop = Shop::open().await;
-    let order = shop.buy(4, "pm_test_dispute").await;
-    let seen = shop.order("the dispute", &order, |order| order["disputes"][0]["state"] == "open").await;
-    assert_eq!(seen["disputes"][0]["amount"]["amount"], PRICE);
-    let own = shop.buyer.get(&format!("/order/{order}")).await.expect(200);
-    assert!(own.get("disputes").is_none(), "{own}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

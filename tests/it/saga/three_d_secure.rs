@@ -1,7 +1,7 @@
 //! Payments that need the buyer's confirmation at the bank (3-D Secure).
 
 use boxoffice_tests::cluster::Options;
-use boxoffice_tests::http::{TIMEOUT, new_key};
+use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop;
 use serde_json::json;
 
@@ -38,7 +38,9 @@ async fn after_declining_at_the_bank_the_buyer_can_pay_again() {
     let shop = Shop::open().await;
     let (hold, _, url) = at_the_bank(&shop, 2).await;
     shop.cluster.provider().act(&url, false).await;
-    shop.see_hold("the decline", &hold, |hold| hold["state"] == "active" && hold["payment"] == "failed").await;
+    let held = shop.see_hold("the decline", &hold, |hold| hold["state"] == "active" && hold["payment"] == "failed").await;
+    assert_eq!(held["decline_code"], "authentication_required");
+    assert_eq!(shop.at_provider(held["order"].as_str().expect("an order")).await["status"], "canceled");
     let order = shop.pay(&hold, "pm_test_ok", &new_key()).await.expect(200);
     assert_eq!(order["state"], json!("confirmed"));
 }
@@ -58,25 +60,19 @@ async fn a_buyer_can_switch_cards_during_the_confirmation() {
     assert_eq!(first.status, 402, "a retry of the first is told how that ended: {}", first.text);
 }
 
-/// The buyer returns from the bank's page while the provider is down, so the first payment cannot be cancelled yet. The second one is
-/// refused until then, and the same request succeeds afterwards.
+/// The buyer returns from the bank's page while the provider is down, and releases the seats. That does not wait for the provider. The bank
+/// authorizes the payment afterwards, and it is cancelled.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_buyer_can_switch_cards_once_the_provider_responds_again() {
+async fn a_buyer_can_release_the_seats_while_the_provider_is_down() {
     let shop = Shop::open().await;
     let (hold, _, url) = at_the_bank(&shop, 6).await;
-    let key = new_key();
-    shop.cluster.provider().kill();
-    let _ = shop.pay(&hold, "pm_test_ok", &key).await.problem(409, "payment_in_progress");
-    shop.cluster.provider().spawn().expect("it starts again");
-    let order = shop::eventually("the payment", TIMEOUT, async || {
-        let reply = shop.pay(&hold, "pm_test_ok", &key).await;
-        assert!(reply.status == 200 || reply.body["code"] == "payment_in_progress", "{}", reply.text);
-        (reply.status == 200).then(|| shop::id(&reply.body))
-    })
-    .await;
-    shop.cluster.provider().act(&url, true).await;
-    shop.captured(&order).await;
-    assert_eq!(shop.at_provider(&order).await["captured"], PRICE);
+    let order = shop.see_hold("the order", &hold, |_| true).await["order"].as_str().expect("an order").to_owned();
+    shop.cluster.provider().set_faults(&json!({"down": 1.0})).await;
+    assert_eq!(shop.buyer.delete(&format!("/event/{}/hold/{hold}", shop.event)).await.status, 204);
+    assert_eq!(shop.seat(6).await, 0, "the seat is free");
+    assert_eq!(shop.cluster.provider().act(&url, true).await.status, 303);
+    shop.cluster.provider().set_faults(&json!({})).await;
+    assert_eq!(shop.at_provider(&order).await["status"], "canceled");
 }
 
 /// A third failed attempt would release the seats. So the third payment is not replaced, and the buyer can still confirm it.
@@ -91,19 +87,6 @@ async fn the_last_attempt_is_not_replaced() {
     let _ = shop.pay(&hold, "pm_test_ok", &new_key()).await.problem(409, "payment_in_progress");
     shop.cluster.provider().act(waits["next_action"]["url"].as_str().expect("where to go"), true).await;
     shop.see_hold("the sale", &hold, |hold| hold["state"] == "converted").await;
-}
-
-/// The buyer returns from the bank's page and releases the seats. They are available at once, and nothing is charged.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_buyer_can_release_the_seats_during_the_confirmation() {
-    let shop = Shop::open().await;
-    let (hold, _, url) = at_the_bank(&shop, 5).await;
-    let given_back = shop.buyer.delete(&format!("/event/{}/hold/{hold}", shop.event)).await;
-    assert_eq!(given_back.status, 204, "{}", given_back.text);
-    assert_eq!(shop.seat(5).await, 0, "the seat is free");
-    shop.cluster.provider().act(&url, true).await;
-    let other = shop.hold(5).await;
-    assert_eq!(shop.pay(&other, "pm_test_ok", &new_key()).await.expect(200)["state"], "confirmed");
 }
 
 /// The buyer never returns. The payment is cancelled at the provider, nothing is captured, and the buyer can pay again or release the

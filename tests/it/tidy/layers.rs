@@ -16,7 +16,7 @@ const API: &str = "
 
 const LEDGER: &str = "
     codec money time states ids demand limits cow digest merkle queue
-    pricing plan change promos tickets level orders
+    pricing plan promos tickets level orders change
     snapshot journal audit members backups webhooks outcome command
     requests blobs outbox machine
     accounts catalog seats

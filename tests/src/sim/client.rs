@@ -265,8 +265,10 @@ pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent
                     Failure::Rejected(..) => history.record_refused(intent),
                     _ => {}
                 }
-                let is_final =
-                    matches!(first, Failure::Rejected(..) | Failure::Declined { .. } | Failure::Invalid(_) | Failure::NotFound(_));
+                let is_final = matches!(
+                    first,
+                    Failure::Rejected(..) | Failure::Declined { .. } | Failure::ProviderError | Failure::Invalid(_) | Failure::NotFound(_)
+                );
                 if is_final || (!is_unknown && rng.per_mille(300)) {
                     break;
                 }

@@ -1,19 +1,25 @@
-//! The simulated payment provider: one for all nodes, never down, with its own ledger. A call may get no response, with or without taking
-//! effect, and some payments are declined.
+//! The simulated payment provider: one for all nodes, never down, with its own ledger and list of events. A call may get no response, with
+//! or without taking effect, and some payments are declined. It sends no webhooks, and it often forgets an idempotency key at once.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{AttemptId, RefundId};
-use boxoffice_node::payment::webhook::{Received, Refused};
+use boxoffice_ledger::orders::RefundReport;
+use boxoffice_node::payment::events::{Events, ProviderEvent, Subject};
+use boxoffice_node::payment::signature::Refused;
 use boxoffice_node::payment::{
-    Charge, NoResponse, Origin, PaymentProvider, Payments, ProviderAttempt, ProviderRefundStatus, ProviderStatus,
+    Charge, DisputeReport, NewRefund, NoResponse, PaymentProvider, Payments, ProviderAttempt, ProviderPayment, ProviderStatus, Refunding,
 };
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use super::rng::Rng;
+
+/// Events per page.
+const PAGE: usize = 20;
+
+/// How often a repeated creation makes a second payment, and how often a search misses a payment, per thousand.
+const FORGETS: u64 = 300;
 
 /// The state of a payment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,25 +31,18 @@ pub enum State {
     Cancelled,
 }
 
-/// A payment in the provider's ledger.
+/// A payment in the provider's ledger. Its position there is its reference, and the id of the event about its creation.
 #[derive(Clone, Debug)]
 pub struct Payment {
     pub charge: Charge,
     pub state: State,
-    /// The refunded amounts, in minor units.
-    pub refunds: BTreeMap<RefundId, u64>,
 }
 
 impl Payment {
-    /// The total of all refunds, in minor units.
-    pub fn refunded(&self) -> u64 {
-        self.refunds.values().sum()
-    }
-
     fn status(&self) -> ProviderStatus {
         match self.state {
             State::Authorized => ProviderStatus::Authorized { amount: self.charge.total.amount },
-            State::Captured => ProviderStatus::Captured { amount: self.charge.total.amount, refunded: self.refunded() },
+            State::Captured => ProviderStatus::Captured { amount: self.charge.total.amount, refunded: 0 },
             State::Declined => ProviderStatus::Declined { code: "card_declined".to_owned() },
             State::Cancelled => ProviderStatus::Cancelled,
         }
@@ -54,7 +53,7 @@ pub struct Provider {
     rng: Rng,
     no_response: Mutex<u64>,
     declined: u64,
-    books: Mutex<BTreeMap<AttemptId, Payment>>,
+    books: Mutex<Vec<Payment>>,
 }
 
 impl Provider {
@@ -69,7 +68,12 @@ impl Provider {
     }
 
     pub fn books(&self) -> Vec<Payment> {
-        self.books.lock().values().cloned().collect()
+        self.books.lock().clone()
+    }
+
+    /// Whether a cursor is at the end of the list of events.
+    pub fn is_at_end(&self, cursor: &str) -> bool {
+        cursor.parse().unwrap_or(0) == self.books.lock().len()
     }
 
     async fn way(&self) -> Result<(), NoResponse> {
@@ -83,73 +87,97 @@ impl Provider {
         Err(NoResponse)
     }
 
-    async fn change<T>(&self, charge: &Charge, change: impl FnOnce(&mut Payment) -> T) -> Result<T, NoResponse> {
+    /// A request and its response, either of which may be lost.
+    async fn call<T>(&self, execute: impl FnOnce(&mut Vec<Payment>) -> Option<T>) -> Result<T, NoResponse> {
         self.way().await?;
-        let is_declined = self.rng.per_mille(self.declined);
-        let done = {
-            let mut books = self.books.lock();
-            let payment = books.entry(charge.attempt).or_insert_with(|| Payment {
-                charge: charge.clone(),
-                state: if is_declined { State::Declined } else { State::Authorized },
-                refunds: BTreeMap::new(),
-            });
-            change(payment)
-        };
+        let done = execute(&mut self.books.lock());
         self.way().await?;
-        Ok(done)
+        done.ok_or(NoResponse)
+    }
+
+    /// Captures or cancels an authorized payment.
+    async fn end(&self, reference: &str, state: State) -> Result<ProviderStatus, NoResponse> {
+        self.call(|books| {
+            let payment = books.get_mut(reference.parse::<usize>().ok()?)?;
+            if payment.state == State::Authorized {
+                payment.state = state;
+            }
+            Some(payment.status())
+        })
+        .await
+    }
+
+    fn remembered(&self, books: &[Payment], charge: &Charge) -> Option<ProviderAttempt> {
+        let place = books.iter().rposition(|payment| payment.charge.origin == charge.origin).filter(|_| !self.rng.per_mille(FORGETS))?;
+        Some((books[place].status(), place.to_string()))
     }
 }
 
+/// The simulation's clients ask for no refunds.
 #[async_trait]
 impl PaymentProvider for Provider {
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        let reference = format!("pay-{}", charge.attempt);
-        self.change(charge, |payment| (payment.status(), reference)).await
+        self.call(|books| {
+            self.remembered(books, charge).or_else(|| {
+                let state = if self.rng.per_mille(self.declined) { State::Declined } else { State::Authorized };
+                books.push(Payment { charge: charge.clone(), state });
+                Some((books.last()?.status(), (books.len() - 1).to_string()))
+            })
+        })
+        .await
     }
 
-    async fn fetch_state(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        self.authorize(charge).await
+    async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse> {
+        self.call(|books| Some(self.remembered(books, charge))).await
     }
 
-    async fn cancel(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
-        let cancel = |payment: &mut Payment| {
-            if payment.state == State::Authorized {
-                payment.state = State::Cancelled;
-            }
-            payment.status()
-        };
-        self.change(charge, cancel).await
+    async fn payment(&self, reference: &str) -> Result<Option<ProviderPayment>, NoResponse> {
+        let found = self.call(|books| books.get(reference.parse::<usize>().ok()?).cloned()).await?;
+        let Charge { origin, total, .. } = found.charge;
+        Ok(Some(ProviderPayment { origin, reference: reference.to_owned(), status: found.status(), total, is_disputed: false }))
     }
 
-    async fn capture(&self, charge: &Charge) -> Result<ProviderStatus, NoResponse> {
-        let capture = |payment: &mut Payment| {
-            if payment.state == State::Authorized {
-                payment.state = State::Captured;
-            }
-            payment.status()
-        };
-        self.change(charge, capture).await
+    async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
+        self.end(reference, State::Cancelled).await
     }
 
-    async fn refund(&self, charge: &Charge, refund: RefundId, amount: u64) -> Result<ProviderRefundStatus, NoResponse> {
-        let give = |payment: &mut Payment| {
-            payment.refunds.entry(refund).or_insert(amount);
-            ProviderRefundStatus::Done
-        };
-        self.change(charge, give).await
+    async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
+        self.end(reference, State::Captured).await
     }
 
-    async fn origin(&self, _reference: &str) -> Result<Option<Origin>, NoResponse> {
-        Ok(None)
+    async fn refund(&self, _refund: &NewRefund<'_>) -> Result<Refunding, NoResponse> {
+        Err(NoResponse)
+    }
+
+    async fn refunds(&self, _reference: &str) -> Result<Vec<RefundReport>, NoResponse> {
+        Ok(Vec::new())
+    }
+
+    async fn disputes(&self, _reference: &str) -> Result<Vec<DisputeReport>, NoResponse> {
+        Ok(Vec::new())
     }
 
     async fn list(&self, _since_s: u64, _after: Option<&str>) -> Result<Payments, NoResponse> {
         Ok(Payments::default())
     }
 
-    fn receive(&self, _body: &[u8], _signature: &str, _now_s: u64) -> Result<Received, Refused> {
-        Err(Refused::Forged)
+    async fn events(&self, cursor: &str, _since_s: u64) -> Result<Events, NoResponse> {
+        let event = |(place, payment): (usize, &Payment)| ProviderEvent {
+            id: place.to_string(),
+            reference: place.to_string(),
+            origin: Some(payment.charge.origin),
+            about: Subject::Attempt(payment.status()),
+        };
+        self.call(|books| {
+            let from = cursor.parse().unwrap_or(0);
+            let events: Vec<_> = books.iter().enumerate().skip(from).take(PAGE).map(event).collect();
+            let end = from + events.len();
+            Some(Events { events, next: end.to_string(), has_more: end < books.len() })
+        })
+        .await
     }
 
-    fn remember(&self, _message: &str) {}
+    fn receive(&self, _body: &[u8], _signature: &str, _now_s: u64) -> Result<Option<ProviderEvent>, Refused> {
+        Err(Refused::Forged)
+    }
 }

@@ -146,6 +146,10 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
         }
     }
     let node = *up.first()?;
+    let cursor = world.inspect(node, |live| live.catalog(|catalog| catalog.payment_cursor().to_owned()))?;
+    if !world.provider.is_at_end(&cursor) {
+        return Some(format!("the provider's events are handled up to {cursor:?}"));
+    }
     let groups: BTreeSet<GroupId> = events.iter().map(|event| world.event_group(*event)).collect();
     groups.into_iter().find_map(|group| {
         world.inspect(node, |live| {
@@ -201,17 +205,14 @@ fn check_seats(world: &World, history: &History, event: EventId, ledger: &SeatLe
 /// Checks that the provider captured exactly what was sold, order by order.
 fn check_money(world: &World, event: EventId, ledger: &SeatLedger) {
     let mut books: BTreeMap<OrderId, Vec<Payment>> = BTreeMap::new();
-    for payment in world.provider.books().into_iter().filter(|payment| payment.charge.event == event) {
-        books.entry(payment.charge.order).or_default().push(payment);
+    for payment in world.provider.books().into_iter().filter(|payment| payment.charge.origin.event == event) {
+        books.entry(payment.charge.origin.order).or_default().push(payment);
     }
     for (&id, payments) in &books {
         let order = ledger.order(event, id).map(|view| view.order);
         let owed = order.as_ref().filter(|order| order.state == OrderState::Confirmed).map_or(0, |order| order.total);
-        let taken: u64 = payments
-            .iter()
-            .filter(|payment| payment.state == State::Captured)
-            .map(|payment| payment.charge.total.amount - payment.refunded())
-            .sum();
+        let taken: u64 =
+            payments.iter().filter(|payment| payment.state == State::Captured).map(|payment| payment.charge.total.amount).sum();
         let reserved = payments.iter().filter(|payment| payment.state == State::Authorized).count();
         let name = match (owed, taken) {
             _ if taken > owed && owed > 0 => "double_charge",

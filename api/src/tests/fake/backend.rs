@@ -242,6 +242,7 @@ impl Orders for Fake {
             state: Named(RefundState::Requested),
             requested_at: Rfc3339(EXPIRES),
             failure_code: None,
+            provider_id: None,
         })
     }
 
@@ -249,7 +250,19 @@ impl Orders for Fake {
         self.enter("sale_status")?;
         self.known(event)?;
         let (state, refunds) = (Named(SaleStage::Cancelled), Some(RefundCounts { orders: 3, done: 1, pending: 1, failed: 1 }));
-        self.read(cx, SaleStatus { event: Text(event), state, available: 118, held: 1, sold: 1, capacity: 120, refunds })
+        self.read(
+            cx,
+            SaleStatus {
+                event: Text(event),
+                state,
+                available: 118,
+                held: 1,
+                sold: 1,
+                capacity: 120,
+                refunds,
+                incidents: Default::default(),
+            },
+        )
     }
 
     async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
@@ -271,6 +284,8 @@ impl Orders for Fake {
                 receipt: Some(17),
                 tickets: vec![TicketId::of_order(order, 0)],
                 refunded: 0,
+                charged_back: 0,
+                owed: 0,
                 refunds: vec![],
                 disputes: vec![],
                 attempts: if caller.role >= Role::Coordinator { vec![captured()] } else { vec![] },

@@ -4,7 +4,10 @@ use async_trait::async_trait;
 use boxoffice_ledger::time::Timestamp;
 
 use super::{Fake, GROUP};
-use crate::backend::{About, BackendResult, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage};
+use crate::backend::{
+    About, BackendResult, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage, Page, PaymentRecord,
+    PaymentRecords, Read,
+};
 use crate::wire::Rfc3339;
 
 #[async_trait]
@@ -34,5 +37,18 @@ impl Inspection for Fake {
             EntryView { at: Some(Rfc3339(Timestamp(1_790_000_000_000_000))), commands: Some(vec![hold]), ..entry(3, "batch") },
         ];
         Ok(LogPage::new(1, 3, all.into_iter().filter(|entry| entry.index >= from).take(limit).collect()))
+    }
+}
+
+#[async_trait]
+impl PaymentRecords for Fake {
+    async fn ledger_payments(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
+        self.enter("ledger_payments")?;
+        self.read(cx, Page { items: Vec::new(), next: None })
+    }
+
+    async fn provider_payments(&self, cx: Context, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
+        self.enter("provider_payments")?;
+        self.read(cx, Page { items: Vec::new(), next: None })
     }
 }

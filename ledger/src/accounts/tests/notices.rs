@@ -49,7 +49,18 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
     assert_eq!(deliver(&mut ledger, refused), [(ADA, News::RefundFailed { order: id, amount: 12_500 })]);
     let failed = vec![bought(BOB, 1, OrderState::Confirmed, 0), bought(BOB, 2, OrderState::Cancelled, 0)];
     assert_eq!(deliver(&mut ledger, failed), [(BOB, News::Ordered(id)), (BOB, News::PaymentFailed(id))]);
+    assert_eq!(deliver(&mut ledger, vec![bought(ADA, 5, OrderState::ChargedBack, 0)]), [(ADA, News::ChargedBack(id))]);
     ledger.check_invariants().unwrap();
+}
+
+#[test]
+fn an_organiser_is_told_of_each_incident_once() {
+    let mut ledger = AccountLedger::default();
+    let incident =
+        |number| crate::command::Incident { order: OrderId(7), kind: crate::command::IncidentKind::RefundFailed, amount: 500, number };
+    let record = |number| Delivery::Incident { user: UserId(ADA.into()), event: EventId(900), incident: incident(number) };
+    assert_eq!(deliver(&mut ledger, vec![record(0)]), [(ADA, News::Incident(incident(0)))]);
+    assert_eq!(deliver(&mut ledger, vec![record(0), record(1)]), [(ADA, News::Incident(incident(1)))]);
 }
 
 #[test]

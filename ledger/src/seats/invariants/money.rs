@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 
 use super::Check;
-use crate::orders::{ATTEMPTS_MAX, DISPUTES_MAX, Order, Refund};
+use crate::orders::{ATTEMPTS_MAX, Actor, Attempt, DISPUTES_MAX, Order, Refund};
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 use crate::states::{AttemptState, OrderState, RefundState};
@@ -15,7 +15,7 @@ pub(super) fn check(sale: &EventSale, order: &Order) -> Check {
     match order.state {
         OrderState::AwaitingPayment | OrderState::Failed => check_unpaid(sale, order),
         OrderState::Cancelled => check_cancelled(order),
-        OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded => check_confirmed(sale, order),
+        OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded | OrderState::ChargedBack => check_confirmed(sale, order),
     }
 }
 
@@ -30,6 +30,8 @@ fn check_attempts(order: &Order) -> Check {
     must!(earlier.all(|attempt| attempt.state == AttemptState::Failed), "two attempts are live");
     let ids: BTreeSet<_> = order.attempts.iter().map(|attempt| attempt.id).collect();
     must!(ids.len() == order.attempts.len(), "a duplicate attempt");
+    let can_be_cancelled = |attempt: &Attempt| attempt.state == AttemptState::Failed && !attempt.reference.is_empty();
+    must!(order.attempts.iter().filter(|attempt| attempt.must_cancel).all(can_be_cancelled), "an attempt to cancel has not failed");
     let waits = |state| state == AttemptState::RequiresAction;
     must!(
         order.attempts.iter().all(|attempt| waits(attempt.state) == attempt.action.is_some()),
@@ -77,9 +79,13 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
         given += moved;
         kept += cost - moved;
     }
-    must!(voided.len() == order.tickets.iter().filter(|ticket| ticket.void).count(), "a ticket is void without a refund");
+    if order.state == OrderState::ChargedBack {
+        must!(!order.has_valid_ticket(), "charged back, but a ticket is valid");
+    } else {
+        must!(voided.len() == order.tickets.iter().filter(|ticket| ticket.void).count(), "a ticket is void without a refund");
+        must!(i128::from(order.total) - given == value(false) + kept, "the amount kept, {kept}, does not add up");
+    }
     must!(given == i128::from(order.refunded), "{} refunded, but its refunds add up to {given}", order.refunded);
-    must!(i128::from(order.total) - given == value(false) + kept, "the amount kept, {kept}, does not add up");
     must!(order.state == order.state_by_refunds(), "{:?} does not match its refunds", order.state);
     for (id, ticket) in order.tickets() {
         let moves = sale.book.holders.get(&id).map_or(0, |holder| holder.moves);
@@ -100,7 +106,9 @@ fn check_refund(order: &Order, refund: &Refund, voided: &mut BTreeSet<u16>) -> R
         must!(voided.insert(ordinal), "ticket {ordinal} was refunded twice");
         cost += i128::from(ticket.price);
     }
-    must!(refund.tickets.is_empty() || i128::from(refund.amount) <= cost, "it is more than the price of its tickets");
+    let is_unsent_by_buyer = matches!(refund.by, Actor::User(_)) && refund.reference.is_empty();
+    must!(!is_unsent_by_buyer || i128::from(refund.amount) <= cost, "it is more than the price of its tickets");
+    must!(refund.owed <= if refund.state == RefundState::Failed { refund.amount } else { 0 }, "{} of it is owed", refund.owed);
     must!(refund.state == RefundState::Done || refund.amount > 0, "a refund of 0 is {:?}", refund.state);
     Ok(cost)
 }

@@ -82,7 +82,7 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     assert!(matches!(refund(&mut ledger, 902, left, vec![]), SeatOutcome::Voided { refund, .. } if refund == left));
     for number in 0..=DISPUTES_MAX {
         let (dispute, state) = (format!("dp_{number}"), DisputeState::Open);
-        let command = MoneyCommand::Dispute { event: EVENT, order, dispute, state, amount: 1 };
+        let command = MoneyCommand::Dispute { event: EVENT, order, dispute, state, amount: 1, organiser: USER };
         assert_eq!(run(&mut ledger, &SeatCommand::Money(command)), SeatOutcome::Done);
     }
     let disputes = sale(&ledger).order(order).unwrap().order.disputes;

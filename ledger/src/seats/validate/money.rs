@@ -5,8 +5,8 @@ use alloc::format;
 use super::{at_most, check_order_slot, check_tickets, malformed};
 use crate::command::MoneyCommand;
 use crate::ids::{OrderId, TicketId};
-use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_BYTES_MAX};
-use crate::orders::order_of;
+use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_BYTES_MAX, REPORTS_MAX};
+use crate::orders::{RefundReport, order_of};
 use crate::outcome::Rejection;
 
 /// Most orders that one entry refunds.
@@ -20,10 +20,16 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)?;
             action.as_deref().map_or(Ok(()), |url| at_most("/action", url, PAYMENT_URL_BYTES_MAX))
         }
-        MoneyCommand::GiveUp { event, order, .. }
-        | MoneyCommand::Voided { event, order, .. }
-        | MoneyCommand::RefundDone { event, order, .. } => check_order_slot(*event, *order),
-        MoneyCommand::CaptureFailed { event, order, code, .. } | MoneyCommand::RefundFailed { event, order, code, .. } => {
+        MoneyCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
+        MoneyCommand::RefundsReported { event, order, refunds, .. } => {
+            check_order_slot(*event, *order)?;
+            check_reports(refunds)
+        }
+        MoneyCommand::PaidElsewhere { event, order, reason, .. } => {
+            check_order_slot(*event, *order)?;
+            at_most("/reason", reason, REASON_BYTES_MAX)
+        }
+        MoneyCommand::CaptureFailed { event, order, code, .. } | MoneyCommand::RefundRefused { event, order, code, .. } => {
             check_order_slot(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
         }
@@ -41,6 +47,19 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
             at_most("/dispute", dispute, PAYMENT_METHOD_BYTES_MAX)
         }
     }
+}
+
+fn check_reports(reports: &[RefundReport]) -> Result<(), Rejection> {
+    if reports.len() > REPORTS_MAX {
+        return Err(malformed("/refunds", format!("{}: at most {REPORTS_MAX} are allowed", reports.len())));
+    }
+    reports.iter().try_for_each(|report| {
+        if report.reference.is_empty() || report.amount == 0 {
+            return Err(malformed("/refunds", "each needs a reference and an amount"));
+        }
+        at_most("/refunds/reference", &report.reference, PAYMENT_METHOD_BYTES_MAX)?;
+        at_most("/refunds/code", &report.code, PAYMENT_CODE_BYTES_MAX)
+    })
 }
 
 fn check_refund(order: OrderId, tickets: &[TicketId], amount: Option<u64>) -> Result<(), Rejection> {

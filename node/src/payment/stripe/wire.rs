@@ -1,11 +1,15 @@
 //! Sends requests to the provider and classifies the responses. Logs neither the key nor the content of requests.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use anyhow::Context;
+use parking_lot::Mutex;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use serde_json::Value;
 
+use super::reading;
+use crate::payment::health::Requests;
 use crate::payment::pacer::Pacer;
 use crate::payment::{NoResponse, http};
 
@@ -15,7 +19,7 @@ pub const API_VERSION: &str = "2024-06-20";
 /// Maximum size of a response.
 const RESPONSE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// A response about the request itself. Everything else (no response, a server error, a rate limit, a wrong key) is [`NoResponse`].
+/// A response about the request itself. Everything else (no response, a server error, a rate limit) is [`NoResponse`].
 #[derive(Debug)]
 pub enum ApiResponse {
     Object {
@@ -23,17 +27,20 @@ pub enum ApiResponse {
         /// Whether this is the stored response to the first request with the same idempotency key.
         replayed: bool,
     },
-    /// Refused for good.
-    Refused {
-        /// The decline code, or else the error code.
-        code: String,
-        /// The payment intent that it concerns, if one exists.
-        object: Option<Value>,
-        /// Whether this is the stored response to the first request with the same idempotency key.
-        replayed: bool,
-    },
-    /// The idempotency key was used before, with other parameters.
-    KeyReused,
+    /// Refused for good, with this error object.
+    Refused(Value),
+    /// The API key is wrong, or lacks a permission.
+    Denied(Value),
+    /// No request with this idempotency key can succeed: the first one had other parameters, or ended with a server error that the provider
+    /// repeats. That first request may have had an effect, or may still have one.
+    KeySpent,
+}
+
+/// A page of a list, newest first.
+pub struct Page {
+    pub objects: Vec<Value>,
+    /// The id of the last object, if the list goes on.
+    pub next: Option<String>,
 }
 
 pub struct Wire {
@@ -41,6 +48,7 @@ pub struct Wire {
     base_url: String,
     headers: HeaderMap,
     pacer: Arc<Pacer>,
+    requests: Mutex<Requests>,
 }
 
 /// A response that was received completely.
@@ -66,12 +74,30 @@ impl Wire {
         ]);
         let base_url = base_url.trim_end_matches('/').to_owned();
         let http = http::client(std::slice::from_ref(&base_url)).context("cannot create an HTTP client for the payment provider")?;
-        Ok(Self { http, base_url, headers, pacer })
+        Ok(Self { http, base_url, headers, pacer, requests: Mutex::default() })
     }
 
-    pub async fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<ApiResponse, NoResponse> {
+    /// Reads an object; `None` if it does not exist.
+    pub async fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Option<Value>, NoResponse> {
         let url = format!("{}{path}?{}", self.base_url, encode(query));
-        self.send(path, self.http.get(url)).await
+        match self.send(path, self.http.get(url)).await? {
+            ApiResponse::Object { object, .. } => Ok(Some(object)),
+            ApiResponse::Refused(error) => {
+                tracing::warn!(path, code = reading::code(&error), "the payment provider refused a query");
+                Ok(None)
+            }
+            ApiResponse::Denied(_) | ApiResponse::KeySpent => Err(NoResponse),
+        }
+    }
+
+    /// Reads up to 100 objects that are older than the one with the id `after`. `None` if the query names an unknown object.
+    pub async fn list(&self, path: &str, query: &[(&str, &str)], after: Option<&str>) -> Result<Option<Page>, NoResponse> {
+        let paging = [("limit", "100")].into_iter().chain(after.map(|after| ("starting_after", after)));
+        let query: Vec<(&str, &str)> = query.iter().copied().chain(paging).collect();
+        let Some(mut list) = self.get(path, &query).await? else { return Ok(None) };
+        let Value::Array(objects) = list["data"].take() else { return Err(NoResponse) };
+        let next = objects.last().filter(|_| list["has_more"] == true).map(|last| reading::id(last).map(str::to_owned)).transpose()?;
+        Ok(Some(Page { objects, next }))
     }
 
     /// `key` is the idempotency key.
@@ -84,9 +110,37 @@ impl Wire {
         self.send(path, request).await
     }
 
+    pub fn requests(&self) -> Requests {
+        *self.requests.lock()
+    }
+
+    /// Logs and counts an error that only the operator can correct.
+    pub fn record_account_error(&self, path: &str, error: &Value) {
+        let (code, reason) = (reading::code(error), error["message"].as_str().unwrap_or_default());
+        tracing::error!(path, code, reason, "the payment provider refuses our requests: check the account and the section [payment]");
+        let mut requests = self.requests.lock();
+        requests.account_errors += 1;
+        requests.account_error_at = Some(Instant::now());
+    }
+
+    /// Records that the account can take payments.
+    pub fn clear_account_error(&self) {
+        self.requests.lock().account_error_at = None;
+    }
+
     async fn send(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
-        // No buyer waits for captures and refunds, and they keep no seats pinned.
-        let is_background = path.ends_with("/capture") || path.starts_with("/v1/refunds");
+        let response = self.send_in_turn(path, request).await;
+        match &response {
+            Ok(ApiResponse::Denied(error)) => self.record_account_error(path, error),
+            Ok(ApiResponse::KeySpent) | Err(NoResponse) => self.requests.lock().no_response += 1,
+            Ok(_) => self.requests.lock().responded += 1,
+        }
+        response
+    }
+
+    async fn send_in_turn(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
+        // Buyers wait only for cards and authorizations.
+        let is_background = !path.starts_with("/v1/payment_") || path.ends_with("/capture") || path.ends_with("/cancel");
         let turn = if is_background { Some(self.pacer.acquire_background().await) } else { self.pacer.acquire_urgent().await };
         let Some(turn) = turn else {
             tracing::warn!(path, "did not send a request to the payment provider, because too many are waiting");
@@ -126,12 +180,10 @@ pub fn classify(status: u16, replayed: bool, body: Value) -> Result<ApiResponse,
     }
     let error = &body["error"];
     match (status, error["type"].as_str()) {
-        (400, Some("idempotency_error")) => Ok(ApiResponse::KeyReused),
-        (400 | 404, Some("invalid_request_error")) | (400 | 402, Some("card_error")) => {
-            let code = error["decline_code"].as_str().or(error["code"].as_str()).unwrap_or("invalid_request").to_owned();
-            let object = Some(error["payment_intent"].clone()).filter(Value::is_object);
-            Ok(ApiResponse::Refused { code, object, replayed })
-        }
+        (400, Some("idempotency_error")) => Ok(ApiResponse::KeySpent),
+        (500.., _) if replayed => Ok(ApiResponse::KeySpent),
+        (400 | 402 | 404, Some("invalid_request_error" | "card_error")) => Ok(ApiResponse::Refused(error.clone())),
+        (401 | 403, _) => Ok(ApiResponse::Denied(error.clone())),
         _ => Err(NoResponse),
     }
 }

@@ -30,7 +30,7 @@ pub const BUGS: [(&str, u64); 25] = [
     ("draw-miscounts", 8),
     ("outbox-forgets", 2),
     ("double-charge", 3),
-    ("free-without-answer", 19),
+    ("events-ignored", 19),
     ("capture-forgotten", 3),
 ];
 

@@ -1,0 +1,96 @@
+//! Checks of payments, from the metrics of all nodes: the provider's account, stuck steps, failed refunds, disputes and webhooks.
+
+use super::{Finding, Verdict};
+use crate::top::sample::Sample;
+
+const ALL: &str = "the cluster";
+
+/// For each kind of open step: the age of the oldest that is a warning, and a failure, in seconds.
+const STEPS: [(&str, f64, f64); 4] = [
+    ("capture", 60.0, 3600.0),
+    ("cancellation", 60.0, 3600.0),
+    ("refund", 60.0, 3600.0),
+    ("pending_refund", 14.0 * 86_400.0, f64::INFINITY),
+];
+
+/// The time since the provider's list of events was read to its end, in seconds. An idle cluster reads it once a minute.
+const EVENTS_WARN_S: f64 = 90.0;
+const EVENTS_FAIL_S: f64 = 600.0;
+
+/// After this many events in the provider's list, at least one webhook should have arrived.
+const EVENTS_WITHOUT_WEBHOOK: f64 = 10.0;
+
+pub fn check(samples: &[&Sample]) -> Vec<Finding> {
+    let values = |name: &str| samples.iter().filter_map(|sample| sample.value(name)).collect::<Vec<_>>();
+    let most = |name: &str| values(name).into_iter().fold(0.0, f64::max);
+    let sum = |name: &str| values(name).into_iter().fold(0.0, |sum, value| sum + value);
+    let mut findings = vec![if most("payment_account_has_error") > 0.0 {
+        let advice = "nobody can pay. The log of the nodes has the provider's reason; check the key and the account";
+        Finding::new(Verdict::Fail, "payment provider", ALL, "it refuses our requests", advice)
+    } else {
+        let age = most("payment_events_age_seconds");
+        let advice = "check the provider's status, and the log of the catalog's leader";
+        Finding::new(
+            Verdict::above(age, EVENTS_WARN_S, EVENTS_FAIL_S),
+            "payment provider",
+            ALL,
+            format!("events read {age:.0} s ago"),
+            advice,
+        )
+    }];
+    let stuck = STEPS.into_iter().filter_map(|(kind, warn, fail)| {
+        let [count, age] = ["payments_open", "payments_open_age_seconds"].map(|name| most(&format!("{name}{{kind=\"{kind}\"}}")));
+        let detail = format!("{count} open {}s, the oldest for {:.0} min", kind.replace('_', " "), age / 60.0);
+        (age > warn)
+            .then(|| Finding::new(Verdict::above(age, warn, fail), "payments", ALL, detail, "see \"Monitoring\" in docs/payments.md"))
+    });
+    findings.extend(stuck);
+    if findings.len() == 1 {
+        findings.push(Finding::new(Verdict::Ok, "payments", ALL, "none is stuck", ""));
+    }
+    let (failed, disputed) = (most("refunds_failed"), most("disputes_open"));
+    let advice = "the buyers lack their money. The organisers have an e-mail; `GET /event/{id}/sale` lists the orders";
+    findings.push(Finding::new(Verdict::above(failed, 0.0, 0.0), "refunds", ALL, format!("{failed} orders with a failed refund"), advice));
+    let advice = "respond in the provider's dashboard before the deadline";
+    findings.push(Finding::new(Verdict::above(disputed, 0.0, f64::INFINITY), "disputes", ALL, format!("{disputed} open"), advice));
+    let [ok, forged, failed] =
+        ["ok", "bad_signature", "failed"].map(|result| sum(&format!("payment_webhooks_total{{result=\"{result}\"}}")));
+    let is_failing = forged + failed > ok || (ok == 0.0 && sum("payment_events_total") >= EVENTS_WITHOUT_WEBHOOK);
+    findings.push(Finding::new(
+        if is_failing { Verdict::Warn } else { Verdict::Ok },
+        "payment webhooks",
+        ALL,
+        format!("{ok} received, {forged} with a bad signature, {failed} failed"),
+        "check the endpoint at the provider, and `payment.webhook_secret_files`. Until then, refunds and disputes arrive late",
+    ));
+    findings
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::top::sample::tests::sample;
+
+    /// The findings that are not ok, for one node with these metrics and a healthy one.
+    fn problems(metrics: &[&str]) -> Vec<String> {
+        let text: String = metrics.iter().map(|line| format!("boxoffice_{line}\n")).collect();
+        let found = check(&[&sample(1, serde_json::json!([]), &text), &sample(2, serde_json::json!([]), "")]);
+        let found = found.iter().filter(|found| found.verdict != Verdict::Ok);
+        found.map(|found| format!("{} {}: {}", found.verdict.into_str(), found.check, found.detail)).collect()
+    }
+
+    #[test]
+    fn each_problem_with_payments_is_reported() {
+        assert!(problems(&["payment_events_total 50", "payment_webhooks_total{result=\"ok\"} 1"]).is_empty());
+        assert_eq!(problems(&["payment_account_has_error 1"]), ["fail payment provider: it refuses our requests"]);
+        assert_eq!(problems(&["payment_events_age_seconds 700"]), ["fail payment provider: events read 700 s ago"]);
+        let stuck = ["payments_open{kind=\"capture\"} 3", "payments_open_age_seconds{kind=\"capture\"} 7200"];
+        assert_eq!(problems(&stuck), ["fail payments: 3 open captures, the oldest for 120 min"]);
+        assert_eq!(
+            problems(&["refunds_failed 2", "disputes_open 1"]),
+            ["fail refunds: 2 orders with a failed refund", "warn disputes: 1 open"]
+        );
+        assert_eq!(problems(&["payment_events_total 50"]), ["warn payment webhooks: 0 received, 0 with a bad signature, 0 failed"]);
+        assert_eq!(problems(&["payment_webhooks_total{result=\"bad_signature\"} 4"]).len(), 1);
+    }
+}

@@ -1,0 +1,40 @@
+//! E-mails to an organiser about a failed refund or a dispute.
+
+use boxoffice_api::backend::EventView;
+use boxoffice_ledger::command::{Incident, IncidentKind};
+use boxoffice_ledger::money::Money;
+use boxoffice_ledger::orders::DisputeState;
+
+use super::Email;
+use super::notices::facts;
+
+pub fn render(to: String, event: &EventView, incident: Incident) -> Email {
+    let (order, money) = (incident.order, Money { amount: incident.amount, currency: event.event.terms.currency });
+    let respond = "Respond in your payment provider's dashboard before its deadline. The tickets stay valid meanwhile.";
+    let (subject, text) = match incident.kind {
+        IncidentKind::RefundFailed => (
+            "A refund failed",
+            format!(
+                "A refund of {money} did not reach the buyer. Tickets that were void stay void.\n\n\
+                 GET /order/{order} shows the reason, and the amount that is `owed`. Refund that amount again with \
+                 POST /order/{order}/refund. If you pay the buyer in another way, send `paid_elsewhere` instead."
+            ),
+        ),
+        IncidentKind::Dispute(DisputeState::Inquiry) => {
+            ("A bank asks about a payment", format!("The buyer's bank asks about a payment of {money}. {respond}"))
+        }
+        IncidentKind::Dispute(DisputeState::Closed) => {
+            ("An inquiry was closed", format!("The bank has closed its inquiry about {money}. There is nothing to do."))
+        }
+        IncidentKind::Dispute(DisputeState::Open) => {
+            ("A payment is disputed", format!("The buyer disputes {money}, and their bank has withdrawn it. {respond}"))
+        }
+        IncidentKind::Dispute(DisputeState::Lost) => {
+            ("A dispute was lost", format!("The buyer's bank has reversed {money}. The order's tickets are void, and its seats are free."))
+        }
+        IncidentKind::Dispute(DisputeState::Won) => {
+            ("A dispute was won", format!("You keep {money}. If a refund of this order failed during the dispute, send it again."))
+        }
+    };
+    Email { to, subject: format!("{subject}: {}", event.event.name), text: format!("{text}\n\nOrder {order}\n{}", facts(event)) }
+}
