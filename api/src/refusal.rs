@@ -69,6 +69,7 @@ pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem 
         Failure::Upgrading(version) => {
             HttpProblem::new(Code::Upgrading, format!("Available when all nodes run version {version} or newer.")).after_ms(10_000)
         }
+        Failure::NotReady(why) => HttpProblem::new(Code::NotReady, why).after_ms(1_000),
         Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, "Nothing happened. Please try again shortly.").after_ms(ms),
         Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, "Nothing happened. Please try again shortly.").after_ms(ms),
         Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),

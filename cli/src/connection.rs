@@ -57,6 +57,11 @@ impl Connection {
         Ok(Target { endpoints: context.endpoint.clone(), token })
     }
 
+    /// The endpoints that the options or the environment name; none if the context or the default applies.
+    pub fn named_endpoints(&self) -> &[String] {
+        &self.endpoint
+    }
+
     /// A client for these nodes.
     ///
     /// # Errors

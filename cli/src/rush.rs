@@ -23,8 +23,8 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
         let config = args.config.as_deref().context("name a node's configuration with --config, or use --own")?;
         return rush::run(args, config, None);
     };
-    let mut files = std::fs::read_dir(dir).into_iter().flatten();
-    ensure!(files.next().is_none(), "{} is not empty: choose a new directory", dir.display());
+    let is_empty = boxoffice_node::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
+    ensure!(is_empty, "{} is not empty: choose a new directory", dir.display());
     let own = Arc::new(Own(Mutex::new(LocalCluster::start(dir, PORT, false)?)));
     let config = config_file(dir, NodeId(1));
     let ready = super::runtime(1)?.block_on(own.cluster().wait_until_ready());

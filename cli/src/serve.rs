@@ -32,6 +32,23 @@ pub fn read_config(path: &std::path::Path) -> anyhow::Result<Config> {
     Config::parse(&text).with_context(|| format!("cannot read {}", path.display()))
 }
 
+/// The files that may have the secret of the configuration at `path`: `secret_file`, and a file of that name beside the configuration. That
+/// is where `cluster init` writes it, on a machine that is not a node. If neither exists, it is `secret_file`.
+pub fn secret_files(path: &std::path::Path, config: &Config) -> Vec<PathBuf> {
+    let beside = config.secret_file.file_name().map(|name| path.with_file_name(name));
+    let found: Vec<PathBuf> = std::iter::once(config.secret_file.clone()).chain(beside).filter(|file| file.exists()).collect();
+    if found.is_empty() { vec![config.secret_file.clone()] } else { found }
+}
+
+/// Reads a configuration file on any machine. Its `secret_file` becomes the first of [`secret_files`].
+///
+/// # Errors
+/// As [`read_config`].
+pub fn read_config_anywhere(path: &std::path::Path) -> anyhow::Result<Config> {
+    let config = read_config(path)?;
+    Ok(Config { secret_file: secret_files(path, &config).swap_remove(0), ..config })
+}
+
 /// Runs a node.
 ///
 /// # Errors

@@ -12,7 +12,8 @@ use crate::media::Bucket;
 pub struct Backup {
     /// Whether backups are made on a schedule.
     pub enabled: bool,
-    /// The target directory, preferably on another disk or machine. Default: `backups` in `data_dir`, which is lost together with the data.
+    /// The target directory, preferably on another disk or machine. It must exist. Default: `backups` in `data_dir`, which is lost together
+    /// with the data.
     pub dir: Option<PathBuf>,
     /// Hours between two full backups.
     pub every_hours: u32,
@@ -47,6 +48,7 @@ impl Backup {
         if self.dir.is_some() && self.s3.is_some() {
             found.push("backup: set either dir or s3, not both".into());
         }
+        found.extend(self.s3.as_ref().and_then(|bucket| bucket.error("backup")));
         let numbers = [
             ("every_hours", self.every_hours, EVERY_HOURS_MAX),
             ("ship_seconds", self.ship_seconds, SHIP_SECONDS_MAX),
@@ -70,9 +72,9 @@ mod tests {
     fn the_defaults_are_valid_and_mistakes_are_reported() {
         assert_eq!(Backup::default().errors(), Vec::<String>::new());
         let text = "dir = \"x\"\nkeep = 0\nship_seconds = 100000\n\
-                    [s3]\nbucket = \"b\"\nregion = \"r\"\naccess_key_file = \"a\"\nsecret_key_file = \"s\"\n";
+                    [s3]\nbucket = \"b\"\nregion = \"r\"\nendpoint = \"x\"\naccess_key_file = \"a\"\nsecret_key_file = \"s\"\n";
         let backup: Backup = toml::from_str(text).unwrap();
-        assert_eq!(backup.errors().len(), 3, "{:?}", backup.errors());
+        assert_eq!(backup.errors().len(), 4, "{:?}", backup.errors());
         assert_eq!(toml::from_str::<Backup>(&toml::to_string(&backup).unwrap()).unwrap(), backup);
     }
 }

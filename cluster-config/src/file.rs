@@ -10,7 +10,7 @@ use crate::backup::Backup;
 use crate::beacon::Beacon;
 use crate::changes::{Changes, Webhooks};
 use crate::groups::GroupCounts;
-use crate::ids::{ClusterId, NodeId};
+use crate::ids::{ClusterName, NodeId};
 use crate::mail::{Mail, is_site};
 use crate::media::Media;
 use crate::payment::Payment;
@@ -21,7 +21,7 @@ use crate::tls::Tls;
 #[serde(deny_unknown_fields)]
 pub struct Config {
     /// The cluster's name; the same on every node.
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
     /// This node's number: one of `members`, or the number that the node got when it joined the cluster.
     pub node: NodeId,
     /// The directory for this node's files. A relative path is relative to the working directory.

@@ -33,6 +33,14 @@ pub struct Bucket {
     pub secret_key_file: PathBuf,
 }
 
+impl Bucket {
+    /// The mistake in the bucket of this section, if there is one.
+    pub(crate) fn error(&self, section: &str) -> Option<String> {
+        let endpoint = self.endpoint.as_deref().filter(|url| !is_plain_site(url))?;
+        Some(format!("{section}.s3.endpoint = {endpoint:?}: write https://host"))
+    }
+}
+
 impl Media {
     /// All mistakes in the section.
     pub(crate) fn errors(&self) -> Vec<String> {
@@ -43,9 +51,7 @@ impl Media {
         if self.dir.is_some() && self.s3.is_some() {
             found.push("media: set either dir or s3, not both".into());
         }
-        if let Some(endpoint) = self.s3.as_ref().and_then(|s3| s3.endpoint.as_deref()).filter(|url| !is_plain_site(url)) {
-            found.push(format!("media.s3.endpoint = {endpoint:?}: write https://host"));
-        }
+        found.extend(self.s3.as_ref().and_then(|bucket| bucket.error("media")));
         found
     }
 

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use crate::file::Config;
-use crate::ids::{ClusterId, NodeId};
+use crate::ids::{ClusterName, NodeId};
 
 /// The section. Private keys are in separate files, never in the configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
@@ -52,7 +52,7 @@ const LABEL_DIGITS: usize = 60;
 /// The DNS name in a node's certificate: `node-<id>.<cluster>`. A cluster id that is not a valid DNS label (it starts with a digit or
 /// a hyphen, ends with a hyphen, or is too long) is written in hexadecimal, in as many labels as necessary, followed by the label
 /// `hex`. So the names of two clusters always differ.
-pub fn peer_name(cluster: &ClusterId, node: NodeId) -> String {
+pub fn peer_name(cluster: &ClusterName, node: NodeId) -> String {
     let id = cluster.0.as_bytes();
     let is_label = id.first().is_some_and(u8::is_ascii_lowercase) && id.last() != Some(&b'-') && id.len() <= LABEL_BYTES_MAX;
     if is_label {
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn names_are_dns_names_and_no_two_are_the_same() {
-        let name = |id: &str| peer_name(&ClusterId(id.into()), NodeId(3));
+        let name = |id: &str| peer_name(&ClusterName(id.into()), NodeId(3));
         assert_eq!(name("arena"), "node-3.arena");
         assert_eq!(name("7"), "node-3.37.hex");
         let long = "x".repeat(64);

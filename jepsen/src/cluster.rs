@@ -129,6 +129,7 @@ impl Cluster {
         for node in 1..=cluster.size() {
             cluster.spawn(node)?;
         }
+        cluster.bootstrap().await?;
         cluster.wait_ready(&(1..=cluster.size()).collect::<Vec<_>>()).await?;
         Ok(cluster)
     }

@@ -1,4 +1,7 @@
-//! Limits on the number of files and sockets that this process may have open.
+//! Files: how many of them and of sockets this process may have open, and which directories count as empty.
+
+use std::io;
+use std::path::Path;
 
 use rustix::process::{Resource, getrlimit, setrlimit};
 
@@ -33,6 +36,18 @@ fn share(room: usize, wanted: [usize; 2]) -> [usize; 2] {
 /// How many files and sockets this process may have open; `None` when there is no limit.
 pub fn most() -> Option<u64> {
     getrlimit(Resource::Nofile).current
+}
+
+/// Whether a directory is missing or empty. `lost+found` does not count, because a new volume has it.
+///
+/// # Errors
+/// When it exists but cannot be read.
+pub fn is_empty_dir(dir: &Path) -> io::Result<bool> {
+    match std::fs::read_dir(dir) {
+        Ok(mut entries) => Ok(entries.all(|entry| entry.is_ok_and(|entry| entry.file_name() == "lost+found"))),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(true),
+        Err(error) => Err(error),
+    }
 }
 
 #[cfg(test)]

@@ -45,5 +45,4 @@ mod workers;
 pub use credentials::first_admin_token;
 pub use event_lists::local_time;
 pub use mail::open as open_mailer;
-pub use service::fresh_backup_id;
 pub use workers::local_day;

@@ -17,6 +17,11 @@ pub fn read(path: &Path) -> anyhow::Result<[u8; 32]> {
     })
 }
 
+/// Identifies the cluster's secret without revealing it.
+pub fn fingerprint(secret: &[u8; 32]) -> [u8; 32] {
+    blake3::derive_key("boxoffice 2026 fingerprint of the secret in a backup", secret)
+}
+
 /// Creates a secret file unless it exists.
 pub fn create(path: &Path) -> anyhow::Result<()> {
     use std::os::unix::fs::OpenOptionsExt;

@@ -210,7 +210,7 @@ pub(crate) fn assemble(
         links_asked,
         secrets: Secrets::new(secret),
         webhook_sender: outside.webhook_sender,
-        backups: BackupJobs::new(config.backup.clone(), config.data_dir.clone()),
+        backups: BackupJobs::new(config.backup.clone(), config.data_dir.clone(), secret),
         certificates: outside.certificates,
         founders: founders(config),
         settling: parking_lot::Mutex::default(),

@@ -24,9 +24,9 @@ pub struct Request {
     pub to_start: u64,
     #[prost(uint32, tag = "6")]
     pub group: u32,
-    /// Which incarnation of the cluster the sender's data belongs to, plus one; 0 = it has none.
-    #[prost(uint64, tag = "7")]
-    pub incarnation: u64,
+    /// The id of the sender's cluster; 0 = it belongs to none yet.
+    #[prost(fixed64, tag = "7")]
+    pub cluster_id: u64,
     /// What the sender has synced of the group.
     #[prost(message, optional, tag = "8")]
     pub synced: ::core::option::Option<Synced>,
@@ -38,7 +38,7 @@ pub struct Request {
     pub remembered: ::core::option::Option<Synced>,
     #[prost(
         oneof = "request::Body",
-        tags = "10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23"
+        tags = "10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 30, 31"
     )]
     pub body: ::core::option::Option<request::Body>,
 }
@@ -74,6 +74,10 @@ pub mod request {
         ChangeMembers(super::ChangeMembers),
         #[prost(message, tag = "23")]
         HandOver(super::HandOver),
+        #[prost(message, tag = "30")]
+        Discover(super::Discover),
+        #[prost(message, tag = "31")]
+        Bootstrap(super::Bootstrap),
     }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -83,6 +87,7 @@ pub struct Reply {
     /// What the sender has synced of the group.
     #[prost(message, optional, tag = "2")]
     pub synced: ::core::option::Option<Synced>,
+    /// Which incarnation of the cluster the sender's data belongs to, plus one; 0 = it has none.
     #[prost(uint64, tag = "4")]
     pub incarnation: u64,
     /// As of a request.
@@ -93,7 +98,7 @@ pub struct Reply {
     pub remembered: ::core::option::Option<Synced>,
     #[prost(
         oneof = "reply::Body",
-        tags = "9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22"
+        tags = "9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 30"
     )]
     pub body: ::core::option::Option<reply::Body>,
 }
@@ -129,6 +134,8 @@ pub mod reply {
         MembersChanged(super::MembersChanged),
         #[prost(message, tag = "22")]
         HandedOver(super::HandedOver),
+        #[prost(message, tag = "30")]
+        Discovered(super::Discovered),
     }
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -614,6 +621,23 @@ pub struct HandOver {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandedOver {}
+/// Asks which cluster the receiver belongs to. Neither node needs to belong to one.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Discover {}
+/// Asks the first founder to create the cluster. The reply is as for Discover.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Bootstrap {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Discovered {
+    /// The id of the sender's data directory.
+    #[prost(fixed64, tag = "1")]
+    pub directory: u64,
+    /// As in the identity file.
+    #[prost(fixed64, tag = "2")]
+    pub cluster_id: u64,
+    #[prost(fixed64, repeated, tag = "3")]
+    pub founders: ::prost::alloc::vec::Vec<u64>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Refused {
     #[prost(enumeration = "refused::Reason", tag = "1")]
@@ -779,6 +803,12 @@ pub struct Identity {
     /// The format of everything in the directory.
     #[prost(uint32, tag = "7")]
     pub format: u32,
+    /// The id of the cluster; 0 = the directory belongs to none yet.
+    #[prost(fixed64, tag = "8")]
+    pub cluster_id: u64,
+    /// The data directories that the cluster was bootstrapped with. Empty on a node that was restored or joined later.
+    #[prost(fixed64, repeated, tag = "9")]
+    pub founders: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PeerAddress {

@@ -6,7 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::Instant;
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId};
+use boxoffice_cluster_config::ids::{ClusterName, GroupId};
 use bytes::Bytes;
 use futures::{Stream, StreamExt};
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
@@ -37,7 +37,7 @@ pub type Raft = openraft::Raft<Config, Adapter>;
 /// What a group's state machine shares with the rest of the node.
 #[derive(Clone)]
 pub struct GroupContext {
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
     pub group: GroupId,
     /// The incarnation of the cluster that the data belongs to.
     pub incarnation: Arc<Incarnation>,

@@ -7,7 +7,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use parking_lot::RwLock;
 use prost::Message;
 
@@ -30,12 +30,11 @@ pub struct AddressBook {
     pub level: u32,
 }
 
-/// Prepares a data directory for a node that joins a running cluster. With this book in it, the node finds its peers and does not found any
-/// group.
+/// Writes the first book into an unused data directory, so that its node finds its peers.
 ///
 /// # Errors
 /// `AlreadyExists` if the directory already belongs to a node, or any I/O error.
-pub fn prepare(disk: &dyn Disk, dir: &Path, cluster: &ClusterId, book: &AddressBook) -> io::Result<()> {
+pub(crate) fn prepare(disk: &dyn Disk, dir: &Path, cluster: &ClusterName, book: &AddressBook) -> io::Result<()> {
     disk.create_dir_all(dir)?;
     if is_taken(disk, dir) {
         return Err(io::Error::new(ErrorKind::AlreadyExists, "the data directory already belongs to a node"));
@@ -73,12 +72,12 @@ impl From<proto::PeerBook> for AddressBook {
     }
 }
 
-fn write(disk: &dyn Disk, dir: &Path, cluster: &ClusterId, book: &AddressBook) -> io::Result<()> {
+fn write(disk: &dyn Disk, dir: &Path, cluster: &ClusterName, book: &AddressBook) -> io::Result<()> {
     let stored = proto::PeerBook { cluster: cluster.0.clone(), ..book.into() };
     write_checked(disk, dir, BOOK_FILE, &stored.encode_to_vec())
 }
 
-fn read(disk: &dyn Disk, dir: &Path, cluster: &ClusterId) -> io::Result<Option<AddressBook>> {
+fn read(disk: &dyn Disk, dir: &Path, cluster: &ClusterName) -> io::Result<Option<AddressBook>> {
     let bytes = match read_checked(disk, &dir.join(BOOK_FILE)) {
         Ok(bytes) => bytes,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -95,7 +94,7 @@ fn read(disk: &dyn Disk, dir: &Path, cluster: &ClusterId) -> io::Result<Option<A
 pub struct StoredAddressBook {
     disk: Arc<dyn Disk>,
     dir: PathBuf,
-    cluster: ClusterId,
+    cluster: ClusterName,
     /// Addresses from the configuration. They take precedence over those of the registry, so that an operator can move nodes to other
     /// addresses while there is no quorum.
     given: BTreeMap<NodeId, String>,
@@ -107,7 +106,7 @@ impl StoredAddressBook {
     ///
     /// # Errors
     /// Any I/O error. A damaged file is an error too.
-    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, given: &BTreeMap<NodeId, String>) -> io::Result<Self> {
+    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, given: &BTreeMap<NodeId, String>) -> io::Result<Self> {
         let stored = read(disk.as_ref(), dir, cluster)?;
         let book = stored.unwrap_or_else(|| AddressBook { members: given.clone(), ..AddressBook::default() });
         let book = RwLock::new(Arc::new(corrected(book, given)));
@@ -156,7 +155,7 @@ mod tests {
     #[test]
     fn the_registry_is_kept_and_the_configuration_corrects_it() {
         let dir = tempfile::tempdir().unwrap();
-        let cluster = ClusterId("a".to_owned());
+        let cluster = ClusterName("a".to_owned());
         let given = book(0, &[(1, "one:1"), (2, "two:1")], &[]).members;
         let open = || StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &cluster, &given).unwrap();
         let first = open();
@@ -165,14 +164,14 @@ mod tests {
         assert!(!first.replace(book(2, &[(1, "older:1"), (4, "four:1")], &[2])));
         assert!(!first.replace(book(1, &[(1, "one:1")], &[])), "an old one");
         assert_eq!(*open().current(), book(2, &[(1, "one:1"), (4, "four:1")], &[2]));
-        let foreign = StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &ClusterId("b".to_owned()), &given);
+        let foreign = StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &ClusterName("b".to_owned()), &given);
         assert!(foreign.is_err(), "the book of another cluster");
     }
 
     #[test]
     fn only_an_empty_directory_is_prepared() {
         let dir = tempfile::tempdir().unwrap();
-        let cluster = ClusterId("a".to_owned());
+        let cluster = ClusterName("a".to_owned());
         assert!(!is_prepared(&RealDisk, dir.path()));
         prepare(&RealDisk, dir.path(), &cluster, &book(1, &[(4, "four:1")], &[])).unwrap();
         assert!(is_prepared(&RealDisk, dir.path()));

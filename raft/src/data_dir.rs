@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use bytes::Bytes;
 
 use crate::disk::{Disk, ReadOnlyDisk};
@@ -24,7 +24,7 @@ const ENTRIES_AT_ONCE: usize = 4096;
 pub struct DataDir {
     disk: Arc<dyn Disk>,
     dir: PathBuf,
-    cluster: ClusterId,
+    cluster: ClusterName,
     node: NodeId,
     log: LogView,
 }
@@ -76,13 +76,13 @@ impl DataDir {
         if !disk.exists(&log_dir(dir)) {
             return Err(DataDirError::NotOne(dir.to_owned()));
         }
-        let (cluster, node) = identity::owner(disk.as_ref(), dir).map_err(io_error("read the node's identity"))?;
+        let identity::Owner { cluster, node, .. } = identity::owner(disk.as_ref(), dir).map_err(io_error("read the node's identity"))?;
         let log = LogView::open(Arc::clone(&disk), &log_dir(dir))?;
         Ok(Self { disk, dir: dir.to_owned(), cluster, node, log })
     }
 
     /// The cluster that the directory belongs to.
-    pub fn cluster(&self) -> &ClusterId {
+    pub fn cluster(&self) -> &ClusterName {
         &self.cluster
     }
 

@@ -158,7 +158,7 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
 }
 
 fn asked() -> proto::Request {
-    proto::Request { cluster: Bytes::from_static(b"arena"), from_start: 99, to_start: 98, incarnation: 1, ..Default::default() }
+    proto::Request { cluster: Bytes::from_static(b"arena"), from_start: 99, to_start: 98, cluster_id: 1, ..Default::default() }
 }
 
 fn snapshot_seed(membership: proto::Membership, last: proto::LogId) -> Vec<u8> {

@@ -13,6 +13,7 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::batcher::to_wire;
 use crate::blobs::BlobServer;
+use crate::bootstrap::Bootstrap;
 use crate::codec;
 use crate::core::GroupCore;
 use crate::digests;
@@ -38,6 +39,7 @@ pub struct Handler {
     pub time: Arc<ClusterTime>,
     pub log: Log,
     pub blobs: BlobServer,
+    pub(crate) bootstrap: Bootstrap,
 }
 
 type HandlerResult = Result<reply::Body, proto::Refused>;
@@ -72,6 +74,11 @@ impl Handler {
                 knows_caller: self.peers.records().admission(request.from, request.from_start) == Admission::Yes,
             }));
         }
+        match body {
+            request::Body::Discover(_) => return Ok(reply::Body::Discovered(self.bootstrap.describe())),
+            request::Body::Bootstrap(_) => return self.bootstrap.handle().await,
+            _ => {}
+        }
         if let Some(response) = self.blobs.handle(request.from, &body).await {
             return response;
         }
@@ -90,9 +97,11 @@ impl Handler {
             request::Body::ReadIndex(read) => read_index(core, request.from, &read).await,
             request::Body::ChangeMembers(asked) => membership::handle_change(core, asked).await,
             request::Body::HandOver(asked) => membership::handle_hand_over(core, asked).await,
-            request::Body::Ping(_) | request::Body::ReadBlob(_) | request::Body::KeepBlob(_) => {
-                Err(refusal(Reason::Other, "the request concerns no group"))
-            }
+            request::Body::Ping(_)
+            | request::Body::ReadBlob(_)
+            | request::Body::KeepBlob(_)
+            | request::Body::Discover(_)
+            | request::Body::Bootstrap(_) => Err(refusal(Reason::Other, "the request concerns no group")),
         }
     }
 

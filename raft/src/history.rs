@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use bytes::Bytes;
 
 use crate::codec;
@@ -156,7 +156,9 @@ pub fn batch_of(payload: Bytes) -> io::Result<Option<(Stamp, Vec<Bytes>)>> {
 
 /// The data of a stopped node.
 pub struct StoppedNode {
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
+    /// `None`: the node never belonged to a cluster.
+    pub cluster_id: Option<ClusterId>,
     pub node: NodeId,
     pub groups: BTreeMap<GroupId, History>,
 }
@@ -168,7 +170,8 @@ impl StoppedNode {
     /// If the directory is in use, damaged, or does not belong to a node.
     pub fn open(data_dir: &Path, groups: impl Iterator<Item = GroupId>) -> Result<Self, StartError> {
         let disk: Arc<dyn Disk> = Arc::new(RealDisk);
-        let (cluster, node) = identity::owner(disk.as_ref(), data_dir).map_err(StartError::io("read the node's identity"))?;
+        let identity::Owner { cluster, cluster_id, node } =
+            identity::owner(disk.as_ref(), data_dir).map_err(StartError::io("read the node's identity"))?;
         let log = Log::open(disk.clone(), LogOptions::new(log_dir(data_dir))).map_err(StartError::Log)?;
         let snapshot_dir = snapshot_dir(data_dir);
         let open = |group: GroupId| {
@@ -176,14 +179,14 @@ impl StoppedNode {
             Ok((group, History::of(group, Arc::new(store), log.group(group.0))))
         };
         let groups = groups.map(open).collect::<Result<_, StartError>>()?;
-        Ok(Self { cluster, node, groups })
+        Ok(Self { cluster, cluster_id, node, groups })
     }
 }
 
 /// The parameters of a restored cluster.
 #[derive(Clone, Debug)]
 pub struct NewIncarnation {
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
     /// The number of the new incarnation. No other restore of the same cluster may use the same number.
     pub incarnation: u64,
     /// The voters of every group.

@@ -1,13 +1,13 @@
-//! The identity of a data directory: its cluster and node, a random id, and the number of its starts.
+//! The identity of a data directory: its cluster and node, a random id of its own, and the number of its starts.
 //!
 //! If the cluster refuses the directory, the refusal is stored here too, so that it holds after a restart, whichever peers are reachable
 //! then. The checks by the peers are described in `peer_records`.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
 use parking_lot::Mutex;
 use prost::Message;
 
@@ -19,7 +19,7 @@ use crate::proto;
 
 /// The format of the whole data directory. Raise it, and the format of backups, when a change makes existing data unreadable. After the
 /// first tagged release, feature levels take its place.
-const FORMAT: u32 = 3;
+const FORMAT: u32 = 4;
 
 /// One start of one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -30,13 +30,31 @@ pub struct Boot {
     pub nonce: u64,
 }
 
+/// The cluster that a data directory belongs to. It is set once; see `bootstrap`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Founding {
+    pub cluster_id: ClusterId,
+    /// The data directories that the cluster was bootstrapped with. Empty on a node that was restored or joined later.
+    pub directories: Vec<u64>,
+}
+
+/// Whom a data directory belongs to.
+pub struct Owner {
+    pub cluster: ClusterName,
+    /// `None`: the node still waits for the bootstrap.
+    pub cluster_id: Option<ClusterId>,
+    pub node: NodeId,
+}
+
 /// A data directory that this process has claimed.
 pub struct Identity {
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
     pub node: NodeId,
     /// A random id, created when the directory was first claimed.
     pub directory: u64,
     pub boot: Boot,
+    founding: OnceLock<Founding>,
+    /// Also held while the file is written.
     refused: Mutex<Option<String>>,
     disk: Arc<dyn Disk>,
     dir: PathBuf,
@@ -48,7 +66,7 @@ impl Identity {
     /// # Errors
     /// `ForeignData` if the directory belongs to another node or cluster, `Format` if it has another format,
     /// `DamagedIdentity` if its identity cannot be read.
-    pub fn claim(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, node: NodeId, random: &dyn Random) -> Result<Self, StartError> {
+    pub fn claim(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, node: NodeId, random: &dyn Random) -> Result<Self, StartError> {
         let previous = match read_checked(disk.as_ref(), &dir.join(IDENTITY_FILE)) {
             Ok(bytes) => Some(proto::Identity::decode(bytes.as_slice()).map_err(|error| StartError::DamagedIdentity(error.to_string()))?),
             Err(error) if error.kind() == ErrorKind::NotFound && !disk.exists(&dir.join("log")) => None,
@@ -66,6 +84,9 @@ impl Identity {
                 expected: format!("node {} of cluster {cluster}", node.0),
             });
         }
+        let founding = previous.as_ref().and_then(|previous| {
+            Some(Founding { cluster_id: ClusterId::from_wire(previous.cluster_id)?, directories: previous.founders.clone() })
+        });
         let nonce = random.next_u64();
         let (directory, number, refused) = match previous {
             Some(previous) => (previous.directory, previous.boot + 1, Some(previous.refused).filter(|reason| !reason.is_empty())),
@@ -76,12 +97,31 @@ impl Identity {
             node,
             directory,
             boot: Boot { number, nonce },
-            refused: Mutex::new(refused),
+            founding: founding.map_or_else(OnceLock::new, OnceLock::from),
+            refused: Mutex::new(refused.clone()),
             disk: disk.clone(),
             dir: dir.to_owned(),
         };
-        identity.write().map_err(StartError::io("write the identity file"))?;
+        identity.write(identity.founding(), refused.as_deref()).map_err(StartError::io("write the identity file"))?;
         Ok(identity)
+    }
+
+    /// The cluster that the directory belongs to; `None` before the bootstrap.
+    pub fn founding(&self) -> Option<&Founding> {
+        self.founding.get()
+    }
+
+    /// Makes the directory part of a cluster, unless it already is. Returns whether it did. Durable before anybody can see it.
+    ///
+    /// # Errors
+    /// Any I/O error. The directory then still belongs to no cluster.
+    pub fn enter(&self, founding: Founding) -> io::Result<bool> {
+        let refused = self.refused.lock();
+        if self.founding().is_some() {
+            return Ok(false);
+        }
+        self.write(Some(&founding), refused.as_deref())?;
+        Ok(self.founding.set(founding).is_ok())
     }
 
     /// Why the cluster refuses this directory, if it does.
@@ -94,19 +134,22 @@ impl Identity {
     /// # Errors
     /// Any I/O error. The refusal is then lost at the next start.
     pub fn record_refusal(&self, reason: &str) -> io::Result<()> {
-        self.refused.lock().get_or_insert_with(|| reason.to_owned());
-        self.write()
+        let mut refused = self.refused.lock();
+        refused.get_or_insert_with(|| reason.to_owned());
+        self.write(self.founding(), refused.as_deref())
     }
 
-    fn write(&self) -> io::Result<()> {
+    fn write(&self, founding: Option<&Founding>, refused: Option<&str>) -> io::Result<()> {
         let identity = proto::Identity {
             cluster: self.cluster.0.clone(),
             node: self.node.0,
             boot: self.boot.number,
             nonce: self.boot.nonce,
             directory: self.directory,
-            refused: self.refusal().unwrap_or_default(),
+            refused: refused.unwrap_or_default().to_owned(),
             format: FORMAT,
+            cluster_id: founding.map_or(0, |founding| founding.cluster_id.to_wire()),
+            founders: founding.map(|founding| founding.directories.clone()).unwrap_or_default(),
         };
         write_checked(self.disk.as_ref(), &self.dir, IDENTITY_FILE, &identity.encode_to_vec())
     }
@@ -116,11 +159,11 @@ impl Identity {
 ///
 /// # Errors
 /// `NotFound` if the directory was never claimed, `InvalidData` if its identity cannot be read.
-pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<(ClusterId, NodeId)> {
+pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<Owner> {
     let bytes = read_checked(disk, &dir.join(IDENTITY_FILE))?;
     let identity = proto::Identity::decode(bytes.as_slice()).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
     check_identity(&identity).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
-    Ok((ClusterId(identity.cluster), NodeId(identity.node)))
+    Ok(Owner { cluster: ClusterName(identity.cluster), cluster_id: ClusterId::from_wire(identity.cluster_id), node: NodeId(identity.node) })
 }
 
 /// Refuses a data directory in another format. It only reads, so call it before anything else opens the directory.
@@ -144,7 +187,7 @@ mod tests {
 
     fn claim(dir: &Path, cluster: &str, node: u64) -> Result<Identity, StartError> {
         let disk: Arc<dyn Disk> = Arc::new(RealDisk);
-        Identity::claim(&disk, dir, &ClusterId(cluster.to_owned()), NodeId(node), &SystemRandom)
+        Identity::claim(&disk, dir, &ClusterName(cluster.to_owned()), NodeId(node), &SystemRandom)
     }
 
     #[test]
@@ -199,7 +242,7 @@ mod tests {
             );
             assert_eq!(check_format(&RealDisk, dir.path()).unwrap_err().to_string(), expected);
             assert_eq!(claim(dir.path(), "a", 1).err().unwrap().to_string(), expected);
-            assert_eq!(owner(&RealDisk, dir.path()).unwrap_err().to_string(), expected);
+            assert_eq!(owner(&RealDisk, dir.path()).err().unwrap().to_string(), expected);
             assert_eq!(read_checked(&RealDisk, &dir.path().join(IDENTITY_FILE)).unwrap(), other);
         }
     }

@@ -1,5 +1,5 @@
-//! The incarnation of the cluster that a node's data belongs to. A restore starts the next incarnation. Nodes of different incarnations
-//! refuse each other's calls, so that nodes with old data cannot outvote the restored ones.
+//! The incarnation of the cluster that a node's data belongs to. A restore starts the next incarnation. Unlike cluster ids, incarnations
+//! are ordered, so that positions from before a restore can be recognized.
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
@@ -17,8 +17,8 @@ impl Incarnation {
         let _ = self.wire.compare_exchange(0, incarnation.saturating_add(1), Relaxed, Relaxed);
     }
 
-    /// Adopts the incarnation that a peer sent if it is that of a restored cluster, unless this node has data. So a node with an empty
-    /// directory does not found groups that exist.
+    /// Adopts the incarnation that a peer sent if it is that of a restored cluster, unless this node has data. So a node that joins knows
+    /// it before its first snapshot.
     pub fn adopt(&self, wire: u64) {
         if wire > 1 {
             self.set_once(wire - 1);
@@ -34,12 +34,6 @@ impl Incarnation {
     pub fn to_wire(&self) -> u64 {
         self.wire.load(Relaxed)
     }
-
-    /// Whether a peer that sent this number may belong to the same incarnation.
-    pub fn is_compatible(&self, wire: u64) -> bool {
-        let own = self.to_wire();
-        own == 0 || wire == 0 || own == wire
-    }
 }
 
 #[cfg(test)]
@@ -47,15 +41,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_different_incarnation_is_refused() {
+    fn the_first_known_incarnation_stays() {
         let (blank, first, second) = (Incarnation::default(), Incarnation::default(), Incarnation::default());
         first.set_once(0);
         second.set_once(1_700_000_000);
         second.set_once(5);
         assert_eq!([&blank, &first, &second].map(Incarnation::number), [0, 0, 1_700_000_000]);
-        assert!(!first.is_compatible(second.to_wire()) && !second.is_compatible(first.to_wire()));
-        for own in [&blank, &first, &second] {
-            assert!(own.is_compatible(blank.to_wire()) && blank.is_compatible(own.to_wire()) && own.is_compatible(own.to_wire()));
-        }
+        blank.adopt(second.to_wire());
+        first.adopt(second.to_wire());
+        assert_eq!([&blank, &first].map(Incarnation::number), [1_700_000_000, 0]);
     }
 }

@@ -16,8 +16,8 @@
 //!
 //! Reading order: `state_machine` (what a group replicates), `group` (what its users can do), `batcher` and `queue` (how a command gets
 //! into the log), `adapter` and `log_store` (openraft's storage), `supervise` (opens and monitors a group), `membership` (the members of a
-//! group), `address_book` (the nodes), `housekeeping`, `node`. Only this crate knows openraft, the protobuf of the peer service, and the
-//! files of the log.
+//! group), `address_book` (the nodes), `bootstrap` (how they become a cluster), `housekeeping`, `node`. Only this crate knows openraft,
+//! the protobuf of the peer service, and the files of the log.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -26,6 +26,7 @@ pub mod state_machine;
 
 pub mod address_book;
 pub mod blobs;
+pub mod bootstrap;
 pub mod data_dir;
 pub mod entries;
 pub mod error;

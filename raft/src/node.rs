@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use boxoffice_cluster_config::vital;
 use futures::future::join_all;
 use parking_lot::Mutex;
@@ -19,6 +19,7 @@ use tokio::time::timeout;
 use crate::adapter::GroupContext;
 use crate::address_book::{AddressBook, StoredAddressBook, is_prepared};
 use crate::blobs::{BlobPeers, BlobServer, Blobs};
+use crate::bootstrap::{Bootstrap, BootstrapError};
 use crate::core::{GroupCore, Parts};
 use crate::env::{Env, PeerService, Peers};
 use crate::error::{ProposeError, StartError};
@@ -111,6 +112,16 @@ impl RaftNode {
         self.inner.node
     }
 
+    /// The id of this node's cluster; `None` until it is bootstrapped. It never changes after that.
+    pub fn cluster_id(&self) -> Option<ClusterId> {
+        self.inner.peers.cluster_id()
+    }
+
+    /// Creates a cluster of the founders, if all of them respond and none belongs to one. It is safe to repeat, on any node.
+    pub async fn bootstrap(&self) -> Result<ClusterId, BootstrapError> {
+        self.inner.handler.bootstrap.run().await
+    }
+
     /// A group, if this node has it.
     pub fn group(&self, id: GroupId) -> Option<Group> {
         self.inner.groups.get(&id).map(|core| Group { core: core.clone() })
@@ -170,7 +181,7 @@ impl RaftNode {
             groups: inner.groups.values().map(|core| of_group(core)).collect(),
             log: inner.log.stats(),
             writable: inner.log.writable(),
-            expelled: inner.peers.expelled().map(str::to_owned),
+            expelled: inner.peers.expelled().map(str::to_owned).or_else(|| inner.handler.bootstrap.exclusion()),
             reachable: inner.peers.others().filter(|peer| inner.peers.health(*peer, ALIVE).is_some()).map(NodeId).collect(),
             settings: inner.peers.settings().compare(&inner.peers.others().map(NodeId).collect::<Vec<_>>()),
             refused: inner.peers.refusals().counts(),
@@ -234,7 +245,7 @@ impl Drop for RaftNode {
 
 impl Inner {
     async fn open(options: RaftOptions, env: Env, machines: Machines) -> Result<Arc<Self>, StartError> {
-        check(&options, &env)?;
+        options.check(is_prepared(env.disk.as_ref(), &options.data_dir)).map_err(|text| StartError::Options(text.to_owned()))?;
         let acceptor = acceptor(&options);
         let transport = env.peers.clone().unwrap_or_else(|| Arc::new(GrpcPeers::new(options.node, acceptor.clone(), Handle::current())));
         #[cfg(feature = "crash-points")]
@@ -249,7 +260,7 @@ impl Inner {
         let incarnation = Arc::new(Incarnation::default());
         let peers = open_peers(&options, &env, identity, book, transport, &acceptor, synced_at_start(&log, &snapshots))?;
         let peers = Arc::new(peers.with_incarnation(incarnation.clone()).with_level(options.level));
-        let founders = founders(&options);
+        let founders = options.founders();
         let (listener, address) = bind(options.listen).await?;
         peers.apply_book();
         let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
@@ -280,8 +291,8 @@ impl Inner {
             groups.insert(id, Arc::new(GroupCore::new(parts)));
         }
         learn_incarnation(&incarnation, &groups);
-        let blobs = BlobServer::default();
-        let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time: time.clone(), log: log.clone(), blobs });
+        let (blobs, bootstrap) = (BlobServer::default(), Bootstrap::new(peers.clone(), founders, env.random.clone()));
+        let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time, log: log.clone(), blobs, bootstrap });
         let inner = Arc::new(Self { node: options.node, groups, peers, log, handler, address, running: Running::default() });
         if let Some(listener) = listener {
             let served = serve(listener, acceptor, inner.handler.clone(), std::future::pending());
@@ -291,8 +302,8 @@ impl Inner {
                 }
             });
         }
-        inner.spawn(housekeeping::ping(inner.peers.clone(), time.clone(), inner.groups.values().cloned().collect()));
-        inner.spawn(housekeeping::check_starts(inner.peers.clone(), time.clone()));
+        inner.spawn(ping_once_bootstrapped(inner.handler.clone()));
+        inner.spawn(housekeeping::check_starts(inner.peers.clone(), inner.handler.time.clone()));
         inner.spawn(housekeeping::save_records(inner.peers.clone()));
         let opener = Opener { machines, random: env.random.clone(), config };
         inner.open_groups(&opener).await?;
@@ -376,21 +387,11 @@ fn learn_incarnation(incarnation: &Incarnation, groups: &BTreeMap<GroupId, Arc<G
     said.or(has_log.then_some(0)).into_iter().for_each(|number| incarnation.set_once(number));
 }
 
-fn check(options: &RaftOptions, env: &Env) -> Result<(), StartError> {
-    let bad = |text: &str| Err(StartError::Options(text.to_owned()));
-    if !options.cluster.is_valid() {
-        return bad("the cluster id must be 1 to 64 characters of a-z, 0-9 and -");
-    }
-    if !options.members.contains_key(&options.node) && !is_prepared(env.disk.as_ref(), &options.data_dir) {
-        return bad("the node is not a member, and its data directory was not prepared for joining the cluster");
-    }
-    if options.groups.is_empty() {
-        return bad("no groups are configured");
-    }
-    if options.members.contains_key(&NodeId(0)) {
-        return bad("node numbers start at 1");
-    }
-    Ok(())
+/// Waits until this node belongs to a cluster, and then pings its peers for as long as it runs.
+async fn ping_once_bootstrapped(handler: Arc<Handler>) {
+    handler.bootstrap.wait().await;
+    handler.time.begin_comparing();
+    housekeeping::ping(handler.peers.clone(), handler.time.clone(), handler.groups.values().cloned().collect()).await;
 }
 
 async fn open_log(options: &RaftOptions, env: &Env) -> Result<Log, StartError> {
@@ -465,14 +466,6 @@ fn acceptor(options: &RaftOptions) -> PeerAcceptor {
 fn open_book(options: &RaftOptions, env: &Env) -> Result<Arc<StoredAddressBook>, StartError> {
     let book = StoredAddressBook::open(env.disk.clone(), &options.data_dir, &options.cluster, &options.members);
     book.map(Arc::new).map_err(StartError::io("read the address book"))
-}
-
-/// The voters that found the groups. Empty on a node that joined later.
-fn founders(options: &RaftOptions) -> Vec<u64> {
-    if !options.members.contains_key(&options.node) {
-        return Vec::new();
-    }
-    options.members.keys().map(|member| member.0).collect()
 }
 
 async fn bind(listen: Listen) -> Result<(Option<TcpListener>, Option<SocketAddr>), StartError> {

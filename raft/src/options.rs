@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use boxoffice_cluster_config::limits;
 use boxoffice_tls::peers::Peers as TlsPeers;
 
@@ -24,9 +24,9 @@ pub enum Listen {
 /// The identity of a node, its cluster and its groups.
 #[derive(Debug)]
 pub struct RaftOptions {
-    /// The cluster. Peers of another one are refused.
-    pub cluster: ClusterId,
-    /// This node: a key of `members`, or one whose data directory was prepared by `address_book::prepare`.
+    /// The name of the cluster. Peers with another one are refused.
+    pub cluster: ClusterName,
+    /// This node: a key of `members`, or one whose data directory was prepared by `bootstrap::prepare`.
     pub node: NodeId,
     /// Contains the identity, the log and the snapshots. Created if missing.
     pub data_dir: PathBuf,
@@ -41,6 +41,33 @@ pub struct RaftOptions {
     /// The newest feature level that this build supports. A node below the cluster's level cannot take part.
     pub level: u32,
     pub tuning: Tuning,
+}
+
+impl RaftOptions {
+    /// The voters that found the groups, in ascending order. Empty on a node that joined later.
+    pub(crate) fn founders(&self) -> Vec<u64> {
+        if !self.members.contains_key(&self.node) {
+            return Vec::new();
+        }
+        self.members.keys().map(|member| member.0).collect()
+    }
+
+    /// Checks that the options do not contradict each other. `is_prepared`: whether the data directory has an address book.
+    pub(crate) fn check(&self, is_prepared: bool) -> Result<(), &'static str> {
+        if !self.cluster.is_valid() {
+            return Err("the cluster name must be 1 to 64 characters of a-z, 0-9 and -");
+        }
+        if !self.members.contains_key(&self.node) && !is_prepared {
+            return Err("the node is not a member, and its data directory was not prepared for joining the cluster");
+        }
+        if self.groups.is_empty() {
+            return Err("no groups are configured");
+        }
+        if self.members.contains_key(&NodeId(0)) {
+            return Err("node numbers start at 1");
+        }
+        Ok(())
+    }
 }
 
 /// Intervals, sizes and counts. The defaults fit a few groups per node on small machines.

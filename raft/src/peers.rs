@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
@@ -106,6 +106,16 @@ impl PeerClient {
         &self.settings
     }
 
+    /// The data directory of this node.
+    pub fn identity(&self) -> &Identity {
+        &self.identity
+    }
+
+    /// The id of this node's cluster; `None` before the bootstrap.
+    pub fn cluster_id(&self) -> Option<ClusterId> {
+        self.identity.founding().map(|founding| founding.cluster_id)
+    }
+
     /// This start of the node.
     pub fn boot(&self) -> Boot {
         self.identity.boot
@@ -175,7 +185,7 @@ impl PeerClient {
             from_start: self.identity.boot.nonce,
             to_start,
             group,
-            incarnation: self.incarnation.to_wire(),
+            cluster_id: self.cluster_id().map_or(0, ClusterId::to_wire),
             synced: self.synced.of(group),
             remembered: self.records.remembered(to, to_start, group),
             level: self.builds.own,
@@ -187,10 +197,7 @@ impl PeerClient {
             Ok(Err(PeerError::Lost(detail))) => return Err(CallError::Lost(detail)),
             Err(_) => return Err(CallError::Lost("no response in time".to_owned())),
         };
-        if !self.incarnation.is_compatible(reply.incarnation) {
-            return Err(CallError::Refused(Reason::WrongCluster, format!("n{to} has data of another incarnation of the cluster")));
-        }
-        if reply.from == to {
+        if reply.from == to && matches!(reply.body, Some(reply::Body::Pong(_))) {
             self.incarnation.adopt(reply.incarnation);
         }
         // The peer may have executed the call.
@@ -253,15 +260,9 @@ impl PeerClient {
             self.refusals.count_identity(&NodeId(request.from), &format!("it belongs to cluster {cluster:?}"));
             return Err(refusal(Reason::WrongCluster, "this node belongs to another cluster"));
         }
-        if !self.incarnation.is_compatible(request.incarnation) {
-            self.refusals.count_identity(
-                &NodeId(request.from),
-                &"its data belongs to another incarnation of the cluster: a restore started a new one",
-            );
-            return Err(refusal(
-                Reason::WrongCluster,
-                "this node's data belongs to another incarnation of the cluster: a restore started a new one",
-            ));
+        let is_for_bootstrap = matches!(request.body, Some(request::Body::Discover(_) | request::Body::Bootstrap(_)));
+        if !is_for_bootstrap {
+            self.check_cluster_id(request)?;
         }
         let book = self.book.current();
         let from = NodeId(request.from);
@@ -279,7 +280,20 @@ impl PeerClient {
         if let Err(why) = self.builds.admit(from, request.level, book.level) {
             return Err(refusal(Reason::OldBuild, &why));
         }
-        self.admit_start(request)
+        if is_for_bootstrap { Ok(()) } else { self.admit_start(request) }
+    }
+
+    /// Checks that the caller and this node belong to the same cluster.
+    fn check_cluster_id(&self, request: &proto::Request) -> Result<(), proto::Refused> {
+        let Some((own, other)) = self.cluster_id().zip(ClusterId::from_wire(request.cluster_id)) else {
+            return Err(refusal(Reason::NotReady, "one of the two nodes belongs to no cluster"));
+        };
+        if own == other {
+            return Ok(());
+        }
+        let detail = format!("n{} belongs to cluster {other}, but n{} to cluster {own}", request.from, self.node);
+        self.refusals.count_identity(&NodeId(request.from), &detail);
+        Err(refusal(Reason::WrongCluster, &detail))
     }
 
     /// Checks that the caller's start is admitted, and that the call is meant for this start.
@@ -371,10 +385,11 @@ impl PeerClient {
     }
 }
 
-/// Whether a call requires that both starts are checked. Pings are part of that check, and files do not depend on what a node remembers.
+/// Whether a call requires that both starts are checked. Pings are part of that check, the bootstrap comes before it, and files do not
+/// depend on what a node remembers.
 fn needs_start(body: &request::Body) -> bool {
-    use request::Body::{KeepBlob, LatestSnapshot, Ping, ReadBlob, ReadSnapshot};
-    !matches!(body, Ping(_) | ReadSnapshot(_) | LatestSnapshot(_) | ReadBlob(_) | KeepBlob(_))
+    use request::Body::{Bootstrap, Discover, KeepBlob, LatestSnapshot, Ping, ReadBlob, ReadSnapshot};
+    !matches!(body, Ping(_) | ReadSnapshot(_) | LatestSnapshot(_) | ReadBlob(_) | KeepBlob(_) | Discover(_) | Bootstrap(_))
 }
 
 pub fn refusal(reason: Reason, detail: &str) -> proto::Refused {

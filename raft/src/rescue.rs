@@ -11,7 +11,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 
 use crate::disk::{Disk, ReadOnlyDisk};
 use crate::files::{log_dir, snapshot_dir};
@@ -39,16 +39,10 @@ pub enum RescueError {
         source: LogError,
     },
     /// The directories belong to different clusters.
-    #[error("{} belongs to cluster {found}, not to {expected}", .dir.display())]
-    OtherCluster {
-        dir: PathBuf,
-        /// The cluster of this directory.
-        found: ClusterId,
-        /// The cluster of the first directory.
-        expected: ClusterId,
-    },
+    #[error("{} does not belong to the same cluster as {}", .dir.display(), .first.display())]
+    OtherCluster { dir: PathBuf, first: PathBuf },
     /// Two of the directories belong to the same node.
-    #[error("{} is a second data directory of node {node}: give only one directory for each node", .dir.display())]
+    #[error("{} is a second data directory of node {node}: give each configuration the data_dir of its own node", .dir.display())]
     Twice { dir: PathBuf, node: NodeId },
     /// An entry is intact in none of the logs.
     #[error("entry {index} of group {group} is damaged or missing in all directories, but later entries exist: restore the last backup")]
@@ -57,7 +51,9 @@ pub enum RescueError {
 
 /// The merged data of several stopped nodes.
 pub struct Rescue {
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
+    /// `None`: the nodes never belonged to a cluster.
+    pub cluster_id: Option<ClusterId>,
     /// Each node, and the number of damaged frames in its log.
     pub nodes: Vec<(NodeId, u64)>,
     /// The history of each group.
@@ -74,10 +70,10 @@ impl Rescue {
         let (mut cluster, mut nodes, mut logs) = (None, Vec::new(), Vec::new());
         for dir in dirs {
             let whose = identity::owner(disk.as_ref(), dir);
-            let (found, node) = whose.map_err(|source| RescueError::Io { action: "read the node's identity", dir: dir.clone(), source })?;
-            let expected = cluster.get_or_insert_with(|| found.clone()).clone();
-            if found != expected {
-                return Err(RescueError::OtherCluster { dir: dir.clone(), found, expected });
+            let owner = whose.map_err(|source| RescueError::Io { action: "read the node's identity", dir: dir.clone(), source })?;
+            let (found, node) = ((owner.cluster, owner.cluster_id), owner.node);
+            if *cluster.get_or_insert_with(|| found.clone()) != found {
+                return Err(RescueError::OtherCluster { dir: dir.clone(), first: dirs[0].clone() });
             }
             if nodes.iter().any(|(known, _)| *known == node) {
                 return Err(RescueError::Twice { dir: dir.clone(), node });
@@ -86,17 +82,17 @@ impl Rescue {
             nodes.push((node, log.bad_frames()));
             logs.push(log);
         }
-        let (cluster, logs) = (cluster.unwrap_or_else(|| ClusterId(String::new())), Arc::new(logs));
+        let ((cluster, cluster_id), logs) = (cluster.unwrap_or_else(|| (ClusterName(String::new()), None)), Arc::new(logs));
         let past = |group| {
             let snapshot = newest(disk, dirs, &cluster, group)?;
             Ok((group, History::merged(group, merge(group, snapshot, &logs)?)))
         };
-        Ok(Self { nodes, groups: groups.map(past).collect::<Result<_, RescueError>>()?, cluster })
+        Ok(Self { nodes, groups: groups.map(past).collect::<Result<_, RescueError>>()?, cluster, cluster_id })
     }
 }
 
 /// The newest intact snapshot of a group in any of the directories.
-fn newest(disk: &Arc<dyn Disk>, dirs: &[PathBuf], cluster: &ClusterId, group: GroupId) -> Result<Option<Snapshot>, RescueError> {
+fn newest(disk: &Arc<dyn Disk>, dirs: &[PathBuf], cluster: &ClusterName, group: GroupId) -> Result<Option<Snapshot>, RescueError> {
     let look = |dir: &PathBuf| {
         let found = store::list_read_only(disk, &snapshot_dir(Path::new(dir)), cluster, group);
         found.map_err(|source| RescueError::Io { action: "read the snapshots", dir: dir.clone(), source })

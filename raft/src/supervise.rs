@@ -115,7 +115,7 @@ async fn reconcile(core: &Arc<GroupCore>) -> io::Result<()> {
 /// Monitors an open group until the node stops or the group halts.
 pub async fn watch(core: Arc<GroupCore>, opener: Opener, mut raft: Raft) {
     loop {
-        bootstrap_and_follow(&core, &raft).await;
+        found_and_follow(&core, &raft).await;
         core.set_raft(None);
         core.forget_leader();
         // The core may be dead already. After this, its tasks have ended.
@@ -142,18 +142,20 @@ pub async fn watch(core: Arc<GroupCore>, opener: Opener, mut raft: Raft) {
 }
 
 /// Founds the group if it is new, and follows the core's role until the core is dead.
-async fn bootstrap_and_follow(core: &Arc<GroupCore>, raft: &Raft) {
+async fn found_and_follow(core: &Arc<GroupCore>, raft: &Raft) {
     let mut roles = raft.server_metrics();
     let health = raft.metrics();
-    let opened = Instant::now();
+    let mut since = Instant::now();
     let mut initialized = false;
     loop {
         core.note_role(raft);
         if health.borrow_watched().running_state.is_err() {
             return;
         }
-        if !initialized {
-            initialized = bootstrap(core, raft, opened).await;
+        if core.peers.cluster_id().is_none() {
+            since = Instant::now();
+        } else if !initialized {
+            initialized = found(core, raft, since).await;
         }
         let pause = if initialized { LOOK } else { LOOK / 10 };
         // A timeout is normal. An error means that the core is gone.
@@ -164,19 +166,20 @@ async fn bootstrap_and_follow(core: &Arc<GroupCore>, raft: &Raft) {
 }
 
 /// Initializes the membership of a new group. Any founder can do this, because all of them propose the same one. The preferred leader goes
-/// first, once all founders respond; after a while, a majority is enough. Returns whether the group is initialized.
-async fn bootstrap(core: &GroupCore, raft: &Raft, opened: Instant) -> bool {
+/// first, once all founders respond; after a while, a majority is enough. `since` is when the group was opened, or the cluster
+/// bootstrapped. Returns whether the group is initialized.
+async fn found(core: &GroupCore, raft: &Raft, since: Instant) -> bool {
     if raft.is_initialized().await.unwrap_or(true) {
         return true;
     }
-    // The groups of a restored cluster exist, even if this node's directory is empty.
-    if !core.founders.contains(&core.node.0) || core.incarnation() > 0 {
+    // The groups of a node that joined later or was restored exist already.
+    if !core.founders.contains(&core.node.0) || core.peers.identity().founding().is_none_or(|founding| founding.directories.is_empty()) {
         return false;
     }
     // A node that lost its data learns from the others that it must not found the group again.
     let there = core.founders.iter().filter(|founder| core.peers.is_alive(**founder, ALIVE)).count();
     let first = core.preferred_leader() == Some(core.node.0) && there == core.founders.len();
-    let has_waited = opened.elapsed() >= ALIVE && there > core.founders.len() / 2;
+    let has_waited = since.elapsed() >= ALIVE && there > core.founders.len() / 2;
     if core.peers.expelled().is_some() || !(first || has_waited) {
         return false;
     }

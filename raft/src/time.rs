@@ -49,6 +49,8 @@ struct State {
     slewed_us: i64,
     /// Since when the target has been too far away to slew; monotonic time.
     far_since_us: Option<i64>,
+    /// Since when this node asks its peers for their clocks; monotonic time.
+    comparing_since_us: i64,
     /// See `is_agreed`.
     agreed: bool,
     reports: BTreeMap<u64, Report>,
@@ -79,6 +81,7 @@ impl ClusterTime {
             target_us: offset_us,
             slewed_us: 0,
             far_since_us: None,
+            comparing_since_us: 0,
             agreed: false,
             reports: BTreeMap::new(),
             seen_us: 0,
@@ -87,6 +90,11 @@ impl ClusterTime {
             refusal_logged_us: 0,
         };
         Self { clock, start: Instant::now(), members: AtomicUsize::new(members), state: Mutex::new(state) }
+    }
+
+    /// Starts the time in which the clocks of all members are required. A new cluster may have waited long for its bootstrap.
+    pub fn begin_comparing(&self) {
+        self.state.lock().comparing_since_us = self.mono_us();
     }
 
     /// Sets the number of members, this node included.
@@ -195,7 +203,7 @@ impl ClusterTime {
             let ahead_us = others_us.filter(|other_us| other_us.saturating_sub(state.offset_us) > BEHIND_MAX.as_micros() as i64);
             state.target_us = ahead_us.unwrap_or(state.offset_us).clamp(earliest_us, latest_us);
             state.step(mono_us);
-        } else if offsets.len() >= members || mono_us >= STARTUP_WAIT.as_micros() as i64 {
+        } else if offsets.len() >= members || mono_us - state.comparing_since_us >= STARTUP_WAIT.as_micros() as i64 {
             // If no other node knows the time, it is better to be late than ahead of every correct clock.
             let begin_us = others_us.unwrap_or(earliest_us).clamp(earliest_us, latest_us);
             state.agreed = true;

@@ -1,6 +1,9 @@
 //! A restore drill: seats are sold, a backup is created, more seats are sold, and all data is lost. Another cluster then continues from the
 //! end of the backup, or from just before a mistake. Payments after the cut are refunded before sales open again.
 
+mod bucket;
+mod clusters;
+
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
@@ -40,9 +43,14 @@ fn refusal_of(arguments: &[&str]) -> (Option<i32>, String) {
 
 /// The current time, once everything that was acknowledged before is in the backup.
 async fn shipped(cluster: &Cluster) -> String {
+    shipped_by(cluster, &(1..=cluster.size()).collect::<Vec<_>>()).await
+}
+
+/// The same, if only these nodes run.
+async fn shipped_by(cluster: &Cluster, nodes: &[u64]) -> String {
     let now = jiff_now();
     shop::eventually("what happened so far to be in the backup", TIMEOUT, async || {
-        for node in 1..=cluster.size() {
+        for &node in nodes {
             let status = cluster.client(node, Role::Operator).get("/backup").await.expect(200);
             // RFC 3339 times in the same zone sort as text, except for their fractions of a second.
             if status["shipped_until"].as_str().is_some_and(|until| until[..19] > now[..19]) {
@@ -61,15 +69,22 @@ fn jiff_now() -> String {
     String::from_utf8(output.stdout).expect("digits").trim().to_owned()
 }
 
-/// A cluster that is prepared but not started, with the payment provider of another cluster.
+/// A cluster that is prepared but not started, with the secret and the payment provider of another cluster.
 fn other(nodes: u64, first: &Cluster) -> Cluster {
-    let cluster = Cluster::prepare(Options { nodes, ..Options::default() }).expect("configurations are written");
+    let secret = Some(config_of(first, 1).secret_file);
+    let cluster = Cluster::prepare(Options { nodes, secret, ..Options::default() }).expect("configurations are written");
     for node in 1..=nodes {
-        let text = std::fs::read_to_string(cluster.config(node)).expect("it is there");
-        let config = Config { payment: first.provider().payment(), ..Config::parse(&text).expect("it is right") };
-        std::fs::write(cluster.config(node), toml::to_string(&config).expect("it is TOML")).expect("it is written");
+        write_config(&cluster.config(node), &Config { payment: first.provider().payment(), ..config_of(&cluster, node) });
     }
     cluster
+}
+
+fn config_of(cluster: &Cluster, node: u64) -> Config {
+    Config::parse(&std::fs::read_to_string(cluster.config(node)).expect("it is there")).expect("it is right")
+}
+
+fn write_config(path: &Path, config: &Config) {
+    std::fs::write(path, toml::to_string(config).expect("it is TOML")).expect("it is written");
 }
 
 fn configs(cluster: &Cluster) -> String {
@@ -133,6 +148,7 @@ struct Drill {
 impl Drill {
     async fn start(place: &Path) -> Self {
         let (dir, key) = (place.join("backups"), place.join("key"));
+        std::fs::create_dir(&dir).expect("it is new");
         std::fs::write(&key, "5a".repeat(32)).expect("it is written");
         let backup = Backup { dir: Some(dir.clone()), key_file: Some(key.clone()), ship_seconds: 1, ..Backup::default() };
         let cluster = Cluster::start(Options { backup, ..Options::default() }).expect("the cluster starts");
@@ -181,8 +197,8 @@ impl Drill {
     /// Checks that a flipped bit is detected, and that such a backup is not restored.
     fn assert_damage_is_found(&self, into: &str, data: &Path) {
         let listed = json_of(&self.with(&["list"]));
-        let newest = shop::id(listed["data"].as_array().and_then(|data| data.last()).expect("a backup"));
-        let round = largest_round(&Path::new(&self.dir).join(newest));
+        let newest = listed["data"].as_array().and_then(|data| data.last()).expect("a backup");
+        let round = largest_round(&Path::new(&self.dir).join(newest["cluster_id"].as_str().expect("an id")).join(shop::id(newest)));
         flip(&round);
         let verified = refusal_of(&self.with(&["verify"]));
         assert!(verified.0 == Some(8) && verified.1.contains("damaged"), "{verified:?}");
@@ -285,11 +301,7 @@ async fn a_restored_queue_keeps_its_places() {
     first.stop(1).expect("it stops when asked to");
     let rescue = place.path().join("rescue").display().to_string();
     let _ = json_of(&["create", "--offline", "--config", &configs(&first), "--to", &rescue]);
-    // The new cluster has the secret of the first. Otherwise nobody's pass would be valid.
-    let (folder, secret) = (place.path().join("second"), first.config(1).with_file_name("../secret"));
-    std::fs::create_dir(&folder).expect("it is new");
-    std::fs::copy(secret, folder.join("secret")).expect("it is there");
-    let options = Options { nodes: 1, takes_payments: false, folder: Some(folder), ..Options::default() };
+    let options = Options { nodes: 1, takes_payments: false, secret: Some(config_of(&first, 1).secret_file), ..Options::default() };
     let second = Cluster::prepare(options).expect("configurations are written");
     let _ = json_of(&["restore", "--from", &rescue, "--into", &configs(&second)]);
     reopened(&second).await;

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 const CDN: &str = "https://cdn.example/pictures";
 
-fn picture(width: u32, height: u32, format: ImageFormat) -> Vec<u8> {
+pub fn picture(width: u32, height: u32, format: ImageFormat) -> Vec<u8> {
     let pixels = RgbImage::from_fn(width, height, |x, y| image::Rgb([x as u8, y as u8, 128]));
     let mut bytes = Cursor::new(Vec::new());
     DynamicImage::from(pixels).write_to(&mut bytes, format).expect("it can be encoded");
@@ -27,7 +27,7 @@ async fn upload(client: &Client, kind: &str, bytes: Vec<u8>) -> (u16, Value) {
 }
 
 /// Uploads an image. Repeats the request while too few nodes store their copy in time.
-async fn uploaded(client: &Client, kind: &str, bytes: Vec<u8>) -> Value {
+pub async fn uploaded(client: &Client, kind: &str, bytes: Vec<u8>) -> Value {
     shop::eventually("an image is taken", TIMEOUT, async || {
         let (status, stored) = upload(client, kind, bytes.clone()).await;
         assert!(matches!(status, 201 | 503 | 504), "{status} {stored}");
@@ -46,7 +46,7 @@ async fn get(cluster: &Cluster, node: u64, path: &str) -> Response {
 }
 
 /// The width of an image that a node serves, and its media type.
-async fn shown(cluster: &Cluster, node: u64, path: &str) -> (u32, String) {
+pub async fn shown(cluster: &Cluster, node: u64, path: &str) -> (u32, String) {
     let response = get(cluster, node, path).await;
     assert_eq!(response.status().as_u16(), 200, "node {node}: {path}");
     let kind = response.headers()["content-type"].to_str().expect("text").to_owned();

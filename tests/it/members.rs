@@ -176,6 +176,7 @@ fn a_new_cluster_is_written_once() {
     assert!(run(&format!("{init} --dry-run")).status.success() && !scratch.path().join("arena").exists());
     let made = run(&format!("{init} -o json"));
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+    assert!(String::from_utf8_lossy(&made.stderr).contains("boxoffice cluster bootstrap --config arena/n1/node.toml"), "the next step");
     let lines: Value = serde_json::from_slice(&made.stdout).expect("JSON");
     assert_eq!(lines.as_array().map(Vec::len), Some(3));
     for node in 1..=3 {

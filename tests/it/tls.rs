@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
@@ -28,7 +28,7 @@ use crate::shared::cluster;
 const HTTP2: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
 
 fn name(node: u64) -> String {
-    peer_name(&ClusterId("test".into()), NodeId(node))
+    peer_name(&ClusterName("test".into()), NodeId(node))
 }
 
 /// The value of a node's metric.
@@ -97,7 +97,7 @@ async fn nobody_but_a_node_of_this_cluster_reaches_the_port_of_the_nodes() {
     let (good, past) = (Validity::days(NODE_DAYS), Validity { from_s: now_s() - 9 * 86_400, until_s: now_s() - 86_400 });
     for (node, named, validity, reason) in [
         (12, name(2), past, "handshake"),
-        (13, peer_name(&ClusterId("other".into()), NodeId(2)), good, "identity"),
+        (13, peer_name(&ClusterName("other".into()), NodeId(2)), good, "identity"),
         (14, name(9), good, "identity"),
     ] {
         signed.make_node(node, std::slice::from_ref(&named), validity, Existing::Keep).expect("a certificate");

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::{ClientCertificate, PeerCertificates, Tls, peer_name};
 use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, Validity};
 
@@ -19,7 +19,7 @@ pub(crate) fn of_node(dir: &Path, cluster: &str, node: u64, https: bool) -> anyh
         folder.make_ca(Validity::days(CA_DAYS), Existing::Keep)?;
     }
     if !files.own.certificate.exists() {
-        let names = [peer_name(&ClusterId(cluster.into()), NodeId(node)), "127.0.0.1".to_owned()];
+        let names = [peer_name(&ClusterName(cluster.into()), NodeId(node)), "127.0.0.1".to_owned()];
         folder.make_node(node, &names, Validity::days(CA_DAYS), Existing::Keep)?;
     }
     let (certificate, key) = (files.own.certificate, files.own.key);

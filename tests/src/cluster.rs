@@ -1,5 +1,6 @@
 //! A cluster of real `boxoffice serve` processes. Each has its own port, data folder and log file.
 
+mod bootstrap;
 mod crash;
 mod emails;
 mod growth;
@@ -19,7 +20,7 @@ use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
 use boxoffice_cluster_config::file::{Config, Limits, Member, RaftTuning, Threads, TicketKeys};
 use boxoffice_cluster_config::groups::GroupCounts;
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::media::Media;
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::command::Role;
@@ -70,6 +71,8 @@ pub struct Options {
     pub log: &'static str,
     /// A folder that is kept. If it has the data of an earlier cluster, that one is continued. `None` = a temporary folder.
     pub folder: Option<PathBuf>,
+    /// A file with the secret of another cluster, for a restore. `None` = a new secret.
+    pub secret: Option<PathBuf>,
     /// Whether several tests share the cluster until the test run ends. It needs no permit then.
     pub is_shared: bool,
 }
@@ -99,6 +102,7 @@ impl Default for Options {
             clocks: Vec::new(),
             log: "",
             folder: None,
+            secret: None,
             is_shared: false,
         }
     }
@@ -145,6 +149,7 @@ impl Cluster {
         for node in 1..=cluster.options.nodes {
             cluster.spawn(node)?;
         }
+        cluster.bootstrap()?;
         cluster.wait_ready()?;
         Ok(cluster)
     }
@@ -160,7 +165,8 @@ impl Cluster {
         if options.is_shared {
             process::remove_at_exit(folder.clone());
         }
-        let (secret_file, ports) = (folder.join("secret"), ports_of(&folder, 2 * options.nodes as usize + 1)?);
+        let secret_file = options.secret.clone().unwrap_or_else(|| folder.join("secret"));
+        let ports = ports_of(&folder, 2 * options.nodes as usize + 1)?;
         if !secret_file.exists() {
             let mut entropy = [0_u8; 32];
             File::open("/dev/urandom")?.read_exact(&mut entropy)?;
@@ -177,7 +183,7 @@ impl Cluster {
             let (own, http, peer) = (folder.join(format!("n{node}")), ports[2 * node as usize - 2], ports[2 * node as usize - 1]);
             fs::create_dir_all(&own)?;
             let config = Config {
-                cluster: ClusterId(NAME.into()),
+                cluster: ClusterName(NAME.into()),
                 node: NodeId(node),
                 data_dir: own.join("data"),
                 http: address(2 * node - 2),

@@ -69,7 +69,7 @@ pub struct BackupStatus {
     /// Whether scheduled backups are enabled.
     pub enabled: bool,
     pub target: String,
-    /// Whether the target is on the disk with the node's own data, which would be lost together with the backups.
+    /// Whether the target is on the node's data disk or system disk, and would be lost with the node.
     pub on_own_disk: bool,
     pub encrypted: bool,
     pub every_hours: u32,
@@ -86,7 +86,7 @@ pub struct BackupStatus {
     pub next_at: Option<Rfc3339>,
     /// On the node that makes the backups: everything up to this time is stored.
     pub shipped_until: Option<Rfc3339>,
-    /// On the node that makes the backups: why recent changes could not be added.
+    /// Why this node cannot write backups: its backup disk is missing or, if it makes them, recent changes could not be added.
     pub failure: Option<String>,
     pub recovery: Option<RecoveryView>,
 }

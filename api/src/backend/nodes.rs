@@ -18,6 +18,8 @@ use crate::wire::{Named, Rfc3339, object};
 pub struct NodeView {
     pub node: u64,
     pub cluster: String,
+    /// The random id of the cluster. Null while this node belongs to no cluster.
+    pub cluster_id: Option<String>,
     pub groups: Vec<GroupView>,
     // The next three count from the start of the process.
     pub log_fsyncs: u64,
@@ -90,6 +92,16 @@ pub struct MemberView {
     pub note: Option<String>,
 }
 
+/// A cluster that was just created.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "cluster")]
+#[schemars(rename = "Cluster", transform = object("cluster"))]
+pub struct Bootstrapped {
+    pub cluster: String,
+    /// The random id of the cluster.
+    pub cluster_id: String,
+}
+
 /// An invitation for a new node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "object", rename = "invitation")]
@@ -107,6 +119,8 @@ pub struct Invited {
 #[schemars(rename = "Membership", transform = object("membership"))]
 pub struct Joined {
     pub cluster: String,
+    /// The random id of the cluster.
+    pub cluster_id: String,
     pub node: u64,
     pub event_groups: u32,
     pub user_groups: u32,
@@ -128,6 +142,8 @@ pub struct Address {
 /// Membership of the cluster.
 #[async_trait]
 pub trait Membership: Send + Sync + 'static {
+    /// Creates a cluster of the configured members, if all of them respond and none belongs to one.
+    async fn bootstrap(&self, caller: Caller) -> BackendResult<Bootstrapped>;
     /// All members, including removed ones.
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>>;
     /// Assigns a number to a new node and creates its token.

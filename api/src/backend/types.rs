@@ -178,6 +178,8 @@ pub enum Failure {
     Restoring,
     /// Some nodes run a build that does not support this. All nodes need this version or a newer one.
     Upgrading(&'static str),
+    /// This node cannot do this yet, for the given reason. Try again, or at another node.
+    NotReady(String),
     /// There is no quorum. Try again after this many milliseconds.
     NoQuorum(u64),
     /// A queue or the disk is full. Try again after this many milliseconds.

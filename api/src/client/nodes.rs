@@ -5,9 +5,14 @@ use serde_json::json;
 
 use super::booking::typed;
 use super::{Client, ClientError, List};
-use crate::backend::{Joined, MemberView};
+use crate::backend::{Bootstrapped, Joined, MemberView};
 
 impl Client {
+    /// Creates the cluster. Refused with 409 if a node already belongs to one, and with 503 while one does not respond.
+    pub async fn bootstrap(&self) -> Result<Bootstrapped, ClientError> {
+        typed(self.call(Method::POST, "/cluster/bootstrap", None, None).await?)
+    }
+
     /// The nodes of the cluster, as the responding node knows them.
     pub async fn members(&self) -> Result<Vec<MemberView>, ClientError> {
         let list: List<MemberView> = typed(self.get("/cluster/member").await?)?;

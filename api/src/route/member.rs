@@ -1,4 +1,4 @@
-//! The members of the cluster: list, invite, join, drain and remove them, and move leadership between them.
+//! The members of the cluster: bootstrap, list, invite, join, drain and remove them, and move leadership between them.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::inspection::Group;
-use crate::backend::{Caller, Context, Invited, Joined, MemberView, WriteContext};
+use crate::backend::{Bootstrapped, Caller, Context, Invited, Joined, MemberView, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
-use crate::error::Code::{LinkOver, NotFound, WrongState};
+use crate::error::Code::{LinkOver, NotFound, NotReady, WrongState};
 use crate::extract::{AnonymousWrite, Json, Path, PathParam, number};
 use crate::json::{self, ListOut};
 use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -31,7 +31,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("listMembers", "List the nodes of the cluster")
         .description("Includes the state of each node as the answering node knows it.")
         .response(200, "All nodes, including removed ones.")
-        .read();
+        .read()
+        .problems(&[NotReady]);
     routes
         .post("/cluster/member", ADMIN, NO_SCOPE, invite)
         .summary("inviteMember", "Invite a node")
@@ -75,7 +76,21 @@ pub fn routes(routes: &mut Routes) {
         .response(204, "The node is removed.")
         .header("Boxoffice-Revision", true)
         .problems(&[NotFound, WrongState]);
+    bootstrap_route(routes);
     leader_routes(routes);
+}
+
+fn bootstrap_route(routes: &mut Routes) {
+    routes
+        .post("/cluster/bootstrap", ADMIN, NO_SCOPE, bootstrap)
+        .no_idempotency_key()
+        .summary("bootstrapCluster", "Create the cluster")
+        .description(
+            "Used by `boxoffice cluster bootstrap`. Every configured member must respond, and none may belong to a cluster. A repeated \
+             request is refused, and changes nothing.",
+        )
+        .response(201, "The new cluster.")
+        .problems(&[WrongState, NotReady]);
 }
 
 fn leader_routes(routes: &mut Routes) {
@@ -114,6 +129,10 @@ impl PathParam for NodeNumber {
     fn describe() -> (String, Value) {
         ("Number of the node.".into(), json!({"type": "integer", "minimum": 1, "maximum": u64::MAX}))
     }
+}
+
+async fn bootstrap(State(app): State<App>, caller: Caller) -> JsonResult<Bootstrapped> {
+    Ok(JsonResponse::new(app.backend.bootstrap(caller).await?).status(StatusCode::CREATED))
 }
 
 async fn list(State(app): State<App>, cx: Context) -> JsonResult<ListOut<MemberView>> {

@@ -359,6 +359,7 @@ fn node_view() -> NodeView {
     NodeView {
         node: 1,
         cluster: "test".into(),
+        cluster_id: Some("5f0c1e7a9b3d2468".into()),
         groups: vec![group],
         log_fsyncs,
         log_bytes,

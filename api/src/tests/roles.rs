@@ -38,7 +38,7 @@ fn expected(route: &Route) -> Option<Role> {
         (Verb::Get, "/docs" | "/openapi.json" | "/media/{hash}") | (Verb::Post, "/event/availability") => None,
         (Verb::Post, "/media") => Some(Role::Coordinator),
         (Verb::Post, "/cluster/join") => None,
-        (Verb::Post, "/cluster/member") | (Verb::Delete, "/cluster/member/{id}") => Some(Role::Admin),
+        (Verb::Post, "/cluster/member" | "/cluster/bootstrap") | (Verb::Delete, "/cluster/member/{id}") => Some(Role::Admin),
         (_, path) if path == "/changes" || path.starts_with("/webhook") => Some(Role::Coordinator),
         (_, path) if path.starts_with("/event/{id}/promo") || path.starts_with("/event/{id}/allocation") => Some(Role::Coordinator),
         (_, path) if path.starts_with("/event/{id}/hold") => Some(Role::Guest),
@@ -124,6 +124,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/event/{id}/wait/plain",
         "/media",
         "/cluster/group/{group}/leader",
+        "/cluster/bootstrap",
         "/cluster/rebalance",
         "/cluster/reset-time",
     ];

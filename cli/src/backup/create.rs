@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::ids::{ClusterId, GroupId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::{BackupId, MediaHash};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::history::{History, StoppedNode};
@@ -23,14 +23,14 @@ use super::{Output, print_progress};
 use crate::connection::Connection;
 use boxoffice_node::backup::chain::{self, ClusterInfo, Cut, GroupHistory, Reading};
 use boxoffice_node::backup::lists::{self, Queue};
+use boxoffice_node::backup::location::{Location, open_own};
 use boxoffice_node::backup::media;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
 use boxoffice_node::backup::restore::format_time;
 use boxoffice_node::backup::status::SharedStatus;
-use boxoffice_node::backup::target::{Target, read_key};
-use boxoffice_node::fresh_backup_id;
-use boxoffice_node::new_id;
+use boxoffice_node::backup::target::Target;
+use boxoffice_node::{new_id, secret};
 
 /// The interval at which the progress of the backup is polled.
 const LOOK: Duration = Duration::from_millis(300);
@@ -72,7 +72,7 @@ pub struct CreateArgs {
 /// When the cluster refuses, or the backup fails.
 pub async fn run(args: CreateArgs) -> anyhow::Result<ExitCode> {
     let made = if args.offline {
-        let read = |path: &PathBuf| crate::serve::read_config(path);
+        let read = |path: &PathBuf| crate::serve::read_config_anywhere(path);
         offline(&args, &args.config.iter().map(read).collect::<anyhow::Result<Vec<_>>>()?).await?
     } else {
         online(&args).await?
@@ -114,12 +114,12 @@ async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
     }
 }
 
-/// The history of each group and the cluster's id: from one node, as it would start, or combined from several.
-fn read_histories(config: &Config, others: &[Config]) -> anyhow::Result<(ClusterId, BTreeMap<GroupId, History>)> {
+/// The cluster's name and id, and the history of each group: from one node, as it would start, or combined from several.
+fn read_histories(config: &Config, others: &[Config]) -> anyhow::Result<(ClusterName, Option<ClusterId>, BTreeMap<GroupId, History>)> {
     if others.is_empty() {
         let node = StoppedNode::open(&config.data_dir, config.groups.all())
             .with_context(|| format!("cannot open the data of node {} in {}", config.node.0, config.data_dir.display()))?;
-        return Ok((node.cluster, node.groups));
+        return Ok((node.cluster, node.cluster_id, node.groups));
     }
     let dirs: Vec<PathBuf> = std::iter::once(config).chain(others).map(|config| config.data_dir.clone()).collect();
     let found = Rescue::open(&dirs, config.groups.all())?;
@@ -130,7 +130,7 @@ fn read_histories(config: &Config, others: &[Config]) -> anyhow::Result<(Cluster
     if dirs.len() * 2 <= members {
         print_progress(format!("warning: {} of {members} nodes are not a majority; the most recent writes may be missing", dirs.len()));
     }
-    Ok((found.cluster, found.groups))
+    Ok((found.cluster, found.cluster_id, found.groups))
 }
 
 /// Reads an image from the first node that has it.
@@ -158,14 +158,13 @@ async fn add_lists(target: &Target, backup: BackupId, configs: &[Config], queues
 
 async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value> {
     let (config, others) = configs.split_first().context("--offline needs --config")?;
-    let (cluster, histories) = read_histories(config, others)?;
+    let (cluster, cluster_id, histories) = read_histories(config, others)?;
     ensure!(cluster == config.cluster, "the data belongs to cluster {cluster}, not to {}", config.cluster);
+    let cluster_id = cluster_id.with_context(|| format!("{} never belonged to a cluster, and has no data", config.data_dir.display()))?;
+    let secret = secret::fingerprint(&secret::read(&config.secret_file)?).to_vec();
     let target = match &args.to {
-        Some(dir) => {
-            std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
-            Target::at(dir, args.key_file.as_deref().map(read_key).transpose()?)?
-        }
-        None => Target::of_config(&config.backup, &config.data_dir)?,
+        Some(dir) => Location::at(dir, args.key_file.as_deref())?.create(cluster_id)?,
+        None => open_own(&config.backup, &config.data_dir, cluster_id)?,
     };
     let incarnation = histories.values().filter_map(|history| history.base()).map(|base| base.incarnation).max().unwrap_or_default();
     let (mut groups, mut last_us) = (BTreeMap::new(), 0);
@@ -177,9 +176,9 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
     }
     let until_us = last_us + AFTER_LAST_US;
     let cut = Cut { until_us, read_us: until_us, groups };
-    let about = ClusterInfo { cluster: config.cluster.clone(), incarnation, counts: config.groups };
+    let about = ClusterInfo { cluster: config.cluster.clone(), cluster_id, secret, incarnation, counts: config.groups };
     let reading = Reading { standing: Arc::new(SharedStatus::default()), mib_per_second: OFFLINE_MIB_PER_SECOND };
-    let chain = chain::make(&target, &about, fresh_backup_id(new_id::now_ms()), &cut, &reading).await?;
+    let chain = chain::make(&target, &about, target.next_id(new_id::now_ms()).await?, &cut, &reading).await?;
     // Replays the backup as a restore would, so that damage is found now.
     let stored = Stored::open(&target, chain.backup).await?;
     let state = Replayed::build(&target, &stored, u64::MAX, &mut print_progress).await?;
@@ -193,6 +192,7 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
     add_lists(&target, chain.backup, configs, &state.queues(Timestamp(until_us))).await;
     Ok(json!({
         "object": "backup", "id": chain.backup.to_string(), "state": "done", "bytes": chain.bytes(),
+        "cluster_id": cluster_id.to_string(),
         "nodes": configs.iter().map(|config| config.node.0).collect::<Vec<_>>(), "until": format_time(chain.until_us()),
     }))
 }

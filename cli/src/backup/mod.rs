@@ -9,13 +9,15 @@ mod verify;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::ids::BackupId;
 use clap::{Args, Subcommand};
 
 use super::output::Output;
-use boxoffice_node::backup::reading::Stored;
-use boxoffice_node::backup::target::{Target, read_key};
+use boxoffice_node::backup::location::Location;
+use boxoffice_node::backup::reading::{self, Listed, Stored};
+use boxoffice_node::backup::target::Target;
 
 /// Works with backups.
 #[derive(Subcommand)]
@@ -24,7 +26,7 @@ pub enum BackupCommand {
     #[command(after_help = "Examples:\n  boxoffice backup create --token \"$TOKEN\"\n  \
                       boxoffice backup create --offline --config n2.toml --to /mnt/rescue")]
     Create(create::CreateArgs),
-    /// List backups.
+    /// List the backups of all clusters at a location.
     #[command(after_help = "Examples:\n  boxoffice backup list --from /mnt/backups\n  boxoffice backup list --config n1.toml -o json")]
     List(list::ListArgs),
     /// Verify a backup: checksums, a replay of every entry, and all invariants.
@@ -33,7 +35,8 @@ pub enum BackupCommand {
     Verify(verify::VerifyArgs),
     /// Restore a backup into the data directories of a new cluster. Never overwrites a file.
     #[command(after_help = "Examples:\n  boxoffice backup restore --from /mnt/backups --into n1.toml,n2.toml,n3.toml --dry-run\n  \
-                      boxoffice backup restore --from /mnt/backups --until 2026-11-26T10:00:00Z --into n1.toml,n2.toml,n3.toml")]
+                      boxoffice backup restore --from /mnt/backups --until 2026-11-26T10:00:00Z --into n1.toml,n2.toml,n3.toml \\\n    \
+                      --out restored")]
     Restore(restore::RestoreArgs),
     /// Show the backup schedule: target, interval, last successful and next backup.
     #[command(after_help = "Example:\n  boxoffice backup schedule --token \"$TOKEN\"")]
@@ -52,18 +55,60 @@ struct LocationArgs {
     /// A node's configuration. Its section [backup] has the location and the key.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
+    /// The cluster whose backups to use, as `backup list` shows it. Required if the location has backups of several clusters.
+    #[arg(long, value_name = "ID")]
+    cluster_id: Option<ClusterId>,
+}
+
+/// The backups of one cluster, oldest first. There is at least one.
+struct ClusterBackups {
+    target: Target,
+    backups: Vec<Listed>,
 }
 
 impl LocationArgs {
-    fn open(&self) -> anyhow::Result<Target> {
+    fn location(&self) -> anyhow::Result<Location> {
         match (&self.from, &self.config) {
-            (Some(dir), _) => Target::at(dir, self.key_file.as_deref().map(read_key).transpose()?),
+            (Some(dir), _) => Location::at(dir, self.key_file.as_deref()),
             (None, Some(path)) => {
                 let config = super::serve::read_config(path)?;
-                Target::of_config(&config.backup, &config.data_dir)
+                Location::of_config(&config.backup, &config.data_dir)
             }
             (None, None) => bail!("no backup location: use --from or --config"),
         }
+    }
+
+    /// The backups of each cluster, or of the chosen one. It is an error if there are none: an unmounted disk looks the same.
+    async fn list(&self) -> anyhow::Result<Vec<ClusterBackups>> {
+        let (location, mut found) = (self.location()?, Vec::new());
+        for cluster_id in location.clusters().await?.into_iter().filter(|id| self.cluster_id.is_none_or(|chosen| chosen == *id)) {
+            let target = location.open(cluster_id)?;
+            let backups = reading::list(&target).await?;
+            if !backups.is_empty() {
+                found.push(ClusterBackups { target, backups });
+            }
+        }
+        if let Some(chosen) = self.cluster_id {
+            ensure!(!found.is_empty(), "{} has no backup of cluster {chosen}: see `boxoffice backup list`", location.name());
+        }
+        ensure!(!found.is_empty(), "{} has no backups: check the location, and that its disk is mounted", location.name());
+        Ok(found)
+    }
+
+    /// The folder of the only cluster that fits the options. It is never guessed: the newest backup may be that of a drill.
+    async fn choose(&self, backup: Option<BackupId>) -> anyhow::Result<Target> {
+        let mut found = self.list().await?;
+        if let Some(backup) = backup {
+            found.retain(|cluster| cluster.backups.iter().any(|listed| listed.backup == backup));
+            ensure!(!found.is_empty(), "there is no backup {backup}: see `boxoffice backup list`");
+        }
+        ensure!(
+            found.len() == 1,
+            "there are backups of {} clusters: choose one with --cluster-id\n{}",
+            found.len(),
+            list::table_of(&found)
+        );
+        Ok(found.swap_remove(0).target)
     }
 }
 

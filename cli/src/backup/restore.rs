@@ -1,18 +1,22 @@
 //! `boxoffice backup restore`: creates the data directories of a new cluster.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Instant;
 
+use anyhow::ensure;
+use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::ids::BackupId;
 use clap::Args;
 use serde_json::{Value, json};
 
 use super::{LocationArgs, Output, print_progress, select_backup};
 use crate::output::table;
+use crate::serve::{read_config, secret_files};
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
 use boxoffice_node::backup::restore::{Plan, format_time};
+use boxoffice_node::secret;
 
 /// Arguments.
 #[derive(Args)]
@@ -28,6 +32,12 @@ pub struct RestoreArgs {
     /// The configurations of all nodes of the new cluster, comma separated. Their number can differ from the old cluster's.
     #[arg(long, value_name = "FILE", value_delimiter = ',', required = true)]
     into: Vec<PathBuf>,
+    /// Write the data directories to DIR/n1, DIR/n2 and so on, instead of each `data_dir`. Copy them to the nodes afterwards.
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    /// Accept a secret that is not the old cluster's. All ticket codes, sessions, API keys and webhook secrets become invalid.
+    #[arg(long)]
+    new_secret: bool,
     /// Replay and check everything and print what would be restored, but write nothing.
     #[arg(long)]
     dry_run: bool,
@@ -39,15 +49,17 @@ pub struct RestoreArgs {
 /// Restores a backup.
 ///
 /// # Errors
-/// When the backup is damaged, the configurations do not fit, or a directory is not empty. Nothing is written in these cases.
+/// When the backup is damaged, the configurations or their secret do not fit, or a directory is not empty. Nothing is written in these
+/// cases.
 pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
-    let target = args.place.open()?;
+    let target = args.place.choose(args.backup).await?;
     let stored = select_backup(&target, args.backup, args.until).await?;
-    let configs = args.into.iter().map(|path| crate::serve::read_config(path)).collect::<anyhow::Result<_>>()?;
+    let configs = args.into.iter().map(|path| config_of(&args, path, &stored)).collect::<anyhow::Result<_>>()?;
     let plan = Plan::new(&stored, configs, args.until)?;
     let begun = Instant::now();
     let mut state = Replayed::build(&target, &stored, plan.cut_us, &mut print_progress).await?;
     state.check()?;
+    plan.founders(state.catalog.machine.members())?;
     let speed = Speed::of(&state, &stored, begun);
     let groups = value_of_groups(&state);
     if args.output == Output::Table {
@@ -62,8 +74,12 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
     match args.output {
         Output::Table => {
             let what = if args.dry_run { "would be restored" } else { "restored" };
-            println!("{} {what} as of {} for nodes {nodes:?}", stored.backup, format_time(plan.cut_us));
+            println!("{} of cluster {} {what} as of {} for nodes {nodes:?}", stored.backup, stored.cluster_id, format_time(plan.cut_us));
             if !args.dry_run {
+                println!("The new cluster has the id {}. It needs no bootstrap.", plan.cluster_id);
+                if let Some(out) = &args.out {
+                    println!("Copy the files of each folder in {} to the data_dir of its node.", out.display());
+                }
                 println!(
                     "Start the nodes. Sales reopen after all open payments are checked with the payment provider. To see the progress:"
                 );
@@ -72,11 +88,40 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
         }
         output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({
             "object": "restore", "backup": stored.backup.to_string(), "cut_at": format_time(plan.cut_us), "incarnation": plan.incarnation,
+            "from_cluster_id": stored.cluster_id.to_string(), "cluster_id": (!args.dry_run).then(|| plan.cluster_id.to_string()),
             "dry_run": args.dry_run, "nodes": nodes, "groups": groups,
             "commands": speed.commands, "bytes": speed.bytes, "seconds": speed.seconds,
         })),
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// Reads the configuration of a new node, checks its secret, and applies `--out`.
+fn config_of(args: &RestoreArgs, path: &Path, stored: &Stored) -> anyhow::Result<Config> {
+    let mut config = read_config(path)?;
+    if !args.new_secret {
+        for file in secret_files(path, &config) {
+            ensure!(file.exists(), "cannot find {}: put the old cluster's secret there, or beside {}", file.display(), path.display());
+            ensure!(
+                secret::fingerprint(&secret::read(&file)?)[..] == stored.manifest.secret,
+                "{} is not the secret of the cluster that made {}, so all sold ticket codes would be invalid: replace it with the old \
+                 secret, or use --new-secret if that is lost",
+                file.display(),
+                stored.backup
+            );
+        }
+    }
+    if let Some(out) = &args.out {
+        config.data_dir = out.join(format!("n{}", config.node.0));
+        if let Some(dir) = config.media.dir.take() {
+            print_progress(format!(
+                "node {}: its images go to the folder media; move them to {} on the node",
+                config.node.0,
+                dir.display()
+            ));
+        }
+    }
+    Ok(config)
 }
 
 /// How fast a backup was read, replayed and checked.

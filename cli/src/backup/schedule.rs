@@ -42,7 +42,7 @@ fn lines(status: &Value) -> Vec<String> {
     let lock = if status["encrypted"] == true { "encrypted" } else { "not encrypted" };
     lines.push(format!("target     {} ({lock})", text(&status["target"])));
     if status["on_own_disk"] == true {
-        lines.push("warning    backups are on the node's own disk: set backup.dir to another disk, or [backup.s3] to a bucket".into());
+        lines.push("warning    backups are on the node's own disk: mount another one at backup.dir, or set [backup.s3]".into());
     }
     for (name, key) in [("last good", "last"), ("failed", "failed"), ("running", "running")] {
         let backup = &status[key];
@@ -83,7 +83,7 @@ mod tests {
         let expected = [
             "schedule   on: full backup every 24 h, 7 kept, log every 60 s",
             "target     /var/backups (not encrypted)",
-            "warning    backups are on the node's own disk: set backup.dir to another disk, or [backup.s3] to a bucket",
+            "warning    backups are on the node's own disk: mount another one at backup.dir, or set [backup.s3]",
             "last good  bck_1 ended_at 2026-11-26T10:00:00Z, until 2026-11-26T09:59:59Z, bytes 9",
             "next       2026-11-27T10:00:00Z",
             "restored   from bck_0 as of 2026-11-25T10:00:00Z, open: 3 payments checked, 1 refunded",

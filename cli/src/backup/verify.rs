@@ -33,9 +33,9 @@ pub struct VerifyArgs {
 /// Verifies a backup. Exits with 8 when something is wrong with it.
 ///
 /// # Errors
-/// When the location cannot be opened.
+/// When the location cannot be opened, has no backups, or has those of several clusters.
 pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
-    let target = args.place.open()?;
+    let target = args.place.choose(args.backup).await?;
     let stored = match select_backup(&target, args.backup, None).await {
         Ok(stored) => stored,
         Err(error) => return Ok(violation(&error)),
@@ -53,7 +53,8 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
             println!("{} is valid and complete up to {}", stored.backup, format_time(stored.head.until_us));
         }
         output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({
-            "object": "verified_backup", "id": stored.backup.to_string(), "until": format_time(stored.head.until_us),
+            "object": "verified_backup", "id": stored.backup.to_string(), "cluster_id": stored.cluster_id.to_string(),
+            "until": format_time(stored.head.until_us),
             "groups": value_of_groups(&state), "commands": speed.commands, "bytes": speed.bytes, "seconds": speed.seconds,
         })),
     }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_tls::certificate::Certificate;
 use boxoffice_tls::files::KeyFiles;
@@ -130,7 +130,7 @@ fn make_node(place: &FolderArgs, node: u64, names: &[String], days: u32, existin
 fn renew(args: &RenewArgs) -> anyhow::Result<ExitCode> {
     let known =
         folder(&args.place)?.read_node(args.node).context("no certificate to renew; create one with `boxoffice cluster cert node`")?;
-    let own = peer_name(&ClusterId(args.place.cluster.clone()), NodeId(args.node));
+    let own = peer_name(&ClusterName(args.place.cluster.clone()), NodeId(args.node));
     ensure!(known.has_name(&own), "the existing certificate is for {}, not for {own}", known.names.join(", "));
     let addresses = known.addresses.iter().map(ToString::to_string);
     let names: Vec<String> = known.names.iter().cloned().chain(addresses).collect();
@@ -145,7 +145,7 @@ fn existing(replace: bool) -> Existing {
 }
 
 fn folder(place: &FolderArgs) -> anyhow::Result<Folder> {
-    if !ClusterId(place.cluster.clone()).is_valid() {
+    if !ClusterName(place.cluster.clone()).is_valid() {
         bail!("--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", place.cluster);
     }
     Ok(Folder::at(&place.dir, &place.cluster))
@@ -153,7 +153,7 @@ fn folder(place: &FolderArgs) -> anyhow::Result<Folder> {
 
 fn names(place: &FolderArgs, node: u64, hosts: &[String]) -> anyhow::Result<Vec<String>> {
     folder(place)?;
-    Ok([peer_name(&ClusterId(place.cluster.clone()), NodeId(node))].into_iter().chain(hosts.iter().cloned()).collect())
+    Ok([peer_name(&ClusterName(place.cluster.clone()), NodeId(node))].into_iter().chain(hosts.iter().cloned()).collect())
 }
 
 fn print(place: &FolderArgs, node: Option<u64>, files: &KeyFiles, made: &Certificate) {

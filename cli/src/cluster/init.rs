@@ -8,7 +8,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, NODE_DAYS, Validity};
 use clap::Args;
@@ -24,7 +24,7 @@ pub struct InitArgs {
     #[arg(long, value_name = "DIR")]
     dir: PathBuf,
     /// The cluster's name: a-z, 0-9 and -.
-    #[arg(long, value_name = "ID")]
+    #[arg(long, value_name = "NAME")]
     cluster: String,
     /// The addresses of a node, for other nodes and for clients. Repeat it for each node; use an odd number of nodes.
     #[arg(long, value_name = "HOST:PORT,URL", required = true)]
@@ -58,9 +58,9 @@ struct Node {
 /// # Errors
 /// When the directory is not empty, an address is not valid, or a file cannot be written.
 pub fn run(args: &InitArgs) -> anyhow::Result<ExitCode> {
-    ensure!(ClusterId(args.cluster.clone()).is_valid(), "--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", args.cluster);
+    ensure!(ClusterName(args.cluster.clone()).is_valid(), "--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", args.cluster);
     let nodes = nodes(&args.node)?;
-    if fs::read_dir(&args.dir).is_ok_and(|mut entries| entries.next().is_some()) {
+    if matches!(boxoffice_node::files::is_empty_dir(&args.dir), Ok(false)) {
         bail!("{} is not empty; choose an empty or new directory", args.dir.display());
     }
     // All configurations are validated before anything is written.
@@ -147,7 +147,7 @@ fn certify(args: &InitArgs, nodes: &[Node]) -> anyhow::Result<()> {
     made.make_ca(Validity::days(CA_DAYS), Existing::Keep).context("cannot create the CA")?;
     for node in nodes {
         let host = node.peer.rsplit_once(':').map_or("", |(host, _)| host).trim_matches(['[', ']']);
-        let own = peer_name(&ClusterId(args.cluster.clone()), NodeId(node.number));
+        let own = peer_name(&ClusterName(args.cluster.clone()), NodeId(node.number));
         let names = [own, host.to_owned()];
         made.make_node(node.number, &names, Validity::days(NODE_DAYS), Existing::Keep).context("cannot create the nodes' certificates")?;
         let files = made.node(node.number);
@@ -190,6 +190,9 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
     for folder in folders {
         let at = args.at.as_ref().unwrap_or(folder);
         eprintln!("  boxoffice serve --config {}", at.join("node.toml").display());
+    }
+    if let Some(first) = folders.first() {
+        eprintln!("then create the cluster, once, from here or from a node:\n  boxoffice cluster bootstrap --config {}", config(first));
     }
     if !args.insecure_peers {
         eprintln!("keep {} off the nodes: its CA signs the certificates of nodes that join later", args.dir.join("certificates").display());

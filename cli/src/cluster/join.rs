@@ -2,15 +2,17 @@
 
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_api::backend::Joined;
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
 use boxoffice_ledger::level::Level;
 use boxoffice_raft::address_book::{self, AddressBook};
-use boxoffice_raft::disk::RealDisk;
+use boxoffice_raft::bootstrap;
+use boxoffice_raft::disk::{Disk, RealDisk};
 use clap::Args;
 use serde_json::json;
 
@@ -94,11 +96,11 @@ fn token(args: &JoinArgs) -> anyhow::Result<String> {
     }
 }
 
-/// Writes the address book with the other members into the data directory.
+/// Writes the cluster id and the address book with the other members into the data directory.
 fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
     let own = (&config.cluster, config.node.0);
     ensure!(
-        (&ClusterId(joined.cluster.clone()), joined.node) == own,
+        (&ClusterName(joined.cluster.clone()), joined.node) == own,
         "the cluster accepted node {} of {}, but the configuration is for node {} of {}",
         joined.node,
         joined.cluster,
@@ -111,7 +113,8 @@ fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
         removed: joined.removed.iter().copied().map(NodeId).collect(),
         level: joined.level,
     };
-    let made = address_book::prepare(&RealDisk, &config.data_dir, &config.cluster, &book);
+    let (disk, cluster_id): (Arc<dyn Disk>, _) = (Arc::new(RealDisk), joined.cluster_id.parse::<ClusterId>().map_err(anyhow::Error::msg)?);
+    let made = bootstrap::prepare(&disk, &config.data_dir, &config.cluster, cluster_id, config.node, &book);
     made.with_context(|| {
         format!("cannot write {}; the token is used up: invite the node again with `boxoffice cluster add`", config.data_dir.display())
     })

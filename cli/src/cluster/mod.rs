@@ -1,6 +1,7 @@
 //! `boxoffice cluster`: creates a cluster, shows its status, adds and removes nodes.
 
 mod add;
+pub mod bootstrap;
 mod cert;
 mod drain;
 mod init;
@@ -33,6 +34,10 @@ pub enum ClusterCommand {
                       --node box2:7580,http://box2:7480 --node box3:7580,http://box3:7480 --at /etc/boxoffice --data /var/lib/boxoffice\n  \
                       boxoffice cluster init --dir try --cluster try --node 127.0.0.1:7580,http://127.0.0.1:7480")]
     Init(init::InitArgs),
+    /// Create the cluster from its running, empty nodes. Run it once. Refused, with exit code 4, if a node already belongs to a cluster.
+    #[command(after_help = "Examples:\n  boxoffice cluster bootstrap --config arena/n1/node.toml\n  \
+                      boxoffice cluster bootstrap --endpoint http://box1:7480 --token \"$ADMIN_TOKEN\"")]
+    Bootstrap(bootstrap::BootstrapArgs),
     /// Show the status of every node: reachability, leaders, replication lag, disk space, version. Fails while a node is dead.
     #[command(
         after_help = "Examples:\n  boxoffice cluster status\n  boxoffice cluster status -o json | jq '.nodes[] | select(.answers | not)'"
@@ -89,6 +94,7 @@ pub fn run(command: ClusterCommand) -> anyhow::Result<ExitCode> {
     }
     super::runtime(1)?.block_on(async {
         match command {
+            ClusterCommand::Bootstrap(args) => bootstrap::run(&args).await,
             ClusterCommand::Status(args) => status::run(&args).await,
             ClusterCommand::Members(args) => members::run(&args).await,
             ClusterCommand::Add(args) => add::run(&args).await,

@@ -33,15 +33,18 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let newest = newest(&responses);
     let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &newest)).collect();
     let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
+    let id = responses.iter().flatten().find_map(|response| response["cluster_id"].as_str()).unwrap_or_default();
     let problems: Vec<String> = lines.iter().filter_map(problem).collect();
     match args.output {
         Output::Table => {
-            println!("cluster {cluster}, {} nodes, {} reachable", lines.len(), responses.iter().flatten().count());
+            println!("cluster {cluster} (id {id}), {} nodes, {} reachable", lines.len(), responses.iter().flatten().count());
             println!("{}", backup_line(&backup));
             let rows: Vec<Vec<String>> = lines.iter().map(row).collect();
             print!("{}", table(&COLUMNS, &rows));
         }
-        Output::Json => args.output.print_json(&json!({"object": "cluster", "cluster": cluster, "backup": backup, "nodes": lines})),
+        Output::Json => {
+            args.output.print_json(&json!({"object": "cluster", "cluster": cluster, "cluster_id": id, "backup": backup, "nodes": lines}))
+        }
         Output::Jsonl => args.output.print_json(&Value::from(lines)),
     }
     problems.iter().for_each(|problem| eprintln!("{problem}"));
@@ -59,6 +62,9 @@ fn problem(line: &Value) -> Option<String> {
 
 /// The age of the last successful backup.
 fn backup_line(backup: &Value) -> String {
+    if let Some(failure) = backup["failure"].as_str() {
+        return format!("backup: failing: {failure}");
+    }
     let Some(until) = backup["last"]["until"].as_str() else {
         return "backup: none yet".to_owned();
     };

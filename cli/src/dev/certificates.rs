@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::Context;
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::{PeerCertificates, Tls, peer_name};
 use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, Validity};
 
@@ -14,7 +14,7 @@ pub fn prepare(data: &Path, insecure: bool) -> anyhow::Result<Vec<Tls>> {
     if insecure {
         return Ok((1..=NODES).map(|_| Tls::default()).collect());
     }
-    let cluster = ClusterId("dev".into());
+    let cluster = ClusterName("dev".into());
     let folder = Folder::at(data.join("certificates"), &cluster.0);
     if !folder.ca().certificate.exists() {
         folder.make_ca(Validity::days(CA_DAYS), Existing::Replace).context("cannot create the cluster's CA")?;

@@ -7,12 +7,13 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
 use boxoffice_cluster_config::file::{Config, Limits, Member, RaftTuning, Threads, TicketKeys};
 use boxoffice_cluster_config::groups::GroupCounts;
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::mail::Mail;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_cluster_config::tls::Tls;
@@ -20,6 +21,7 @@ use boxoffice_node::stderr;
 
 use super::certificates;
 use super::provider::Provider;
+use crate::cluster::bootstrap;
 
 pub const NODES: u16 = 3;
 
@@ -60,22 +62,37 @@ impl LocalCluster {
         urls(&self.configs)
     }
 
-    /// Waits until all nodes can serve clients.
+    /// Bootstraps the cluster if it is new, and waits until all nodes can serve clients.
     ///
     /// # Errors
     /// When a node exits or takes too long.
     pub async fn wait_until_ready(&mut self) -> anyhow::Result<()> {
         let begun = Instant::now();
+        let target = bootstrap::target_of(&self.configs[0], &[], START_MAX)?;
+        let admin = Client::new(target.endpoints, target.token)?;
+        loop {
+            match bootstrap::try_bootstrap(&admin).await {
+                Ok(_) | Err(ClientError::Refused { status: 409, .. }) => break,
+                Err(error) if bootstrap::is_temporary(&error) => self.check_starting(begun)?,
+                Err(error) => return Err(error).context("cannot bootstrap the cluster"),
+            }
+        }
         for url in self.urls() {
-            while !boxoffice_api::client::Client::new(vec![url.clone()], None)?.is_ready().await {
-                if let Some((node, status)) = self.nodes.first_exited() {
-                    bail!("node {} did not start ({status}); see {}", node.0, self.data.join(format!("n{}.log", node.0)).display());
-                }
-                if begun.elapsed() > START_MAX {
-                    bail!("the cluster was not ready after {} s; see the logs in the data directory", START_MAX.as_secs());
-                }
+            while !Client::new(vec![url.clone()], None)?.is_ready().await {
+                self.check_starting(begun)?;
                 tokio::time::sleep(Duration::from_millis(25)).await;
             }
+        }
+        Ok(())
+    }
+
+    /// Checks that no node has exited, and that the start has not taken too long.
+    fn check_starting(&mut self, begun: Instant) -> anyhow::Result<()> {
+        if let Some((node, status)) = self.nodes.first_exited() {
+            bail!("node {} did not start ({status}); see {}", node.0, self.data.join(format!("n{}.log", node.0)).display());
+        }
+        if begun.elapsed() > START_MAX {
+            bail!("the cluster was not ready after {} s; see the logs in the data directory", START_MAX.as_secs());
         }
         Ok(())
     }
@@ -100,7 +117,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -
     let mut configs = Vec::new();
     for ((number, member), tls) in (1..=NODES).zip(&members).zip(tls) {
         let config = Config {
-            cluster: ClusterId("dev".into()),
+            cluster: ClusterName("dev".into()),
             node: member.node,
             data_dir: data.join(format!("n{number}")),
             http: format!("127.0.0.1:{}", ports[usize::from(number - 1)]),

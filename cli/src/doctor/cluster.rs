@@ -237,6 +237,9 @@ fn check_backup(status: Option<&Value>) -> Finding {
     const ALL: &str = "the cluster";
     let advice = "see docs/backup.md";
     let Some(status) = status else { return Finding::new(Verdict::Warn, "backup", ALL, "status unknown", advice) };
+    if let Some(failure) = status["failure"].as_str() {
+        return Finding::new(Verdict::Fail, "backup", ALL, failure, advice);
+    }
     let Some(until) = status["last"]["until"].as_str().and_then(|until| until.parse::<jiff::Timestamp>().ok()) else {
         return Finding::new(Verdict::Fail, "backup", ALL, "no successful backup yet", advice);
     };
@@ -248,7 +251,7 @@ fn check_backup(status: Option<&Value>) -> Finding {
             "backup",
             ALL,
             detail,
-            "store backups elsewhere: they would be lost with the node, see docs/backup.md",
+            "store backups elsewhere, or mount their disk: they would be lost with the node, see docs/backup.md",
         );
     }
     Finding::new(Verdict::above(hours, BACKUP_WARN_H, BACKUP_FAIL_H), "backup", ALL, format!("{hours:.0} h old"), advice)
@@ -361,6 +364,7 @@ mod tests {
         let now = jiff::Timestamp::now().to_string();
         assert_eq!(check_backup(Some(&json!({"last": {"until": now}}))).verdict, Verdict::Ok);
         assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "on_own_disk": true}))).verdict, Verdict::Warn);
+        assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "failure": "not mounted"}))).verdict, Verdict::Fail);
         assert_eq!(check_backup(Some(&json!({"last": {"until": "2020-01-01T00:00:00Z"}}))).verdict, Verdict::Fail);
     }
 }

@@ -106,6 +106,9 @@ fn disk(data: &Path) -> Vec<Finding> {
 
 /// Checks the folders outside the data directory. A node runs without them, but stores no images, e-mails or backups.
 fn folders(config: &Config) -> Finding {
+    if let Some(Err(error)) = config.backup.dir.as_ref().map(|dir| boxoffice_node::backup::disk::check(dir, &config.data_dir)) {
+        return Finding::new(Verdict::Fail, "folders", HERE, format!("backup.dir: {error:#}"), "see docs/backup.md");
+    }
     let named = [("media.dir", &config.media.dir), ("mail.dir", &config.mail.dir), ("backup.dir", &config.backup.dir)];
     let broken = named.into_iter().filter_map(|(name, dir)| {
         let error = try_write(dir.as_ref()?).err()?;

@@ -7,7 +7,7 @@ use std::process::{Command, Output};
 use anyhow::{Context, ensure};
 use serde_json::Value;
 
-use super::{Cluster, lock, run};
+use super::{Cluster, lock, run, tail};
 
 /// A text in the binary of test builds, which have crash points.
 const CRASH_WORDS: &str = "crash point reached";
@@ -32,6 +32,14 @@ impl Cluster {
         let known = lock(&self.members).iter().copied().max().unwrap_or(0);
         let begun = (1..=self.nodes.len() as u64).filter(|node| self.node(*node).folder.join("log").exists()).max();
         known.max(begun.unwrap_or(0))
+    }
+
+    /// Creates the cluster from its running, empty nodes.
+    pub(super) async fn bootstrap(&self) -> anyhow::Result<()> {
+        let output = self.command(&["cluster", "bootstrap"]).await?;
+        let logs = || self.nodes().into_iter().map(|node| tail(&self.log(node))).collect::<Vec<_>>().join("\n");
+        ensure!(output.status.success(), "cannot bootstrap the cluster: {}\n{}", String::from_utf8_lossy(&output.stderr), logs());
+        Ok(())
     }
 
     /// Invites, joins and starts a new node. Returns its number.

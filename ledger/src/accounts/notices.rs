@@ -65,10 +65,10 @@ pub enum News {
     #[n(3)]
     PaymentFailed(#[n(0)] OrderId),
     /// The user's bank reversed the payment of an order. Its tickets are void.
-    #[n(30)]
+    #[n(40)]
     ChargedBack(#[n(0)] OrderId),
     /// An order for an event of the user needs their attention.
-    #[n(31)]
+    #[n(41)]
     Incident(#[n(0)] Incident),
     /// The user received a ticket from another user.
     #[n(4)]

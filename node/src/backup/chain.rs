@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::groups::GroupCounts;
-use boxoffice_cluster_config::ids::{ClusterId, GroupId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
 use boxoffice_raft::history::{Base, History};
+use boxoffice_raft::stamp::is_ahead;
 use prost::Message;
 
 use super::format::{BaseNote, End, Entries, Head, Logged, Manifest, Part, Round, VERSION, name, time_of};
@@ -23,7 +24,10 @@ const FRAME_BYTES: usize = 1024 * 1024;
 /// The cluster that a backup belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterInfo {
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
+    pub cluster_id: ClusterId,
+    /// Fingerprint of the cluster's secret.
+    pub secret: Vec<u8>,
     /// The incarnation of the cluster.
     pub incarnation: u64,
     pub counts: GroupCounts,
@@ -50,6 +54,8 @@ pub struct Cut {
 /// A backup that can be extended.
 pub struct Chain {
     pub backup: BackupId,
+    /// When the backup was started, in microseconds since the Unix epoch. The time in its id is later if clocks were ever ahead.
+    began_us: u64,
     head: Head,
     /// The first entry of each group that the backup does not have yet.
     next: BTreeMap<GroupId, u64>,
@@ -109,7 +115,7 @@ pub async fn begin(target: &Target, about: &ClusterInfo, backup: BackupId, cut: 
         reading.standing.change(|now| now.running.iter_mut().for_each(|running| running.groups_done += 1));
     }
     let head = Head { version: VERSION, bytes: bases.iter().map(|base| base.bytes).sum(), ..Head::default() };
-    let mut chain = Chain { backup, head, next, mib_per_second: reading.mib_per_second };
+    let mut chain = Chain { backup, began_us: cut.read_us, head, next, mib_per_second: reading.mib_per_second };
     let first = chain.add_round(target, cut, 0).await?;
     let manifest = Manifest {
         version: VERSION,
@@ -118,10 +124,12 @@ pub async fn begin(target: &Target, about: &ClusterInfo, backup: BackupId, cut: 
         incarnation: about.incarnation,
         event_groups: about.counts.events,
         user_groups: about.counts.users,
-        began_us: backup.made_at_ms() * 1000,
+        began_us: cut.read_us,
         program: env!("CARGO_PKG_VERSION").into(),
         bases,
         first_round: first.hash.to_vec(),
+        cluster_id: about.cluster_id.to_wire(),
+        secret: about.secret.clone(),
     };
     Ok(PendingBackup { chain, manifest })
 }
@@ -145,7 +153,7 @@ async fn put_base(target: &Target, backup: BackupId, group: GroupId, base: Base,
 }
 
 impl Chain {
-    /// Opens an existing backup to extend it; `None` if it belongs to another incarnation of the cluster.
+    /// Opens an existing backup to extend it; `None` if it belongs to another cluster, or the secret has changed since.
     ///
     /// # Errors
     /// When it cannot be read or is damaged.
@@ -161,12 +169,17 @@ impl Chain {
             head = next_head(&head, &round, &bytes, *blake3::hash(&bytes).as_bytes());
         }
         let next = head.ends.iter().map(|end| (GroupId(end.group), end.index + 1)).collect();
-        Ok(Some(Self { backup: stored.backup, head, next, mib_per_second }))
+        Ok(Some(Self { backup: stored.backup, began_us: stored.manifest.began_us, head, next, mib_per_second }))
     }
 
     /// The time up to which the backup is complete, in microseconds since the Unix epoch.
     pub fn until_us(&self) -> u64 {
         self.head.until_us
+    }
+
+    /// Whether a new full backup must replace this one: it is `every_us` old, or has times from clocks that were ahead.
+    pub fn is_outdated(&self, now_us: u64, every_us: u64) -> bool {
+        now_us >= self.began_us.saturating_add(every_us) || is_ahead(self.began_us.max(self.head.until_us), now_us)
     }
 
     /// Size of all objects except images.

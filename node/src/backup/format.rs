@@ -4,7 +4,7 @@ use boxoffice_raft::stamp::{Stamp, is_ahead};
 use prost::Message;
 
 /// The only format that is written and read. It includes the encodings of the ledger.
-pub const VERSION: u32 = 3;
+pub const VERSION: u32 = 4;
 
 /// The start of a backup: the cluster and its snapshots.
 #[derive(Clone, PartialEq, Message)]
@@ -34,6 +34,12 @@ pub struct Manifest {
     pub bases: Vec<BaseNote>,
     #[prost(bytes = "vec", tag = "10")]
     pub first_round: Vec<u8>,
+    /// The random id of the cluster.
+    #[prost(fixed64, tag = "11")]
+    pub cluster_id: u64,
+    /// Fingerprint of the cluster's secret, 32 bytes.
+    #[prost(bytes = "vec", tag = "12")]
+    pub secret: Vec<u8>,
 }
 
 /// A group's snapshot.

@@ -1,4 +1,4 @@
-//! Images in backups. Each is stored once, under its hash, for all backups of a target. They are never deleted.
+//! Images in backups. Each is stored once, under its hash, for all backups of a cluster. They are never deleted.
 
 use std::collections::HashSet;
 

@@ -2,12 +2,13 @@
 //!
 //! ```text
 //! snapshots + log of a node's replicas --> chain (frames -> zstd -> AES-GCM) --> target: a directory or a bucket
+//! Each cluster has its own folder there, named by the cluster id, and touches no other:
 //!   <id>/manifest          the groups and their snapshots; written last: without it there is no backup
 //!   <id>/g<n>/snapshot     the state of a group at an index
 //!   <id>/round-<number>    the log of all groups since then, in rounds; each has the hash of the one before
 //!   <id>/queue/<event>     the join list of a queue
 //!   <id>/head              the last round, and the time up to which the backup is complete
-//!   media/<hash>           images, shared by all backups
+//!   media/<hash>           images, shared by all backups of the cluster
 //! target --> replay through the ledgers, up to a time --> verify: invariants, digests
 //!                                                     '-> restore: the same snapshots in the new data directories of all nodes
 //! ```
@@ -17,10 +18,12 @@ use boxoffice_ledger::backups::BackupStatus;
 use boxoffice_raft::group::Group;
 
 pub mod chain;
+pub mod disk;
 pub mod format;
 #[cfg(feature = "fuzz")]
 pub mod fuzz;
 pub mod lists;
+pub mod location;
 pub mod media;
 pub mod reading;
 pub mod replay;

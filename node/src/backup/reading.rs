@@ -2,7 +2,7 @@
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::groups::GroupCounts;
-use boxoffice_cluster_config::ids::ClusterId;
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName};
 use boxoffice_ledger::ids::BackupId;
 use bytes::Bytes;
 use prost::Message;
@@ -15,6 +15,7 @@ use super::target::Target;
 /// A backup at a target.
 pub struct Stored {
     pub backup: BackupId,
+    pub cluster_id: ClusterId,
     pub manifest: Manifest,
     pub head: Head,
 }
@@ -39,7 +40,9 @@ impl Stored {
             "{backup} has format {version}, but this version supports only format {VERSION}: restore it with the version that created it"
         );
         ensure!(manifest.backup == backup.to_string(), "the manifest of {backup} belongs to {}", manifest.backup);
-        let stored = Self { backup, manifest, head: read_one(target, &name::head(backup)).await? };
+        let cluster_id = target.cluster_id();
+        ensure!(manifest.cluster_id == cluster_id.to_wire(), "{backup} is in the folder of cluster {cluster_id}, but belongs to another");
+        let stored = Self { backup, cluster_id, manifest, head: read_one(target, &name::head(backup)).await? };
         let groups = stored.counts().all().map(|group| group.0);
         ensure!(groups.eq(stored.manifest.bases.iter().map(|base| base.group)), "the manifest of {backup} does not list all groups");
         Ok(stored)
@@ -65,8 +68,8 @@ impl Stored {
 
     /// The cluster that it belongs to.
     pub fn cluster_info(&self) -> ClusterInfo {
-        let cluster = ClusterId(self.manifest.cluster.clone());
-        ClusterInfo { cluster, incarnation: self.manifest.incarnation, counts: self.counts() }
+        let (cluster, secret) = (ClusterName(self.manifest.cluster.clone()), self.manifest.secret.clone());
+        ClusterInfo { cluster, cluster_id: self.cluster_id, secret, incarnation: self.manifest.incarnation, counts: self.counts() }
     }
 
     pub fn counts(&self) -> GroupCounts {
@@ -111,7 +114,7 @@ impl Rounds<'_> {
     /// # Errors
     /// When it is missing or damaged.
     pub async fn next(&mut self, target: &Target) -> anyhow::Result<Option<(Round, Vec<Entries>)>> {
-        let Stored { backup, manifest, head } = self.stored;
+        let Stored { backup, manifest, head, .. } = self.stored;
         if self.number > head.round {
             return Ok(None);
         }
@@ -127,7 +130,7 @@ impl Rounds<'_> {
     }
 }
 
-/// All backups at a target, oldest first. One without a manifest is incomplete, and is left out.
+/// All backups of a cluster, oldest first. One without a manifest is incomplete, and is left out.
 pub async fn list(target: &Target) -> anyhow::Result<Vec<Listed>> {
     let mut found = Vec::new();
     for backup in target.backups().await? {

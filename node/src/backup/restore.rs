@@ -2,14 +2,19 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::backups::{BackupCommand, Recovery};
 use boxoffice_ledger::command::CatalogCommand;
+use boxoffice_ledger::members::{Founder, MemberCommand, MemberState, Members};
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_raft::address_book::AddressBook;
+use boxoffice_raft::bootstrap::prepare;
+use boxoffice_raft::disk::{Disk, RealDisk};
 use boxoffice_raft::history::{NewIncarnation, Seed, seed};
 
 use super::reading::Stored;
@@ -17,6 +22,7 @@ use super::replay::Replayed;
 use super::target::Target;
 use super::{lists, media};
 use crate::join_list::JoinLists;
+use crate::new_id;
 
 /// This file marks a data directory that a restore has not completed. No node starts from it.
 pub const INCOMPLETE: &str = "restore-incomplete";
@@ -29,11 +35,13 @@ pub struct Plan {
     pub cut_us: u64,
     /// The new incarnation of the cluster.
     pub incarnation: u64,
+    /// The id of the new cluster.
+    pub cluster_id: ClusterId,
 }
 
 impl Plan {
-    /// Checks that the configurations are those of one complete cluster with empty data directories, and that the backup covers the
-    /// requested time.
+    /// Checks that the configurations belong to one cluster, that each has its own empty data directory, and that the backup covers
+    /// the requested time.
     ///
     /// # Errors
     /// What is wrong, for people.
@@ -44,12 +52,17 @@ impl Plan {
         let members_of = |config: &Config| config.members.iter().map(|member| member.node).collect::<BTreeSet<NodeId>>();
         let members = members_of(first);
         ensure!(nodes.len() == configs.len(), "two of the configurations belong to the same node");
-        ensure!(nodes == members, "the configuration of every member is needed: got {} of {}", nodes.len(), members.len());
         for config in &configs {
             let same = config.cluster == first.cluster && members_of(config) == members && config.groups == first.groups;
-            ensure!(same, "the configurations of node {} and node {} belong to different clusters", first.node.0, config.node.0);
-            check_empty(&config.data_dir)?;
+            ensure!(
+                same,
+                "the configurations of node {} and node {} differ in cluster, [[members]] or [groups]",
+                first.node.0,
+                config.node.0
+            );
         }
+        check_separate(&configs)?;
+        configs.iter().try_for_each(|config| check_empty(&config.data_dir))?;
         let counts = stored.counts();
         ensure!(
             first.groups == counts,
@@ -62,13 +75,37 @@ impl Plan {
         ensure!(stored.begins_us() <= cut_us, "{} starts at {}: use an older backup", stored.backup, format_time(stored.begins_us()));
         // In seconds since the Unix epoch, so that each restore has a new incarnation, even of the same backup.
         let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
-        Ok(Self { configs, cut_us, incarnation: now_s.max(stored.manifest.incarnation + 1) })
+        let cluster_id = ClusterId::from_random(new_id::entropy() as u64);
+        Ok(Self { configs, cut_us, incarnation: now_s.max(stored.manifest.incarnation + 1), cluster_id })
+    }
+
+    /// The nodes of the new cluster with their addresses, in ascending order. `[[members]]` lists only the founders, so the members of the
+    /// old cluster at the cut say which of them were replaced, and where later nodes are.
+    ///
+    /// # Errors
+    /// When the configuration of a node is missing, or the address of one is not known.
+    pub fn founders(&self, old: &Members) -> anyhow::Result<Vec<Founder>> {
+        let nodes: BTreeSet<u64> = self.configs.iter().map(|config| config.node.0).collect();
+        let listed = self.configs.first().map(|first| first.members.as_slice()).unwrap_or_default();
+        let advice = "list exactly the nodes of the new cluster in [[members]] of every configuration";
+        for node in listed.iter().map(|member| member.node.0).filter(|node| !nodes.contains(node)) {
+            // Without a higher number, the next node that joins would get this one.
+            let is_replaced = old.get(node).is_some_and(|old| old.state == MemberState::Removed) && nodes.last() > Some(&node);
+            ensure!(is_replaced, "the configuration of node {node} is missing: add it to --into, or {advice}");
+        }
+        let founder = |node: u64| {
+            let configured = listed.iter().find(|member| member.node.0 == node).map(|member| (&member.peer, &member.http));
+            let address = configured.or_else(|| old.get(node).map(|old| (&old.peer, &old.http)));
+            let (peer, http) = address.with_context(|| format!("node {node} is neither in [[members]] nor in the backup: {advice}"))?;
+            Ok(Founder { node, peer: peer.clone(), http: http.clone() })
+        };
+        nodes.iter().copied().map(founder).collect()
     }
 
     /// Writes the data directories. No node starts from one before it is complete.
     ///
     /// # Errors
-    /// When something cannot be written. The incomplete directories must be removed then.
+    /// When something cannot be written. All directories must be emptied then.
     pub async fn execute(
         &self,
         target: &Target,
@@ -76,6 +113,9 @@ impl Plan {
         state: &mut Replayed,
         told: &mut dyn FnMut(String),
     ) -> anyhow::Result<()> {
+        let founders = self.founders(state.catalog.machine.members())?;
+        let members = founders.iter().map(|founder| (NodeId(founder.node), founder.peer.clone())).collect();
+        let (book, disk): (_, Arc<dyn Disk>) = (AddressBook { members, ..AddressBook::default() }, Arc::new(RealDisk));
         let recovery = Recovery {
             backup: stored.backup,
             incarnation: self.incarnation,
@@ -85,17 +125,21 @@ impl Plan {
             returned: 0,
         };
         state.catalog.execute(&CatalogCommand::BackupStatus(BackupCommand::Restored(recovery)));
+        state.catalog.execute(&CatalogCommand::Member(MemberCommand::Found(founders)));
+        ensure!(!state.catalog.machine.members().is_empty(), "the numbers or addresses in [[members]] are not valid");
         let images = state.images();
         for config in &self.configs {
             let dir = &config.data_dir;
-            let members = config.members.iter().map(|member| member.node).collect();
+            let members = book.members.keys().copied().collect();
             let restored = NewIncarnation { cluster: config.cluster.clone(), incarnation: self.incarnation, members };
             std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
             std::fs::write(
                 dir.join(INCOMPLETE),
-                "The restore into this directory was interrupted. Remove the directory and restore again.\n",
+                "The restore into this directory was interrupted. Empty the directory and restore again.\n",
             )
             .context("cannot start the restore")?;
+            prepare(&disk, dir, &config.cluster, self.cluster_id, config.node, &book)
+                .with_context(|| format!("cannot write the identity of node {} to {}", config.node.0, dir.display()))?;
             for (group, replay) in state.groups() {
                 let (stamp, digest, mut frozen) = (replay.progress().stamp, replay.digest(), replay.freeze());
                 let written = seed(dir, &restored, Seed { group, stamp, digest, state: frozen.as_mut() });
@@ -126,22 +170,35 @@ impl Plan {
 /// Fails for a data directory that a restore has not completed.
 ///
 /// # Errors
-/// When the directory is incomplete, and must be removed.
+/// When the directory is incomplete, and must be emptied.
 pub fn check_complete(data_dir: &Path) -> anyhow::Result<()> {
     let is_incomplete = data_dir.join(INCOMPLETE).exists();
-    ensure!(!is_incomplete, "the restore into {} was interrupted: remove the directory and restore again", data_dir.display());
+    ensure!(!is_incomplete, "the restore into {} was interrupted: empty the directory and restore again", data_dir.display());
     Ok(())
 }
 
-fn check_empty(dir: &PathBuf) -> anyhow::Result<()> {
-    match std::fs::read_dir(dir) {
-        Ok(mut entries) => {
-            ensure!(entries.next().is_none(), "{} is not empty: restore into an empty directory", dir.display());
-            Ok(())
+/// Checks that no data directory is the same as another, or inside it.
+fn check_separate(configs: &[Config]) -> anyhow::Result<()> {
+    let dirs: Vec<(u64, PathBuf)> = configs.iter().map(|config| (config.node.0, resolve(&config.data_dir))).collect();
+    for (node, dir) in &dirs {
+        if let Some((other, _)) = dirs.iter().find(|(other, inner)| other != node && inner.starts_with(dir)) {
+            bail!("nodes {node} and {other} would share {}: use --out DIR, and copy each node's folder to its machine", dir.display());
         }
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(error).with_context(|| format!("cannot read {}", dir.display())),
     }
+    Ok(())
+}
+
+/// The absolute path without links, as far as it exists.
+fn resolve(path: &Path) -> PathBuf {
+    let path = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+    let resolved = path.ancestors().find_map(|above| Some(above.canonicalize().ok()?.join(path.strip_prefix(above).ok()?)));
+    resolved.unwrap_or(path)
+}
+
+fn check_empty(dir: &Path) -> anyhow::Result<()> {
+    let is_empty = crate::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
+    ensure!(is_empty, "{} is not empty: stop its node, and move its files away or restore into another directory", dir.display());
+    Ok(())
 }
 
 /// A time in microseconds since the Unix epoch, for people.

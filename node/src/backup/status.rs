@@ -27,6 +27,10 @@ pub struct StatusSnapshot {
     pub failures: u64,
     /// The last error; `None` if a later attempt succeeded.
     pub failure: Option<String>,
+    /// Why this node could not write to the configured directory, whether it makes the backups or not.
+    pub dir_failure: Option<String>,
+    /// Whether the configured directory is on this node's data disk or system disk.
+    pub is_dir_on_own_disk: bool,
 }
 
 impl StatusSnapshot {

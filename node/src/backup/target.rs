@@ -1,24 +1,23 @@
-//! Storage of backups: a directory, or a bucket of an S3-compatible service. Objects are written completely or not at all.
+//! One cluster's folder in a directory or bucket. Objects are written completely or not at all.
 
 use std::io;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use boxoffice_cluster_config::backup::Backup;
-use boxoffice_ledger::ids::BackupId;
+use boxoffice_cluster_config::ids::ClusterId;
+use boxoffice_ledger::ids::{BackupId, Slot};
 use bytes::Bytes;
 use futures::TryStreamExt;
-use object_store::local::LocalFileSystem;
 use object_store::path::Path as Place;
 use object_store::{ObjectStore, ObjectStoreExt, PutMode, PutOptions, WriteMultipart};
 use tokio::sync::{mpsc, oneshot};
 
+use super::disk;
 use super::seal::{Key, ObjectWriter, Sealed};
 use crate::disk_space::{LEFT_FREE, has_free};
-use crate::secret;
+use crate::new_id;
 
 /// Pieces of an object that wait to be uploaded; size of an upload's parts; concurrent parts.
 const PIECES_WAITING: usize = 8;
@@ -28,45 +27,43 @@ const PARTS_AT_ONCE: usize = 2;
 /// Nice value of the thread that reads and compresses.
 const NICE: i32 = 15;
 
+/// The backups of one cluster. It cannot reach those of another.
 pub struct Target {
     objects: Arc<dyn ObjectStore>,
+    cluster_id: ClusterId,
     key: Option<Key>,
     says: String,
-    /// The directory, if it is on the same disk as the node's data, and how many bytes must stay free there.
+    /// The folder, unless it is in a bucket.
+    folder: Option<PathBuf>,
+    /// The folder, if it is on the same disk as the node's data, and how many bytes must stay free there.
     leaves_free: Option<(PathBuf, u64)>,
 }
 
 impl Target {
-    /// Opens the configured storage.
-    ///
-    /// # Errors
-    /// When the directory cannot be created, a secret cannot be read, or this build does not support buckets.
-    pub fn of_config(config: &Backup, data_dir: &Path) -> anyhow::Result<Self> {
-        let key = config.key_file.as_deref().map(read_key).transpose()?;
-        if let Some(bucket) = &config.s3 {
-            let says = format!("bucket {} at {}", bucket.bucket, bucket.endpoint.as_deref().unwrap_or(&bucket.region));
-            return Ok(Self { objects: crate::media::open_bucket(bucket)?, key, says, leaves_free: None });
-        }
-        let dir = config.dir.clone().unwrap_or_else(|| data_dir.join("backups"));
-        std::fs::create_dir_all(&dir).with_context(|| format!("cannot create the backup directory {}", dir.display()))?;
-        let disk = |dir: &Path| std::fs::metadata(dir).ok().map(|found| found.dev());
-        let leaves_free = (disk(&dir) == disk(data_dir)).then(|| (dir.clone(), LEFT_FREE));
-        Ok(Self { leaves_free, ..Self::at(&dir, key)? })
+    pub(super) fn new(
+        objects: Arc<dyn ObjectStore>,
+        cluster_id: ClusterId,
+        key: Option<Key>,
+        says: String,
+        folder: Option<PathBuf>,
+    ) -> Self {
+        Self { objects, cluster_id, key, says, folder, leaves_free: None }
     }
 
-    /// Opens an existing directory.
-    ///
-    /// # Errors
-    /// When it does not exist.
-    pub fn at(dir: &Path, key: Option<Key>) -> anyhow::Result<Self> {
-        let files = LocalFileSystem::new_with_prefix(dir).with_context(|| format!("cannot open the backup directory {}", dir.display()))?;
-        let objects = Arc::new(files.with_fsync(true).with_automatic_cleanup(true));
-        Ok(Self { objects, key, says: dir.display().to_string(), leaves_free: None })
+    /// Refuses writes that would take the space which a node with this data directory needs.
+    pub(super) fn leaving_room_for(self, data_dir: &Path) -> Self {
+        let leaves_free = self.folder.clone().filter(|folder| disk::is_same(folder, data_dir)).map(|folder| (folder, LEFT_FREE));
+        Self { leaves_free, ..self }
     }
 
     #[cfg(test)]
     pub fn in_memory(key: Option<Key>) -> Self {
-        Self { objects: Arc::new(object_store::memory::InMemory::new()), key, says: "memory".into(), leaves_free: None }
+        Self::new(Arc::new(object_store::memory::InMemory::new()), ClusterId::from_random(7), key, "memory".into(), None)
+    }
+
+    /// The cluster whose backups these are.
+    pub fn cluster_id(&self) -> ClusterId {
+        self.cluster_id
     }
 
     /// Its location, for people.
@@ -88,6 +85,15 @@ impl Target {
         }
     }
 
+    /// Checks that the disk is still there and has room. A write would otherwise create the folder again, in the mount point.
+    async fn check_writable(&self) -> anyhow::Result<()> {
+        if let Some(folder) = self.folder.clone() {
+            // A network disk can hang.
+            tokio::task::spawn_blocking(move || disk::check_folder(&folder)).await??;
+        }
+        self.check_room()
+    }
+
     /// A backup must not take the space that its own node needs for bookings.
     fn check_room(&self) -> anyhow::Result<()> {
         let has_room = self.leaves_free.as_ref().is_none_or(|(dir, bytes)| has_free(dir, *bytes));
@@ -100,13 +106,13 @@ impl Target {
     /// # Errors
     /// When the storage fails, or would take space that the node needs. An existing object is then unchanged.
     pub async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
-        self.check_room()?;
+        self.check_writable().await?;
         self.objects.put(&Place::from(name), bytes.into()).await.map(drop).with_context(|| format!("cannot write {name}"))
     }
 
     /// Writes an object unless it exists. Returns whether it did.
     pub async fn create(&self, name: &str, bytes: Bytes) -> anyhow::Result<bool> {
-        self.check_room()?;
+        self.check_writable().await?;
         let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
         match self.objects.put_opts(&Place::from(name), bytes.into(), options).await {
             Ok(_) => Ok(true),
@@ -123,6 +129,7 @@ impl Target {
     where
         F: FnOnce(&mut ObjectWriter<'_>) -> io::Result<()> + Send + 'static,
     {
+        self.check_writable().await?;
         let (pieces, mut written) = mpsc::channel::<Bytes>(PIECES_WAITING);
         let (key, own_name) = (self.key.clone(), name.to_owned());
         let outcome = run_in_background(move || {
@@ -164,6 +171,13 @@ impl Target {
         let mut found: Vec<BackupId> = found.common_prefixes.into_iter().filter_map(name).collect();
         found.sort();
         Ok(found)
+    }
+
+    /// The id for a backup that is made at this time, in milliseconds since the Unix epoch. It sorts after all existing ones, even if
+    /// clocks were ahead when they were made.
+    pub async fn next_id(&self, at_ms: u64) -> anyhow::Result<BackupId> {
+        let last_ms = self.backups().await?.last().map_or(0, |last| last.made_at_ms());
+        Ok(fresh_id(at_ms.max(last_ms + 1)))
     }
 
     /// Deletes a backup. The manifest goes first, so that an incomplete backup is never taken for a complete one.
@@ -209,12 +223,9 @@ pub fn run_in_background<T: Send + 'static>(work: impl FnOnce() -> T + Send + 's
     Ok(outcome)
 }
 
-/// Reads the encryption key of backups.
-///
-/// # Errors
-/// When the file is missing or has another content.
-pub fn read_key(path: &Path) -> anyhow::Result<Key> {
-    secret::read(path).map(Key::new).context("cannot read the backup key")
+/// The id of a new backup. The ids sort by time, in milliseconds since the Unix epoch.
+pub fn fresh_id(at_ms: u64) -> BackupId {
+    BackupId::new(at_ms, Slot::new(0), new_id::entropy())
 }
 
 /// Limits the rate of work by letting its thread sleep.
@@ -246,7 +257,8 @@ mod tests {
     #[tokio::test]
     async fn a_backup_leaves_room_on_the_disk_of_the_nodes_data() {
         let data = tempfile::tempdir().unwrap();
-        let target = Target::of_config(&Backup::default(), data.path()).unwrap();
+        let config = boxoffice_cluster_config::backup::Backup::default();
+        let target = crate::backup::location::open_own(&config, data.path(), ClusterId::from_random(7)).unwrap();
         let (dir, bytes) = target.leaves_free.clone().expect("by default, it is the same disk");
         assert_eq!(bytes, LEFT_FREE);
         let full = Target { leaves_free: Some((dir, u64::MAX)), ..target };

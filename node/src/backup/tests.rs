@@ -8,11 +8,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::groups::GroupCounts;
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Performer};
 use boxoffice_ledger::ids::{BackupId, PerformerId, Request, RequestId, Slot};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_raft::bootstrap::BootstrapError;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::group::Group;
 use boxoffice_raft::node::RaftNode;
@@ -62,8 +63,18 @@ async fn insist<T, E: std::fmt::Debug>(attempt: impl AsyncFn(Instant) -> Result<
 }
 
 impl Shop {
-    fn open(dir: &Path) -> Self {
-        Self::start(dir, 1, [(NodeId(1), "n1:1".to_owned())].into(), Listen::Nowhere, forgetful())
+    async fn open(dir: &Path) -> Self {
+        let shop = Self::start(dir, 1, [(NodeId(1), "n1:1".to_owned())].into(), Listen::Nowhere, forgetful());
+        shop.bootstrap().await;
+        shop
+    }
+
+    async fn bootstrap(&self) {
+        insist(async |_| match self.node.bootstrap().await {
+            Ok(_) | Err(BootstrapError::Refused(_)) => Ok(()),
+            Err(error) => Err(error),
+        })
+        .await;
     }
 
     fn start(dir: &Path, node: u64, members: BTreeMap<NodeId, String>, listen: Listen, tuning: Tuning) -> Self {
@@ -81,7 +92,7 @@ impl Shop {
             })
         };
         let options = RaftOptions {
-            cluster: ClusterId("shop".into()),
+            cluster: ClusterName("shop".into()),
             node: NodeId(node),
             data_dir: dir.to_owned(),
             members,
@@ -128,7 +139,13 @@ impl Shop {
 }
 
 fn about() -> ClusterInfo {
-    ClusterInfo { cluster: ClusterId("shop".into()), incarnation: 0, counts: COUNTS }
+    ClusterInfo {
+        cluster: ClusterName("shop".into()),
+        cluster_id: ClusterId::from_random(7),
+        secret: vec![1; 32],
+        incarnation: 0,
+        counts: COUNTS,
+    }
 }
 
 fn id(number: u64) -> BackupId {
@@ -148,7 +165,7 @@ async fn replayed(target: &Target, backup: BackupId, until_us: u64) -> anyhow::R
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_backup_replays_to_the_state_at_any_time() {
     let dir = tempfile::tempdir().unwrap();
-    let mut shop = Shop::open(dir.path());
+    let mut shop = Shop::open(dir.path()).await;
     for key in [None, Some(Key::new([3; 32]))] {
         let target = Target::in_memory(key);
         let mut stamps = shop.add(40).await;
@@ -180,6 +197,9 @@ async fn a_backup_replays_to_the_state_at_any_time() {
         assert!(made.add(&target, &shop.cut().await).await.is_err(), "two do not add to one backup");
         let other = ClusterInfo { incarnation: 5, ..about() };
         assert!(Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(), "that is another incarnation");
+        for other in [ClusterInfo { cluster_id: ClusterId::from_random(8), ..about() }, ClusterInfo { secret: vec![2; 32], ..about() }] {
+            assert!(Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(), "{other:?}");
+        }
     }
     shop.node.shutdown().await;
 }
@@ -195,11 +215,31 @@ async fn a_backup_of_another_format_is_refused() {
     }
 }
 
+/// Ids keep rising, so after clocks were years ahead, the ids of all backups are years ahead too.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn full_backups_stay_on_schedule_after_clocks_were_far_ahead() {
+    const DAY_US: u64 = 86_400_000_000;
+    let dir = tempfile::tempdir().unwrap();
+    let (shop, target) = (Shop::open(dir.path()).await, Target::in_memory(None));
+    let cut = shop.cut().await;
+    let (now_us, ahead_us) = (cut.read_us, cut.read_us + 3_650 * DAY_US);
+    let wrong = Cut { until_us: ahead_us, read_us: ahead_us, ..shop.cut().await };
+    let first = chain::make(&target, &about(), target.next_id(ahead_us / 1000).await.unwrap(), &wrong, &reading()).await.unwrap();
+    assert!(first.is_outdated(now_us, DAY_US), "its times are wrong");
+    let second = chain::make(&target, &about(), target.next_id(now_us / 1000).await.unwrap(), &cut, &reading()).await.unwrap();
+    let newest = Stored::newest(&target, None).await.unwrap();
+    assert_eq!((newest.backup, newest.manifest.began_us), (second.backup, now_us));
+    for chain in [second, Chain::resume(&target, &about(), &newest, 1_000).await.unwrap().unwrap()] {
+        assert!(!chain.is_outdated(now_us + DAY_US - 1, DAY_US) && chain.is_outdated(now_us + DAY_US, DAY_US));
+    }
+    shop.node.shutdown().await;
+}
+
 /// Copying large snapshots takes minutes. A restore must not lose what was sold meanwhile.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_backup_has_what_happened_while_it_was_made() {
     let dir = tempfile::tempdir().unwrap();
-    let mut shop = Shop::open(dir.path());
+    let mut shop = Shop::open(dir.path()).await;
     let target = Target::in_memory(None);
     shop.add(40).await;
     shop.group(CATALOG).keep_entries_after(Some(0));
@@ -214,7 +254,7 @@ async fn a_full_backup_has_what_happened_while_it_was_made() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn damaged_missing_and_moved_objects_are_refused() {
     let dir = tempfile::tempdir().unwrap();
-    let mut shop = Shop::open(dir.path());
+    let mut shop = Shop::open(dir.path()).await;
     shop.add(60).await;
     shop.group(CATALOG).snapshot_now().await.unwrap();
     for key in [None, Some(Key::new([3; 32]))] {

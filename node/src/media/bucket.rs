@@ -1,7 +1,8 @@
-//! A bucket of an S3-compatible service, in builds with the feature `s3`.
+//! A bucket of an S3-compatible service, for images or backups.
 
 use std::sync::Arc;
 
+use anyhow::Context;
 use boxoffice_cluster_config::media::Bucket;
 use object_store::ObjectStore;
 
@@ -9,10 +10,7 @@ use object_store::ObjectStore;
 ///
 /// # Errors
 /// When the key files cannot be read.
-#[cfg(feature = "s3")]
 pub fn open(bucket: &Bucket) -> anyhow::Result<Arc<dyn ObjectStore>> {
-    use anyhow::Context;
-
     boxoffice_tls::install(); // The HTTP client of `object_store` uses the process's default crypto provider.
     let read = |file: &std::path::Path| std::fs::read_to_string(file).with_context(|| format!("cannot read {}", file.display()));
     let (id, secret) = (read(&bucket.access_key_file)?, read(&bucket.secret_key_file)?);
@@ -24,14 +22,5 @@ pub fn open(bucket: &Bucket) -> anyhow::Result<Arc<dyn ObjectStore>> {
     if let Some(endpoint) = &bucket.endpoint {
         builder = builder.with_endpoint(endpoint).with_allow_http(endpoint.starts_with("http://"));
     }
-    Ok(Arc::new(builder.build().context("cannot open the image bucket")?))
-}
-
-/// This build has no support for buckets.
-///
-/// # Errors
-/// Always.
-#[cfg(not(feature = "s3"))]
-pub fn open(bucket: &Bucket) -> anyhow::Result<Arc<dyn ObjectStore>> {
-    anyhow::bail!("media.s3: bucket {:?}: this program was built without the feature s3", bucket.bucket)
+    Ok(Arc::new(builder.build().with_context(|| format!("cannot open the bucket {}", bucket.bucket))?))
 }

@@ -47,7 +47,7 @@ impl Store {
     /// Opens the configured storage.
     ///
     /// # Errors
-    /// When the directory cannot be created, the bucket's keys cannot be read, or this build does not support buckets.
+    /// When the directory cannot be created, or the bucket's keys cannot be read.
     pub fn open(config: &Media, data_dir: &Path) -> anyhow::Result<Self> {
         if let Some(bucket) = &config.s3 {
             return Ok(Self { objects: super::bucket::open(bucket)?, dir: None });

@@ -14,7 +14,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::backups::BackupCommand;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Role};
-use boxoffice_ledger::ids::{BackupId, Slot};
+use boxoffice_ledger::ids::BackupId;
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::history::History;
@@ -23,8 +23,9 @@ use super::events::check_role;
 use super::recovery::Selling;
 use super::{Service, audited, refused};
 use crate::backup::chain::{ClusterInfo, Cut, GroupHistory};
+use crate::backup::location::default_dir;
 use crate::backup::status::{Running, SharedStatus};
-use crate::new_id;
+use crate::backup::target::fresh_id;
 
 /// How long a group may take to confirm its position.
 const BARRIER_TIME: Duration = Duration::from_secs(10);
@@ -35,19 +36,21 @@ pub struct BackupJobs {
     /// The node's data directory.
     pub data_dir: PathBuf,
     pub standing: Arc<SharedStatus>,
+    /// Fingerprint of the cluster's secret.
+    secret: [u8; 32],
     pub(super) selling: Selling,
 }
 
 impl BackupJobs {
-    pub fn new(config: Backup, data_dir: PathBuf) -> Self {
-        Self { config, data_dir, standing: Arc::default(), selling: Selling::default() }
+    pub fn new(config: Backup, data_dir: PathBuf, secret: &[u8; 32]) -> Self {
+        Self { config, data_dir, standing: Arc::default(), secret: crate::secret::fingerprint(secret), selling: Selling::default() }
     }
 
     fn target(&self) -> String {
         match (&self.config.s3, &self.config.dir) {
             (Some(bucket), _) => format!("bucket {}", bucket.bucket),
             (None, Some(dir)) => dir.display().to_string(),
-            (None, None) => self.data_dir.join("backups").display().to_string(),
+            (None, None) => default_dir(&self.data_dir).display().to_string(),
         }
     }
 
@@ -83,7 +86,7 @@ impl Backups for Service {
         let value = BackupStatus {
             enabled: config.enabled,
             target: self.backups.target(),
-            on_own_disk: self.backups.is_own_disk(),
+            on_own_disk: self.backups.is_own_disk() || now.is_dir_on_own_disk,
             encrypted: config.key_file.is_some(),
             every_hours: config.every_hours,
             ship_seconds: config.ship_seconds,
@@ -94,7 +97,7 @@ impl Backups for Service {
             last: backup_status.last.map(BackupView::ended),
             failed: backup_status.failed.map(BackupView::ended),
             shipped_until: now.chain.map(|_| Rfc3339(Timestamp(now.until_us))),
-            failure: now.failure,
+            failure: now.dir_failure.or(now.failure),
             recovery: backup_status.recovery.map(RecoveryView::new),
         };
         Ok(Read { value, revision, age_ms })
@@ -111,20 +114,19 @@ impl Backups for Service {
     }
 }
 
-/// The id of a new backup. The ids sort by time.
-pub fn fresh_id(now_ms: u64) -> BackupId {
-    BackupId::new(now_ms, Slot::new(0), new_id::entropy())
-}
-
 fn run_of(running: Running) -> BackupView {
     BackupView::running(running.backup, running.groups_done, running.groups, running.bytes)
 }
 
 impl Service {
     /// The cluster whose backups this node makes, as far as its groups know.
-    pub fn about_backups(&self) -> ClusterInfo {
+    ///
+    /// # Errors
+    /// When this node belongs to no cluster.
+    pub fn about_backups(&self) -> anyhow::Result<ClusterInfo> {
+        let (cluster_id, secret) = (self.check_bootstrapped().map_err(anyhow::Error::msg)?, self.backups.secret.to_vec());
         let incarnation = self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
-        ClusterInfo { cluster: self.cluster.clone(), incarnation, counts: self.counts }
+        Ok(ClusterInfo { cluster: self.cluster.clone(), cluster_id, secret, incarnation, counts: self.counts })
     }
 
     /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that time.

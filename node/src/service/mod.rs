@@ -48,7 +48,7 @@ use std::time::{Duration, Instant};
 use boxoffice_api::backend::{Backend, BackendResult, Caller, Context, Failure, Freshness, Read, Revision, Written};
 use boxoffice_api::cache::Cache;
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts};
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -80,7 +80,7 @@ use crate::replica::Replica;
 use crate::search_index::SearchIndex;
 use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
-pub use backups::{BackupJobs, fresh_id as fresh_backup_id};
+pub use backups::BackupJobs;
 pub use booking::SOLD_OUT_HOLDS_MAX;
 pub use catalog::chunks;
 pub use import::{Names, is_imported};
@@ -97,7 +97,7 @@ const MIN_REVISION_WAIT: Duration = Duration::from_millis(500);
 /// Everything that a request may need.
 pub struct Service {
     pub node: NodeId,
-    pub cluster: ClusterId,
+    pub cluster: ClusterName,
     /// How many groups of each kind there are.
     pub counts: GroupCounts,
     /// The Raft groups.
@@ -202,6 +202,11 @@ impl<O> Applied<O> {
 impl Backend for Service {}
 
 impl Service {
+    /// The random id of this cluster; `None` while this node waits for the bootstrap. A restore creates a new one.
+    pub fn cluster_id(&self) -> Option<boxoffice_cluster_config::ids::ClusterId> {
+        self.raft.cluster_id()
+    }
+
     pub fn event_group(&self, event: EventId) -> GroupId {
         self.counts.of_event_slot(event.slot().number())
     }

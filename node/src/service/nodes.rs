@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Address, BackendResult, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision, WriteContext,
-    Written,
+    Address, BackendResult, Bootstrapped, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision,
+    WriteContext, Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -17,6 +17,7 @@ use boxoffice_ledger::level::Level;
 use boxoffice_ledger::members::{Member, MemberCommand, MemberState};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_raft::bootstrap::BootstrapError;
 use boxoffice_raft::group::Group;
 use boxoffice_raft::membership::MembershipError;
 use boxoffice_raft::status::{NodeStatus, Role as GroupRole};
@@ -28,7 +29,18 @@ use crate::members::{book, voters_without};
 
 #[async_trait]
 impl Membership for Service {
+    async fn bootstrap(&self, caller: Caller) -> BackendResult<Bootstrapped> {
+        check_role(caller, Role::Admin)?;
+        let cluster_id = self.raft.bootstrap().await.map_err(|error| match error {
+            BootstrapError::Refused(why) => wrong_state(self.groups.get(&CATALOG), why),
+            BootstrapError::Unavailable(why) => Failure::NotReady(why),
+        })?;
+        tracing::info!(%cluster_id, user = %caller.user, "created a new cluster");
+        Ok(Bootstrapped { cluster: self.cluster.0.clone(), cluster_id: cluster_id.to_string() })
+    }
+
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
+        self.check_bootstrapped().map_err(Failure::NotReady)?;
         let (members, status) = (self.read(cx, &self.catalog, |catalog| catalog.members().clone()).await?, self.raft.status());
         Ok(members.map(|members| members.all().map(|member| self.member_view(&status, member)).collect()))
     }
@@ -63,6 +75,7 @@ impl Membership for Service {
         tracing::info!(node, "node joining");
         Ok(applied.written(Joined {
             cluster: self.cluster.0.clone(),
+            cluster_id: self.cluster_id().ok_or(Failure::Unknown)?.to_string(),
             node,
             event_groups: self.counts.events,
             user_groups: self.counts.users,

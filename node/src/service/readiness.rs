@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_raft::settings::Comparison;
 use boxoffice_raft::status::{GroupStatus, NodeStatus, Role};
 
@@ -12,6 +13,20 @@ use crate::shared_settings::ESSENTIAL;
 const AGE_MAX: Duration = Duration::from_secs(10);
 
 impl Service {
+    /// The id of this node's cluster.
+    ///
+    /// # Errors
+    /// When the node belongs to no cluster. The error says what to do.
+    pub fn check_bootstrapped(&self) -> Result<ClusterId, String> {
+        self.cluster_id().ok_or_else(|| {
+            self.raft.status().expelled.unwrap_or_else(|| {
+                "this node belongs to no cluster: run `boxoffice cluster bootstrap` if the cluster is new, or restore a backup if its data \
+                 was lost"
+                    .into()
+            })
+        })
+    }
+
     /// Whether this node should get traffic.
     ///
     /// # Errors
@@ -42,6 +57,7 @@ impl Service {
         if let Some(reason) = &status.expelled {
             return Err(format!("the cluster refuses this node: {reason}"));
         }
+        self.check_bootstrapped()?;
         if self.raft.is_stopping() {
             return Err("this node is shutting down".into());
         }

@@ -32,6 +32,7 @@ impl Diagnostics for Service {
         NodeView {
             node: self.node.0,
             cluster: self.cluster.0.clone(),
+            cluster_id: self.cluster_id().map(|id| id.to_string()),
             groups: groups.collect(),
             log_fsyncs: status.log.fsyncs,
             log_bytes: status.log.frame_bytes,

@@ -26,7 +26,7 @@ use crate::backup::format::name;
 use crate::backup::reading;
 use crate::backup::restore::format_time;
 use crate::backup::target::Target;
-use crate::backup::{self, chain, lists, media};
+use crate::backup::{self, chain, disk, lists, location, media};
 use crate::service::{Service, clip};
 
 /// How often to check whether something is due.
@@ -55,8 +55,35 @@ struct LeaderState {
 }
 
 pub async fn run(service: Arc<Service>) {
-    let mut duty = LeaderState::default();
     warn_of_own_disk(&service);
+    tokio::join!(watch_dir(&service), lead(Arc::clone(&service)));
+}
+
+/// Checks the configured directory on every node, so that a missing disk is reported before this node has to make the backups.
+async fn watch_dir(service: &Service) {
+    let jobs = &service.backups;
+    let Some(dir) = jobs.config.dir.as_ref().filter(|_| jobs.config.enabled) else { return };
+    loop {
+        tokio::time::sleep(LOOK).await;
+        let Some(cluster_id) = service.cluster_id() else { continue };
+        let paths = (dir.clone(), jobs.data_dir.clone());
+        let look = move || disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1));
+        let Ok(found) = tokio::task::spawn_blocking(look).await else { continue };
+        let (is_own, failure) = (matches!(found, Ok(true)), found.err().map(|error| format!("{error:#}")));
+        let before = jobs.standing.now();
+        if let Some(error) = failure.as_ref().filter(|_| before.dir_failure.is_none()) {
+            tracing::error!(error, "backup directory not usable");
+        }
+        if is_own && !before.is_dir_on_own_disk {
+            tracing::warn!(dir = %dir.display(), "backups are on this node's own disk and would be lost with it: mount another");
+        }
+        jobs.standing.change(|now| (now.dir_failure, now.is_dir_on_own_disk) = (failure, is_own));
+    }
+}
+
+/// Makes and extends backups whenever this node leads the catalog.
+async fn lead(service: Arc<Service>) {
+    let mut duty = LeaderState::default();
     loop {
         tokio::time::sleep(LOOK).await;
         keep_log(&service);
@@ -103,7 +130,7 @@ fn warn_of_own_disk(service: &Service) {
     let config = &service.backups.config;
     if config.enabled && config.dir.is_none() && config.s3.is_none() {
         tracing::warn!(
-            dir = %service.backups.data_dir.join("backups").display(),
+            dir = %location::default_dir(&service.backups.data_dir).display(),
             "backups are written to this node's own disk and would be lost with it: set backup.dir or [backup.s3] to another location"
         );
     }
@@ -120,23 +147,27 @@ fn keep_log(service: &Service) {
 
 /// Resets the status when this node stops making backups.
 fn reset_status(service: &Service) {
-    service.backups.standing.change(|now| (now.since_us, now.chain, now.running) = (None, None, None));
+    service.backups.standing.change(|now| (now.since_us, now.chain, now.running, now.failure) = (None, None, None, None));
 }
 
 impl LeaderState {
     async fn round(&mut self, service: &Service, asked: Option<BackupId>) -> anyhow::Result<()> {
         if self.target.is_none() {
-            self.target = Some(Target::of_config(&service.backups.config, &service.backups.data_dir)?);
+            let (config, data_dir) = (service.backups.config.clone(), service.backups.data_dir.clone());
+            let cluster_id = service.about_backups()?.cluster_id;
+            self.target = Some(tokio::task::spawn_blocking(move || location::open_own(&config, &data_dir, cluster_id)).await??);
+        }
+        if let (Some(target), Some(chain)) = (&self.target, &self.chain) {
+            // Without its manifest, a backup cannot be restored, however many rounds are added.
+            let is_there = target.has(&name::manifest(chain.backup)).await?;
+            anyhow::ensure!(is_there, "{} has disappeared from {}", chain.backup, target.location());
         }
         if self.chain.is_none() && !self.has_looked {
             self.find_resumable(service).await?;
         }
-        let every_ms = u64::from(service.backups.config.every_hours) * 3_600_000;
-        let now = service.clock();
-        // Do not extend a backup that was made while clocks were ahead, because its times are wrong.
-        let is_old =
-            |chain: &Chain| now.as_millis() >= chain.backup.made_at_ms().saturating_add(every_ms) || is_ahead(chain.until_us(), now.0);
-        if asked.is_some() || self.is_broken || self.chain.as_ref().is_none_or(is_old) {
+        let every_us = u64::from(service.backups.config.every_hours) * 3_600_000_000;
+        let is_outdated = self.chain.as_ref().is_none_or(|chain| chain.is_outdated(service.clock().0, every_us));
+        if asked.is_some() || self.is_broken || is_outdated {
             return self.make(service, asked).await;
         }
         self.add(service).await
@@ -148,7 +179,7 @@ impl LeaderState {
         if let Some(newest) = reading::list(target).await?.pop() {
             match newest.stored {
                 Ok(stored) => {
-                    self.chain = Chain::resume(target, &service.about_backups(), &stored, service.backups.config.mib_per_second).await?
+                    self.chain = Chain::resume(target, &service.about_backups()?, &stored, service.backups.config.mib_per_second).await?
                 }
                 Err(error) => tracing::error!(backup = %newest.backup, %error, "newest backup unreadable, making another"),
             }
@@ -175,7 +206,12 @@ impl LeaderState {
     }
 
     async fn make(&mut self, service: &Service, asked: Option<BackupId>) -> anyhow::Result<()> {
-        let (backup, begun, began_at) = (asked.unwrap_or_else(|| service.next_backup_id()), Instant::now(), service.clock());
+        let Some(target) = &self.target else { return Ok(()) };
+        let (begun, began_at) = (Instant::now(), service.clock());
+        let backup = match asked {
+            Some(backup) => backup,
+            None => target.next_id(service.next_backup_id().made_at_ms()).await?,
+        };
         self.making = Some(backup);
         self.try_make(service, backup).await?;
         self.making = None;
@@ -201,7 +237,7 @@ impl LeaderState {
         let cut = service.cut_for_backup().await?;
         let config = &service.backups.config;
         let reading = Reading { standing: Arc::clone(&service.backups.standing), mib_per_second: config.mib_per_second };
-        let about = service.about_backups();
+        let about = service.about_backups()?;
         let begun = tokio::select! {
             begun = chain::begin(target, &about, backup, &cut, &reading) => begun?,
             never = extend(service, target, previous) => match never {},
@@ -235,8 +271,9 @@ impl LeaderState {
             self.is_broken = true;
             tracing::error!("log no longer reaches back to the newest backup, making a full backup");
         }
-        // The next round reads from the target how far the backup is.
-        (self.chain, self.has_looked) = (None, self.is_broken);
+        // The next round reads from the target how far the backup is, and which images it has. It may be another disk by then.
+        (self.target, self.chain, self.has_looked) = (None, None, self.is_broken);
+        self.images.clear();
         tracing::error!("backup failed: {error:#}");
         service.backups.standing.change(|now| {
             now.running = None;
@@ -244,7 +281,8 @@ impl LeaderState {
             now.failure = Some(format!("{error:#}"));
         });
         if let Some(backup) = self.making.take().or(asked) {
-            let (began_at, failure) = (Timestamp(backup.made_at_ms() * 1000), clip(&format!("{error:#}"), FAILURE_BYTES_MAX));
+            let (began_at, failure) =
+                (Timestamp(backup.made_at_ms() * 1000).min(service.clock()), clip(&format!("{error:#}"), FAILURE_BYTES_MAX));
             let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(0));
             record_result(service, BackupNote { backup, began_at, ended_at, node, bytes: 0, until, failure }).await;
         }
@@ -327,7 +365,7 @@ async fn add_images(service: &Service, target: &Target, known: &mut HashSet<Medi
     Ok(())
 }
 
-/// Deletes the oldest backups beyond the configured number, and incomplete ones older than the newest.
+/// Deletes this cluster's oldest backups beyond the configured number, and incomplete ones older than the newest.
 async fn forget_old(target: &Target, newest: BackupId, keep: usize) -> anyhow::Result<()> {
     let mut whole = 0;
     for backup in target.backups().await?.into_iter().rev() {

@@ -87,6 +87,6 @@ impl PlantedPeers {
 
 /// A response that looks as if the receiver of the request had sent it.
 fn forged_response(request: &PeerRequest, body: reply::Body) -> PeerReply {
-    let proto::Request { to, incarnation, level, .. } = request.0;
-    PeerReply(proto::Reply { from: to, synced: None, remembered: None, incarnation, level, body: Some(body) })
+    let proto::Request { to, level, .. } = request.0;
+    PeerReply(proto::Reply { from: to, synced: None, remembered: None, incarnation: 0, level, body: Some(body) })
 }

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId};
+use boxoffice_cluster_config::ids::{ClusterName, GroupId};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -105,7 +105,7 @@ impl IncomingSnapshot {
 }
 
 /// The intact snapshots of a group, the oldest first, for read-only access. Damaged ones are skipped.
-pub fn list_read_only(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, group: GroupId) -> io::Result<Vec<Snapshot>> {
+pub fn list_read_only(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, group: GroupId) -> io::Result<Vec<Snapshot>> {
     if !disk.exists(dir) {
         return Ok(Vec::new());
     }
@@ -121,7 +121,7 @@ pub fn list_read_only(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, gro
 pub struct Store {
     disk: Arc<dyn Disk>,
     dir: PathBuf,
-    cluster: ClusterId,
+    cluster: ClusterName,
     group: GroupId,
     /// Oldest first.
     kept: Mutex<Vec<Snapshot>>,
@@ -135,7 +135,7 @@ pub struct Store {
 
 impl Store {
     /// Opens all snapshots of the group. A damaged file is renamed and logged.
-    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, group: GroupId) -> io::Result<Self> {
+    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, group: GroupId) -> io::Result<Self> {
         let store = Self::empty(disk, dir, cluster, group);
         let prefix = format!("{group}-");
         let names = store.disk.list(dir)?.into_iter().filter(|name| name.starts_with(&prefix));
@@ -159,7 +159,7 @@ impl Store {
         Ok(store)
     }
 
-    fn empty(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterId, group: GroupId) -> Self {
+    fn empty(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, group: GroupId) -> Self {
         let (kept, sending, lack_logged) = (Mutex::new(Vec::new()), Mutex::new(None), Mutex::new(None));
         Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), group, kept, sending, idle_max: Duration::ZERO, lack_logged }
     }

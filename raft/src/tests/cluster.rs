@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use prost::Message;
@@ -14,8 +14,9 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::counter::{Counter, State};
-use crate::address_book::{AddressBook, prepare};
-use crate::disk::SimDisk;
+use crate::address_book::AddressBook;
+use crate::bootstrap::{BootstrapError, prepare};
+use crate::disk::{Disk, SimDisk};
 use crate::env::{Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
 use crate::error::{ProposeError, StartError};
 use crate::group::{Committed, Group};
@@ -148,8 +149,8 @@ pub fn quick() -> Tuning {
     }
 }
 
-pub fn cluster_id() -> ClusterId {
-    ClusterId("test".to_owned())
+pub fn cluster_name() -> ClusterName {
+    ClusterName("test".to_owned())
 }
 
 /// An address book of these nodes.
@@ -170,19 +171,30 @@ impl Cluster {
     /// Starts the nodes and waits until each of them has heard from both others. Two nodes can elect a leader before that, and a fault that
     /// begins so early can keep the third one from ever verifying its peers.
     pub async fn new(groups: u32, tuning: Tuning) -> Self {
+        let cluster = Self::waiting(groups, tuning);
+        bootstrap(&cluster.nodes[&1]).await;
+        eventually("all nodes to hear from each other", || cluster.nodes.values().all(|node| node.status().reachable.len() == 2)).await;
+        cluster
+    }
+
+    /// Starts three nodes with empty disks.
+    pub fn waiting(groups: u32, tuning: Tuning) -> Self {
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
         let mut cluster = Self { wires: Wires::default(), nodes: BTreeMap::new(), disks, groups, tuning, level: 0, views: BTreeMap::new() };
         for node in 1..=3 {
             cluster.start(node);
         }
-        eventually("all nodes to hear from each other", || cluster.nodes.values().all(|node| node.status().reachable.len() == 2)).await;
         cluster
+    }
+
+    pub fn id(&self) -> ClusterId {
+        self.nodes.values().find_map(RaftNode::cluster_id).expect("it is bootstrapped")
     }
 
     pub fn options(&self, node: u64) -> RaftOptions {
         RaftOptions {
-            cluster: cluster_id(),
+            cluster: cluster_name(),
             node: NodeId(node),
             data_dir: DATA_DIR.into(),
             members: (1..=3).map(|member| (NodeId(member), format!("n{member}:1"))).collect(),
@@ -203,7 +215,8 @@ impl Cluster {
     pub fn join(&mut self, node: u64) {
         let disk = SimDisk::new();
         let members: Vec<u64> = self.nodes.keys().copied().chain([node]).collect();
-        prepare(&disk, DATA_DIR.as_ref(), &cluster_id(), &book(&members, &[])).expect("an empty directory");
+        let shared: Arc<dyn Disk> = Arc::new(disk.clone());
+        prepare(&shared, DATA_DIR.as_ref(), &cluster_name(), self.id(), NodeId(node), &book(&members, &[])).expect("an empty directory");
         self.disks.insert(node, disk);
         self.start(node);
         self.meet(&members, &[]);
@@ -306,6 +319,15 @@ impl Cluster {
             }
         }
         applied().pop_first().expect("there are nodes")
+    }
+}
+
+/// Bootstraps the cluster of a node, as soon as all founders respond.
+pub async fn bootstrap(node: &RaftNode) {
+    let begun = Instant::now();
+    while let Err(BootstrapError::Unavailable(why)) = node.bootstrap().await {
+        assert!(begun.elapsed() < SOON, "{why}");
+        tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::cluster::{Cluster, DATA_DIR, cluster_id, eventually, quick};
+use super::cluster::{Cluster, DATA_DIR, cluster_name, eventually, quick};
 use crate::data_dir::{DataDir, DataDirError, ReplayedEntry, Until};
 use crate::entries::Content;
 use crate::options::Tuning;
@@ -35,7 +35,7 @@ async fn a_stopped_nodes_directory_contains_the_history_of_its_group() {
     stopped.shutdown().await;
     drop(stopped);
     let dir = open(&cluster, 2).expect("it has stopped");
-    assert_eq!((dir.cluster(), dir.node().0, dir.groups().len()), (&cluster_id(), 2, 1));
+    assert_eq!((dir.cluster(), dir.node().0, dir.groups().len()), (&cluster_name(), 2, 1));
     let group = dir.groups()[0];
     assert_eq!(dir.range(group).0, 0);
     assert!(dir.range(group).1 >= applied, "what was applied is committed");

@@ -5,26 +5,26 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::cluster::{Cluster, DATA_DIR, cluster_id, eventually, quick, sum};
+use super::cluster::{Cluster, DATA_DIR, book, bootstrap, cluster_name, eventually, quick, sum};
 use super::counter::{Counter, State};
-use crate::disk::SimDisk;
+use crate::bootstrap::prepare;
+use crate::disk::{Disk, SimDisk};
 use crate::env::Env;
 use crate::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
 use crate::node::RaftNode;
 use crate::options::{Listen, RaftOptions, Tuning};
-use crate::proto::request::Body;
 use crate::state_machine::{Frozen, Machines, Stamp, StateMachine};
 
 const GROUP: GroupId = GroupId(1);
 
 fn start(dir: &Path, shown: &Arc<Mutex<State>>) -> RaftNode {
     let options = RaftOptions {
-        cluster: cluster_id(),
+        cluster: cluster_name(),
         node: NodeId(1),
         data_dir: dir.to_owned(),
         members: [(NodeId(1), "n1:1".to_owned())].into(),
@@ -49,7 +49,7 @@ async fn add(node: &RaftNode, number: u64) -> (u64, u64) {
 /// Replays everything that a stopped node has into a counter.
 fn replayed(dir: &Path) -> (Counter, Stamp) {
     let stopped = StoppedNode::open(dir, [GROUP].into_iter()).expect("it is stopped");
-    assert_eq!((stopped.cluster.clone(), stopped.node), (cluster_id(), NodeId(1)));
+    assert_eq!((stopped.cluster.clone(), stopped.node), (cluster_name(), NodeId(1)));
     let history = &stopped.groups[&GROUP];
     let mut counter = Counter(Arc::default());
     let (mut next, mut last) = (1, Stamp::default());
@@ -76,6 +76,7 @@ async fn a_group_continues_from_a_restored_state_in_a_new_incarnation() {
     let (old, new) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let shown = Arc::default();
     let node = start(old.path(), &shown);
+    bootstrap(&node).await;
     let group = node.group(GROUP).expect("it is there");
     group.keep_entries_after(Some(3));
     for number in 1..=60 {
@@ -91,8 +92,9 @@ async fn a_group_continues_from_a_restored_state_in_a_new_incarnation() {
     drop((group, history));
 
     let (counter, stamp) = replayed(old.path());
-    let restored = NewIncarnation { cluster: cluster_id(), incarnation: 1_700_000_000, members: vec![NodeId(1)] };
+    let restored = NewIncarnation { cluster: cluster_name(), incarnation: 1_700_000_000, members: vec![NodeId(1)] };
     let mut frozen: Box<dyn Frozen> = counter.freeze();
+    prepare(&Env::real().disk, new.path(), &cluster_name(), ClusterId::from_random(7), NodeId(1), &book(&[1], &[])).expect("it is empty");
     seed(new.path(), &restored, Seed { group: GROUP, stamp, digest: counter.digest(), state: frozen.as_mut() }).expect("seeded");
     let view: Arc<Mutex<State>> = Arc::default();
     for number in 61..=62 {
@@ -110,7 +112,9 @@ async fn a_group_continues_from_a_restored_state_in_a_new_incarnation() {
 /// Gives a stopped node a new disk, on which each group has the restored sum 100.
 fn restore(cluster: &mut Cluster, node: u64) {
     let disk = SimDisk::new();
-    let restored = NewIncarnation { cluster: cluster_id(), incarnation: 1_700_000_000, members: [1, 2, 3].map(NodeId).to_vec() };
+    let (shared, id): (Arc<dyn Disk>, _) = (Arc::new(disk.clone()), ClusterId::from_random(7));
+    prepare(&shared, Path::new(DATA_DIR), &cluster_name(), id, NodeId(node), &book(&[1, 2, 3], &[])).expect("it is empty");
+    let restored = NewIncarnation { cluster: cluster_name(), incarnation: 1_700_000_000, members: [1, 2, 3].map(NodeId).to_vec() };
     for group in &cluster.groups {
         let (mut counter, stamp) = (Counter(Arc::default()), Stamp { at_us: 5, steady_us: 5, ..Stamp::default() });
         let position = crate::state_machine::Position { incarnation: 0, group: *group, index: 1 };
@@ -140,22 +144,20 @@ async fn restored_nodes_ignore_one_that_still_runs_with_the_old_data() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_with_empty_directories_join_a_restored_cluster_and_found_no_other() {
+async fn empty_nodes_beside_a_restored_one_wait_for_their_own_data() {
     let mut cluster = Cluster::new(2, quick()).await;
     for node in 1..=3 {
         cluster.kill(node);
         cluster.disks.insert(node, SimDisk::new());
     }
     restore(&mut cluster, 1);
-    // The restored node cannot become the leader yet.
-    cluster.wires.refuse(|request| request.from == 1 && matches!(request.body, Some(Body::Vote(_) | Body::PreVote(_))));
     (1..=3).for_each(|node| cluster.start(node));
-    let begun = Instant::now();
-    while begun.elapsed() < Duration::from_secs(4) {
-        let early = cluster.group(2, 1).propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_millis(500)).await;
-        assert!(early.is_err(), "the empty nodes sell on their own: {early:?}");
-    }
-    cluster.wires.heal();
-    let committed = cluster.add(2, 1, 7).await.expect("all nodes are there");
+    eventually("the empty nodes to say why they wait", || [2, 3].iter().all(|node| cluster.nodes[node].status().expelled.is_some())).await;
+    let early = cluster.group(2, 1).propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_secs(4)).await;
+    assert!(early.is_err(), "the empty nodes sell: {early:?}");
+    cluster.kill(2);
+    restore(&mut cluster, 2);
+    cluster.start(2);
+    let committed = cluster.add(2, 1, 7).await.expect("two of three nodes are restored");
     assert_eq!(sum(&committed), 107);
 }

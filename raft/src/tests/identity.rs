@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use tokio::time::Instant;
 
-use super::cluster::{Cluster, cluster_id, eventually, quick};
+use super::cluster::{Cluster, cluster_name, eventually, quick};
 use super::counter::Counter;
 use crate::disk::SimDisk;
 use crate::env::{Env, PeerRequest};
@@ -16,9 +16,9 @@ use crate::options::RaftOptions;
 use crate::proto::{self, refused::Reason, reply, request};
 use crate::state_machine::Machines;
 
-fn ping(cluster: &str, from: u64, to: u64) -> proto::Request {
+fn ping(cluster: &str, cluster_id: u64, from: u64, to: u64) -> proto::Request {
     let body = Some(request::Body::Ping(proto::Ping::default()));
-    proto::Request { cluster: cluster.to_owned().into(), from, to, from_start: 9, body, ..Default::default() }
+    proto::Request { cluster: cluster.to_owned().into(), cluster_id, from, to, from_start: 9, body, ..Default::default() }
 }
 
 async fn refusal_of(cluster: &Cluster, request: proto::Request) -> Option<Reason> {
@@ -31,19 +31,23 @@ async fn refusal_of(cluster: &Cluster, request: proto::Request) -> Option<Reason
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_from_foreign_nodes_and_for_other_nodes_are_refused() {
     let cluster = Cluster::new(1, quick()).await;
+    let id = cluster.id().to_wire();
+    assert_eq!(refusal_of(&cluster, ping(&cluster_name().0, id ^ 2, 2, 1)).await, Some(Reason::WrongCluster), "only the name is the same");
+    assert_eq!(refusal_of(&cluster, ping(&cluster_name().0, 0, 2, 1)).await, Some(Reason::NotReady), "an empty node");
+    let ping = |name: &str, from, to| ping(name, id, from, to);
     assert_eq!(refusal_of(&cluster, ping("other", 2, 1)).await, Some(Reason::WrongCluster));
-    assert_eq!(refusal_of(&cluster, ping(&cluster_id().0, 2, 3)).await, Some(Reason::WrongNode));
-    assert_eq!(refusal_of(&cluster, ping(&cluster_id().0, 7, 1)).await, Some(Reason::WrongNode));
+    assert_eq!(refusal_of(&cluster, ping(&cluster_name().0, 2, 3)).await, Some(Reason::WrongNode));
+    assert_eq!(refusal_of(&cluster, ping(&cluster_name().0, 7, 1)).await, Some(Reason::WrongNode));
     eventually("node 1 to hear node 2", || !cluster.nodes[&1].status().reachable.is_empty()).await;
     let starts = [1, 2].map(|node: u64| cluster.nodes[&node].boot().1);
     let call = |from_start, to_start, group| {
         let body = Some(request::Body::ReadIndex(proto::ReadIndex::default()));
-        proto::Request { from_start, to_start, group, body, ..ping(&cluster_id().0, 2, 1) }
+        proto::Request { from_start, to_start, group, body, ..ping(&cluster_name().0, 2, 1) }
     };
     assert_eq!(refusal_of(&cluster, call(starts[1], starts[0], 99)).await, Some(Reason::UnknownGroup));
     assert_eq!(refusal_of(&cluster, call(9, starts[0], 99)).await, Some(Reason::UnknownStart), "of the caller");
     assert_eq!(refusal_of(&cluster, call(starts[1], 9, 99)).await, Some(Reason::UnknownStart), "of the receiver");
-    assert_eq!(refusal_of(&cluster, ping(&cluster_id().0, 2, 1)).await, None, "this is how nodes learn of a start");
+    assert_eq!(refusal_of(&cluster, ping(&cluster_name().0, 2, 1)).await, None, "this is how nodes learn of a start");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -57,7 +61,7 @@ async fn contradictory_options_and_foreign_data_are_refused() {
         let machines: Machines = Arc::new(|_| Box::new(Counter(Arc::default())));
         RaftNode::start(options, env.clone(), machines).err()
     };
-    assert!(matches!(start(|options| options.cluster = ClusterId("other".into())), Some(StartError::ForeignData { .. })));
+    assert!(matches!(start(|options| options.cluster = ClusterName("other".into())), Some(StartError::ForeignData { .. })));
     assert!(matches!(start(|options| options.node = NodeId(2)), Some(StartError::ForeignData { .. })));
     assert!(matches!(start(|options| options.node = NodeId(9)), Some(StartError::Options(_))));
     assert!(matches!(start(|options| options.groups.clear()), Some(StartError::Options(_))));

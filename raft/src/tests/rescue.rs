@@ -8,12 +8,12 @@ use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use bytes::Bytes;
 use tempfile::TempDir;
 
-use super::cluster::cluster_id;
+use super::cluster::cluster_name;
 use crate::disk::RealDisk;
 use crate::env::Env;
 use crate::files::log_dir;
 use crate::history::History;
-use crate::identity::Identity;
+use crate::identity::{Founding, Identity};
 use crate::log::{Entry, EntryId, Log, LogOptions};
 use crate::rescue::{Rescue, RescueError};
 
@@ -33,7 +33,7 @@ fn options(dir: &Path) -> LogOptions {
 fn node(number: u64, written: &[(u64, u64)]) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     let env = Env::real();
-    Identity::claim(&env.disk, dir.path(), &cluster_id(), NodeId(number), &*env.random).unwrap();
+    Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), &*env.random).unwrap();
     let log = Log::open(Arc::new(RealDisk), options(dir.path())).unwrap();
     let group = log.group(GROUP.0);
     for &(term, index) in written {
@@ -90,7 +90,7 @@ fn three_logs_damaged_at_different_places_are_complete_together() {
         assert!(Log::open(Arc::new(RealDisk), options(dir.path())).is_err(), "it does not start with that");
     }
     let found = together(&[&nodes[0], &nodes[1], &nodes[2]]).unwrap();
-    assert_eq!(found.cluster, cluster_id());
+    assert_eq!(found.cluster, cluster_name());
     assert_eq!(found.nodes, [(NodeId(1), 20), (NodeId(2), 20), (NodeId(3), 20)]);
     assert_eq!(ids(&found.groups[&GROUP]), written);
     assert!(matches!(together(&[&nodes[0], &nodes[1], &nodes[0]]), Err(RescueError::Twice { node: NodeId(1), .. })));
@@ -119,9 +119,16 @@ fn directories_of_two_clusters_or_without_an_owner_are_refused() {
     let (one, nobody) = (node(1, &[(1, 1)]), tempfile::tempdir().unwrap());
     assert!(matches!(together(&[&one, &nobody]), Err(RescueError::Io { action: "read the node's identity", .. })));
     let other = tempfile::tempdir().unwrap();
-    let name = boxoffice_cluster_config::ids::ClusterId("another".into());
+    let name = boxoffice_cluster_config::ids::ClusterName("another".into());
     let env = Env::real();
     Identity::claim(&env.disk, other.path(), &name, NodeId(2), &*env.random).unwrap();
     Log::open(Arc::new(RealDisk), options(other.path())).unwrap().close().unwrap();
     assert!(matches!(together(&[&one, &other]), Err(RescueError::OtherCluster { .. })));
+    let namesakes = [1, 2].map(|number| {
+        let dir = node(number, &[(1, 1)]);
+        let founding = Founding { cluster_id: boxoffice_cluster_config::ids::ClusterId::from_random(number), directories: Vec::new() };
+        Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), &*env.random).unwrap().enter(founding).unwrap();
+        dir
+    });
+    assert!(matches!(together(&[&namesakes[0], &namesakes[1]]), Err(RescueError::OtherCluster { .. })));
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_tls::files::PeerFiles;
 use boxoffice_tls::issue::{Existing, Folder, NODE_DAYS, Validity};
@@ -17,7 +17,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 
-use super::cluster::{SOON, cluster_id, eventually};
+use super::cluster::{SOON, cluster_name, eventually};
 use crate::address_book::AddressBook;
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
 use crate::proto::{self, reply, request};
@@ -27,11 +27,11 @@ use crate::transport::{GrpcPeers, PeerAcceptor, Security, serve};
 /// A CA and the certificates of some nodes.
 pub struct Certificates {
     folder: Folder,
-    cluster: ClusterId,
+    cluster: ClusterName,
 }
 
 impl Certificates {
-    pub fn of(dir: &Path, cluster: &ClusterId, nodes: RangeInclusive<u64>) -> Self {
+    pub fn of(dir: &Path, cluster: &ClusterName, nodes: RangeInclusive<u64>) -> Self {
         let made = Self { folder: Folder::at(dir, &cluster.0), cluster: cluster.clone() };
         made.folder.make_ca(Validity::days(NODE_DAYS), Existing::Keep).expect("a CA");
         nodes.for_each(|node| made.make(node, &made.name(node)));
@@ -80,7 +80,7 @@ impl Node1 {
     async fn start(certificates: &Certificates) -> Self {
         let tls = certificates.open(1, &certificates.name(1));
         let (refusals, parrot) = (Arc::new(Refusals::default()), Arc::new(Parrot::default()));
-        let security = Security::new(tls.clone(), &cluster_id());
+        let security = Security::new(tls.clone(), &cluster_name());
         security.update_members((1..=3).map(NodeId));
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("bound").to_string();
@@ -97,7 +97,7 @@ impl Node1 {
 
 /// A client with this certificate that calls a node, and is not a node itself.
 fn way(tls: Arc<TlsPeers>, to: u64, address: &str, refusals: &Arc<Refusals>) -> GrpcPeers {
-    let acceptor = PeerAcceptor { security: Some(Security::new(tls, &cluster_id())), refusals: refusals.clone() };
+    let acceptor = PeerAcceptor { security: Some(Security::new(tls, &cluster_name())), refusals: refusals.clone() };
     let peers = GrpcPeers::new(NodeId(0), acceptor, Handle::current());
     peers.update_members(&AddressBook { members: BTreeMap::from([(NodeId(to), address.to_owned())]), ..AddressBook::default() });
     peers
@@ -110,14 +110,14 @@ async fn ping(peers: &GrpcPeers, from: u64) -> Result<PeerReply, PeerError> {
 
 async fn ping_node(peers: &GrpcPeers, from: u64, to: u64) -> Result<PeerReply, PeerError> {
     let body = Some(request::Body::Ping(proto::Ping::default()));
-    let request = proto::Request { cluster: cluster_id().0.into(), from, to, from_start: 9, body, ..Default::default() };
+    let request = proto::Request { cluster: cluster_name().0.into(), from, to, from_start: 9, body, ..Default::default() };
     timeout(SOON, peers.call(Lane::Data, PeerRequest(request))).await.expect("a response or an error")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_speaks_for_itself_only() {
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let certificates = Certificates::of(dir.path(), &cluster_id(), 1..=3);
+    let certificates = Certificates::of(dir.path(), &cluster_name(), 1..=3);
     let node = Node1::start(&certificates).await;
     let two = node.caller(certificates.open(2, &certificates.name(2)));
     ping(&two, 2).await.expect("it is who it says");
@@ -144,7 +144,7 @@ async fn a_node_speaks_for_itself_only() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn strangers_do_not_get_past_the_handshake() {
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let certificates = Certificates::of(&dir.path().join("ours"), &cluster_id(), 1..=2);
+    let certificates = Certificates::of(&dir.path().join("ours"), &cluster_name(), 1..=2);
     let node = Node1::start(&certificates).await;
     // Unencrypted HTTP/2, as gRPC starts it. A connection that sends nothing is closed too, only later.
     let mut plain = TcpStream::connect(&node.address).await.expect("the port is open");
@@ -154,7 +154,7 @@ async fn strangers_do_not_get_past_the_handshake() {
     assert!(response.len() < 20, "a TLS alert at most: {response:?}");
     eventually("it to be counted", || node.refusals.counts().handshakes == 1).await;
     // A foreign CA with the right names. The client accepts both CAs, so it trusts the server, but the server refuses it.
-    let own = Certificates::of(&dir.path().join("theirs"), &cluster_id(), 1..=2);
+    let own = Certificates::of(&dir.path().join("theirs"), &cluster_name(), 1..=2);
     let mut files = own.files(2);
     let both = std::fs::read_to_string(&files.ca).expect("a CA") + &std::fs::read_to_string(certificates.files(1).ca).expect("a CA");
     files.ca = dir.path().join("both.pem");
@@ -168,14 +168,14 @@ async fn strangers_do_not_get_past_the_handshake() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn certificates_and_cas_are_replaced_while_nodes_talk() {
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let certificates = Certificates::of(&dir.path().join("ours"), &cluster_id(), 1..=3);
+    let certificates = Certificates::of(&dir.path().join("ours"), &cluster_name(), 1..=3);
     let node = Node1::start(&certificates).await;
     let (tls_2, tls_3) = (certificates.open(2, &certificates.name(2)), certificates.open(3, &certificates.name(3)));
     let (two, three) = (node.caller(tls_2.clone()), node.caller(tls_3));
     ping(&two, 2).await.expect("good");
     ping(&three, 3).await.expect("good");
     // Another CA replaces the first one. Nodes 1 and 2 get certificates from it, node 3 does not.
-    let next = Certificates::of(&dir.path().join("next"), &cluster_id(), 1..=2);
+    let next = Certificates::of(&dir.path().join("next"), &cluster_name(), 1..=2);
     for number in 1..=2 {
         let names = [next.name(number), "next.example.net".to_owned()];
         next.folder.make_node(number, &names, Validity::days(NODE_DAYS), Existing::Replace).expect("a certificate");

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
-use boxoffice_cluster_config::ids::{ClusterId, GroupId};
+use boxoffice_cluster_config::ids::{ClusterName, GroupId};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft_rt::deterministic_rng::DeterministicRng;
 use tokio::sync::{Notify, Semaphore};
@@ -50,7 +50,7 @@ impl StoreBuilder<Config, LogStore, Adapter> for Builder {
         let group = GroupId(1);
         let dir = format!("/snapshots/{number}");
         self.disk.create_dir_all(Path::new(&dir)).expect("there is room");
-        let cluster = ClusterId("suite".to_owned());
+        let cluster = ClusterName("suite".to_owned());
         let every = SnapshotEvery { entries: u64::MAX, bytes: u64::MAX };
         let progress = Arc::new(Progress::new(every, 16, Arc::new(Notify::new())));
         let snapshots = Store::open(self.disk.clone(), Path::new(&dir), &cluster, group).expect("an empty disk");
@@ -131,7 +131,7 @@ fn snapshots_leave_room_for_the_log() {
     const MIB: u64 = 1 << 20;
     let disk = SimDisk::new();
     disk.create_dir_all(Path::new("/snapshots")).expect("an empty disk");
-    let cluster = ClusterId("test".to_owned());
+    let cluster = ClusterName("test".to_owned());
     let store = Store::open(Arc::new(disk.clone()), Path::new("/snapshots"), &cluster, GroupId(1)).expect("an empty disk");
     let last = |index| Some(LogId { term: 1, node: 1, index });
     let create = |index, bytes: u64| {

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use prost::Message;
 use tokio::time::Instant;
 
-use super::cluster::{SOON, add_once, cluster_id, eventually, quick};
+use super::cluster::{SOON, add_once, cluster_name, eventually, quick};
 use super::counter::Counter;
 use crate::env::Env;
 use crate::node::RaftNode;
@@ -22,7 +22,7 @@ use crate::state_machine::Machines;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_nodes_talk_over_grpc() {
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let certificates = super::security::Certificates::of(&dir.path().join("certificates"), &cluster_id(), 1..=3);
+    let certificates = super::security::Certificates::of(&dir.path().join("certificates"), &cluster_name(), 1..=3);
     let listeners: BTreeMap<u64, TcpListener> =
         (1..=3).map(|node| (node, TcpListener::bind("127.0.0.1:0").expect("a free port"))).collect();
     let members: BTreeMap<NodeId, String> =
@@ -30,7 +30,7 @@ async fn three_nodes_talk_over_grpc() {
     let tuning = Tuning { snapshot_every_entries: 40, keep_entries: 10, chunk_bytes: 2000, ..quick() };
     let start = |node: u64, listen: Listen| {
         let options = RaftOptions {
-            cluster: cluster_id(),
+            cluster: cluster_name(),
             node: NodeId(node),
             data_dir: dir.path().join(node.to_string()),
             members: members.clone(),
@@ -45,6 +45,7 @@ async fn three_nodes_talk_over_grpc() {
     };
     let mut nodes: BTreeMap<u64, RaftNode> =
         listeners.into_iter().map(|(node, listener)| (node, start(node, Listen::Bound(listener)))).collect();
+    super::cluster::bootstrap(&nodes[&2]).await;
     let group = |nodes: &BTreeMap<u64, RaftNode>, node: u64| nodes[&node].group(GroupId(1)).expect("it is there");
     let add = |nodes: &BTreeMap<u64, RaftNode>, node: u64| {
         let group = group(nodes, node);

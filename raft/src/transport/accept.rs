@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::{ClusterId, NodeId};
+use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_tls::peers::{PeerChain, Peers as TlsPeers};
 use boxoffice_tls::stream::Stream;
@@ -32,13 +32,13 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 #[derive(Clone)]
 pub struct Security {
     pub tls: Arc<TlsPeers>,
-    cluster: ClusterId,
+    cluster: ClusterName,
     names: Arc<RwLock<BTreeMap<u64, String>>>,
 }
 
 impl Security {
     /// Accepts no node before [`Self::update_members`] is called.
-    pub fn new(tls: Arc<TlsPeers>, cluster: &ClusterId) -> Self {
+    pub fn new(tls: Arc<TlsPeers>, cluster: &ClusterName) -> Self {
         Self { tls, cluster: cluster.clone(), names: Arc::default() }
     }
 

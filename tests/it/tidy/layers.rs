@@ -27,7 +27,7 @@ const RAFT: &str = "
     disk state_machine progress files log error synced types address_book
     codec env planted queue readers entries identity log_store snapshot time transport adapter
     data_dir merged_log peer_records history peers
-    blobs core reverts rescue batcher digests install network read status
+    blobs bootstrap core reverts rescue batcher digests install network read status
     group housekeeping supervise balance membership handler node
 ";
 

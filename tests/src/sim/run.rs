@@ -69,6 +69,7 @@ pub async fn run(options: Options, idle: Arc<Idle>, dir: &Path) -> anyhow::Resul
 
 async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis) {
     let setting = async {
+        world.bootstrap().await;
         let events = stage::set(world, "stage").await;
         (events, if world.options.queue { Queue::open(world).await.map(Arc::new) } else { None })
     };

@@ -199,6 +199,22 @@ impl World {
         Ok(())
     }
 
+    /// Creates the cluster, as an impatient operator does: asks one node after the other, until all belong to it.
+    pub async fn bootstrap(&self) {
+        let nodes: Vec<_> = self.live.lock().values().map(|live| Arc::clone(live.node.raft())).collect();
+        for node in nodes.iter().cycle() {
+            if nodes.iter().all(|node| node.cluster_id().is_some()) {
+                break;
+            }
+            let outcome = node.bootstrap().await;
+            self.trace.log(|| format!("bootstrap at {}: {outcome:?}", node.id()));
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+        if nodes.windows(2).any(|pair| pair[0].cluster_id() != pair[1].cluster_id()) {
+            self.trace.violation("two_clusters", "the nodes have different cluster ids".to_owned());
+        }
+    }
+
     fn raft_options(&self, node: u64) -> RaftOptions {
         let (options, config) = (&self.options, &self.configs[&node]);
         let (heartbeat_ms, election_min_ms, election_max_ms) = options.timers;

@@ -10,6 +10,7 @@ use super::*;
 
 /// The valid token of an invitation.
 pub const TOKEN: &str = "bon_good";
+const CLUSTER_ID: &str = "5f0c1e7a9b3d2468";
 
 fn member(node: u64, state: MemberState) -> MemberView {
     let (peer, http) = (format!("box{node}:7580"), format!("http://box{node}:7480"));
@@ -21,6 +22,11 @@ fn member(node: u64, state: MemberState) -> MemberView {
 
 #[async_trait]
 impl Membership for Fake {
+    async fn bootstrap(&self, _: Caller) -> BackendResult<crate::backend::Bootstrapped> {
+        self.enter("bootstrap")?;
+        Ok(crate::backend::Bootstrapped { cluster: "arena".into(), cluster_id: CLUSTER_ID.into() })
+    }
+
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
         self.enter("members")?;
         self.read(cx, vec![member(1, MemberState::Active), member(2, MemberState::Invited)])
@@ -39,6 +45,7 @@ impl Membership for Fake {
         let members = [1, 4].map(|node| Address { node, peer: format!("box{node}:7580") }).into();
         self.written(Joined {
             cluster: "arena".into(),
+            cluster_id: CLUSTER_ID.into(),
             node: 4,
             event_groups: 8,
             user_groups: 4,

@@ -69,6 +69,7 @@ async fn change_leader(shops: &[Shop]) -> usize {
 async fn each_new_leader_continues_a_backup_without_a_gap() {
     let dir = tempfile::tempdir().unwrap();
     let mut shops = cluster(dir.path());
+    shops[0].bootstrap().await;
     let target = Target::in_memory(None);
     shops[0].add(40).await;
     let made = chain::make(&target, &about(), id(1), &shops[0].cut().await, &reading()).await.unwrap();

@@ -1,0 +1,109 @@
+//! `boxoffice cluster bootstrap`: tells empty nodes that they are a new cluster. It only talks HTTP, so it runs on any machine.
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use anyhow::Context;
+use boxoffice_api::backend::Bootstrapped;
+use boxoffice_api::client::{Client, ClientError};
+use boxoffice_cluster_config::file::Config;
+use boxoffice_ledger::command::Role;
+use clap::Args;
+
+use crate::connection::{Connection, Target};
+use crate::output::Output;
+use crate::serve::read_config_anywhere;
+use crate::token;
+
+/// The longest wait for nodes, in seconds.
+const WAIT_MAX_S: u64 = 24 * 3600;
+/// How long the token outlives the wait, for nodes whose clock is ahead.
+const TOKEN_MARGIN: Duration = Duration::from_secs(3600);
+/// How long one round of tries may take. A machine that is still starting may not respond at all.
+const ROUND_MAX: Duration = Duration::from_secs(15);
+/// Pause between two checks of a node's readiness.
+const PAUSE: Duration = Duration::from_millis(50);
+
+/// Arguments.
+#[derive(Args)]
+pub struct BootstrapArgs {
+    /// Any node's configuration. It names the nodes, and its secret signs the request; the secret may also be beside the file. Without it,
+    /// the command needs an admin's token.
+    #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
+    config: Option<PathBuf>,
+    #[command(flatten)]
+    connection: Connection,
+    /// How long to wait for nodes that are still starting, in seconds.
+    #[arg(long, value_name = "SECONDS", default_value_t = 120, value_parser = clap::value_parser!(u64).range(..=WAIT_MAX_S))]
+    wait: u64,
+    /// How to print the result.
+    #[arg(short, long, value_enum, default_value_t = Output::Table)]
+    output: Output,
+}
+
+/// Creates the cluster, and waits until its nodes are ready.
+///
+/// # Errors
+/// When a node already belongs to a cluster, refuses the token, or does not respond in time.
+pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
+    let wait = Duration::from_secs(args.wait);
+    let target = match &args.config {
+        Some(path) => target_of(&read_config_anywhere(path)?, args.connection.named_endpoints(), wait)?,
+        None => args.connection.target()?,
+    };
+    let (client, begun, mut told) = (Client::new(target.endpoints.clone(), target.token)?, Instant::now(), String::new());
+    let created = loop {
+        match try_bootstrap(&client).await {
+            Ok(created) => break created,
+            Err(error) if is_temporary(&error) && begun.elapsed() < wait => {
+                let why = if let ClientError::Refused { detail, .. } = error { detail } else { error.to_string() };
+                if why != told {
+                    eprintln!("waiting: {why}");
+                    told = why;
+                }
+            }
+            Err(error) => return Err(error).context("cannot bootstrap the cluster"),
+        }
+    };
+    match args.output {
+        Output::Table => println!("created cluster {} with the id {}", created.cluster, created.cluster_id),
+        output => output.print_json(&serde_json::to_value(&created)?),
+    }
+    // The cluster exists now, so a node that stays behind is no reason to fail, and to be run again.
+    let begun = Instant::now();
+    for url in target.endpoints {
+        let node = Client::new(vec![url.clone()], None)?;
+        while let Err(why) = node.readiness().await {
+            if begun.elapsed() >= wait.min(ROUND_MAX) {
+                eprintln!("warning: {url} is not ready yet: {why}");
+                break;
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The nodes of a configuration, unless `endpoints` names others, and an admin's token that is valid for longer than `wait`.
+///
+/// # Errors
+/// When the secret cannot be read.
+pub fn target_of(config: &Config, endpoints: &[String], wait: Duration) -> anyhow::Result<Target> {
+    let members = config.members.iter().map(|member| member.http.clone());
+    let endpoints = if endpoints.is_empty() { members.collect() } else { endpoints.to_vec() };
+    Ok(Target { endpoints, token: Some(token::sign(config, Role::Admin, None, wait + TOKEN_MARGIN)?) })
+}
+
+/// Tries for a few seconds to create the cluster.
+///
+/// # Errors
+/// As [`Client::bootstrap`].
+pub async fn try_bootstrap(client: &Client) -> Result<Bootstrapped, ClientError> {
+    tokio::time::timeout(ROUND_MAX, client.bootstrap()).await.unwrap_or(Err(ClientError::Unknown))
+}
+
+/// Whether another try may succeed, because nodes may still be starting.
+pub fn is_temporary(error: &ClientError) -> bool {
+    matches!(error, ClientError::Unavailable(_) | ClientError::Unknown | ClientError::Refused { status: 429 | 503, .. })
+}

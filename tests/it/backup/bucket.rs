@@ -1,0 +1,88 @@
+//! A restore drill against moto, an S3-compatible server of a third party. A node with its backups and images in buckets sells, loses all
+//! its data, starts again with what is in the buckets, and checks its ledgers.
+
+use std::fs::{self, File};
+use std::process::Child;
+
+use boxoffice_cluster_config::media::{Bucket, Media};
+use boxoffice_tests::process;
+use boxoffice_tests::requirements::{has_program, skip};
+use image::ImageFormat;
+
+use super::*;
+use crate::media::{picture, shown, uploaded};
+
+/// A running server. Dropping it stops it.
+struct Moto {
+    child: Child,
+    url: String,
+    key_file: PathBuf,
+}
+
+impl Moto {
+    async fn start(place: &Path) -> Self {
+        let (log, key_file) = (place.join("moto.log"), place.join("key"));
+        fs::write(&key_file, "drill\n").expect("it is written");
+        let (mut command, output) = (Command::new("moto_server"), File::create(&log).expect("it is new"));
+        command.args(["--host", "127.0.0.1", "--port", "0"]).stdout(output.try_clone().expect("a second handle")).stderr(output);
+        let mut moto = Self { child: process::spawn(command).expect("moto starts"), url: String::new(), key_file };
+        let url = async || Some(fs::read_to_string(&log).ok()?.split_once("Running on ")?.1.split_once('\n')?.0.to_owned());
+        moto.url = shop::eventually("moto to listen", TIMEOUT, url).await;
+        moto
+    }
+
+    async fn create_bucket(&self, name: &str) -> Bucket {
+        let created = Client::at(&self.url).request("PUT", &format!("/{name}")).send().await.expect("a response");
+        assert!(created.status().is_success(), "{created:?}");
+        let (endpoint, access_key_file, secret_key_file) = (Some(self.url.clone()), self.key_file.clone(), self.key_file.clone());
+        Bucket { bucket: name.into(), region: "us-east-1".into(), endpoint, access_key_file, secret_key_file }
+    }
+}
+
+impl Drop for Moto {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+#[tokio::test]
+async fn a_lost_node_is_restored_from_a_bucket() {
+    if !has_program("moto_server") {
+        return skip("moto", "pip install 'moto[s3]' flask flask-cors");
+    }
+    let place = tempfile::tempdir().expect("a folder");
+    let moto = Moto::start(place.path()).await;
+    let backup = Backup { s3: Some(moto.create_bucket("backups").await), ship_seconds: 1, keep: 1, ..Backup::default() };
+    let media = Media { s3: Some(moto.create_bucket("images").await), ..Media::default() };
+    // Snapshots are uploaded in parts, unlike the log.
+    let raft = RaftTuning { snapshot_entries: 10, keep_entries: 5, ..Options::default().raft };
+    let cluster = Cluster::start(Options { nodes: 1, backup, media, raft, ..Options::default() }).expect("the node starts");
+    let staff = cluster.client(1, Role::Coordinator);
+    let image = shop::id(&uploaded(&staff, "image/png", picture(64, 32, ImageFormat::Png)).await);
+    let event = shop::put_on_sale(&staff, &Terms { more: json!({"images": [image]}), ..Terms::free(13) }).await;
+    for seat in 0..12 {
+        shop::buy(&cluster.client(1, Role::Customer), &event, seat).await;
+    }
+    shipped(&cluster).await;
+    let made = cluster.json(&["backup", "create", "-o", "json"]).expect("a backup is made");
+    shop::buy(&cluster.client(1, Role::Customer), &event, 12).await;
+    shipped(&cluster).await;
+    cluster.kill(1);
+    fs::remove_dir_all(cluster.data_dir(1)).expect("it was there");
+
+    let config = configs(&cluster);
+    let listed = json_of(&["list", "--config", &config]);
+    assert!(listed["data"].as_array().is_some_and(|all| all.len() == 1 && all[0]["id"] == made["id"]), "the first is deleted: {listed}");
+    let verified = json_of(&["verify", "--config", &config]);
+    let has_snapshot = |group: &Value| group["index"].as_u64() > group["entries"].as_u64();
+    assert!(verified["groups"].as_array().is_some_and(|groups| groups.iter().any(has_snapshot)), "{verified}");
+    // The image must come from the backup.
+    let media = Media { s3: Some(moto.create_bucket("other-images").await), ..Media::default() };
+    write_config(&cluster.config(1), &Config { media, ..config_of(&cluster, 1) });
+    json_of(&["restore", "--config", &config, "--into", &config]);
+    reopened(&cluster).await;
+    assert_eq!(shop::seat_states(&cluster.anonymous_client(1), &event, 13).await, [2; 13]);
+    assert_eq!(shown(&cluster, 1, &format!("/media/{image}")).await.0, 64);
+    cluster.json(&["check", "ledger", "-o", "json"]).expect("the ledgers are sound");
+}
