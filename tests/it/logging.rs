@@ -57,7 +57,8 @@ async fn a_full_pipe_a_closed_pipe_and_sighup_cost_only_log_lines() {
 
 #[tokio::test]
 async fn a_background_task_that_panics_ends_the_process() {
-    let cluster = Cluster::prepare(Options { takes_payments: false, ..Options::default() }).expect("the files are written");
+    let cluster = Cluster::start(Options { takes_payments: false, ..Options::default() }).expect("the cluster starts");
+    cluster.kill(1);
     let mut node = serve(&cluster, "BOXOFFICE_PLANTED", "ping-panics");
     assert!(!exit_status(&mut node).await.success());
     let mut log = String::new();
