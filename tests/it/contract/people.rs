@@ -34,8 +34,6 @@ impl Script<'_, '_> {
         }
         self.call(&operator, "listLedgerPayments", &[("limit", "1")], Value::Null).await;
         self.call(&operator, "listProviderPayments", &[], Value::Null).await;
-        let admin = self.cluster.client(1, Role::Admin);
-        self.call(&admin, "rotateSigningKey", &[], Value::Null).await;
     }
 
     /// The first admin, and an account from its registration to its last log-out.
