@@ -139,11 +139,10 @@ fn take_day(query: &mut SearchQuery) {
 
 /// The text to search for, trimmed.
 fn check_text(text: &str) -> HttpResult<&str> {
-    let text = text.trim();
-    if text.is_empty() || text.chars().count() > SEARCH_CHARS_MAX {
+    if text.trim().is_empty() || text.chars().count() > SEARCH_CHARS_MAX {
         return Err(HttpProblem::field("?q", "out_of_range", format!("must have 1 to {SEARCH_CHARS_MAX} characters")));
     }
-    Ok(text)
+    Ok(text.trim())
 }
 
 impl FacetQuery {
