@@ -72,6 +72,7 @@ async fn open_queue(world: &World) -> EventId {
     for node in 1..=world.options.nodes {
         world.start(node).await.expect("the node starts");
     }
+    world.bootstrap().await;
     let event = stage::set(world, "sessions").await[0];
     stage::queue(world, event).await;
     let (backend, rng) = (world.inspect(1, Node::backend).expect("the node runs"), Rng::new(1, "requests"));
