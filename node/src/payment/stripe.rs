@@ -215,7 +215,11 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
-        self.step(reference, "capture").await
+        let status = self.step(reference, "capture").await?;
+        if let ProviderStatus::Captured { .. } = status {
+            self.wire.clear_account_error();
+        }
+        Ok(status)
     }
 
     async fn refund(&self, refund: &NewRefund<'_>) -> Result<Refunding, NoResponse> {

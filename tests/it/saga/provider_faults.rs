@@ -76,6 +76,7 @@ async fn errors_of_the_provider_are_not_declines_and_charge_nothing() {
 
     shop.control("faults", json!({"key_ttl_ms": 1})).await;
     let _ = shop.pay(&hold, "pm_test_error_after", &new_key()).await.expect(200);
+    shop.captured(order).await;
     assert_eq!(shop.at_provider(order).await["captured"], PRICE);
     assert_eq!(shop.cluster.provider().ledger().await.len(), 2, "the payment was found, and not created again");
     assert!(!shop.doctor().contains(&"fail payment provider".to_owned()));
