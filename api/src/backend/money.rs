@@ -90,6 +90,9 @@ pub struct RefundView {
     pub order: Text<OrderId>,
     pub state: Named<RefundState>,
     pub amount: MoneyOut,
+    /// What staff paid the buyer in another way. It cannot be refunded again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub paid_elsewhere: Option<MoneyOut>,
     pub tickets: Vec<Text<TicketId>>,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub reason: String,

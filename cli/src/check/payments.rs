@@ -44,6 +44,8 @@ struct Difference {
 #[derive(Debug, Default)]
 struct Comparison {
     payments: usize,
+    /// Payments that changed while they were read. They are in no other field.
+    changed: usize,
     /// For each currency, the sums of the ledger and of the provider.
     totals: BTreeMap<String, [PaymentAmounts; 2]>,
     differences: Vec<Difference>,
@@ -62,10 +64,7 @@ pub fn run(args: &PaymentsArgs) -> anyhow::Result<ExitCode> {
         }
         eprintln!("{} payments differ, comparing again in {} s", first.differences.len(), PAUSE.as_secs());
         tokio::time::sleep(PAUSE).await;
-        let before: BTreeMap<&str, &Difference> = first.differences.iter().map(|one| (one.provider_id.as_str(), one)).collect();
-        let mut second = read(&client).await?;
-        second.differences.retain(|one| before.get(one.provider_id.as_str()) == Some(&one));
-        Ok(second)
+        Ok(read(&client).await?.confirmed_by(&first))
     })?;
     let (verdict, code) = match found.differences.iter().filter(|one| !one.in_progress).count() {
         0 if found.differences.is_empty() => ("clean", ExitCode::SUCCESS),
@@ -78,7 +77,7 @@ pub fn run(args: &PaymentsArgs) -> anyhow::Result<ExitCode> {
             let totals =
                 found.totals.iter().map(|(currency, [ours, theirs])| json!({"currency": currency, "ledger": ours, "provider": theirs}));
             output.print_json(&json!({
-                "object": "payments_check", "clean": found.differences.is_empty(), "payments": found.payments,
+                "object": "payments_check", "clean": found.differences.is_empty(), "payments": found.payments, "changed": found.changed,
                 "totals": totals.collect::<Vec<_>>(), "differences": found.differences,
             }));
         }
@@ -107,11 +106,7 @@ fn compare(in_ledger: &[PaymentRecord], at_provider: &[PaymentRecord]) -> Compar
             continue;
         }
         for (total, amounts) in found.totals.entry(record.currency.clone()).or_default().iter_mut().zip([ledger, provider]) {
-            total.reserved += amounts.reserved;
-            total.captured += amounts.captured;
-            total.refunded += amounts.refunded;
-            total.disputed += amounts.disputed;
-            total.charged_back += amounts.charged_back;
+            combine(total, amounts, u64::saturating_add);
         }
         if ledger != provider {
             let in_progress = in_progress.contains(record.attempt.as_str());
@@ -120,6 +115,14 @@ fn compare(in_ledger: &[PaymentRecord], at_provider: &[PaymentRecord]) -> Compar
         }
     }
     found
+}
+
+fn combine(total: &mut PaymentAmounts, amounts: PaymentAmounts, operation: fn(u64, u64) -> u64) {
+    total.reserved = operation(total.reserved, amounts.reserved);
+    total.captured = operation(total.captured, amounts.captured);
+    total.refunded = operation(total.refunded, amounts.refunded);
+    total.disputed = operation(total.disputed, amounts.disputed);
+    total.charged_back = operation(total.charged_back, amounts.charged_back);
 }
 
 const COLUMNS: [&str; 5] = ["reserved", "captured", "refunded", "disputed", "charged back"];
@@ -132,6 +135,18 @@ fn cells(amounts: PaymentAmounts, currency: &str) -> [String; 5] {
 }
 
 impl Comparison {
+    /// Leaves out the payments whose difference was another one in the earlier comparison, also from the totals.
+    fn confirmed_by(mut self, earlier: &Self) -> Self {
+        let before: BTreeMap<&str, &Difference> = earlier.differences.iter().map(|one| (one.provider_id.as_str(), one)).collect();
+        for one in self.differences.extract_if(.., |one| before.get(one.provider_id.as_str()) != Some(&&*one)) {
+            for (total, amounts) in self.totals.entry(one.currency).or_default().iter_mut().zip([one.ledger, one.provider]) {
+                combine(total, amounts, u64::saturating_sub);
+            }
+            (self.payments, self.changed) = (self.payments - 1, self.changed + 1);
+        }
+        self
+    }
+
     fn print(&self, verdict: &str) {
         let mut rows = Vec::new();
         for (currency, sides) in &self.totals {
@@ -147,6 +162,9 @@ impl Comparison {
                 both.map(|(name, (ours, theirs))| format!("{name} {ours} in the ledger, {theirs} at the provider")).collect();
             let kind = if one.in_progress { "in progress" } else { "differs" };
             println!("{kind}: {} ({}): {}", one.order, one.provider_id, both.join("; "));
+        }
+        if self.changed > 0 {
+            println!("left out: {} payments that changed during the comparison", self.changed);
         }
         println!("{verdict}: {} payments compared", self.payments);
     }
@@ -171,5 +189,13 @@ mod tests {
         let differences: Vec<_> = found.differences.iter().map(|one| (one.provider_id.as_str(), one.in_progress)).collect();
         assert_eq!(differences, [("cent", false), ("sending", true), ("unpaid", false), ("unsold", false)]);
         assert_eq!((found.payments, found.totals["EUR"].map(|side| side.captured)), (6, [200, 200]));
+    }
+
+    #[test]
+    fn a_payment_that_changes_meanwhile_is_left_out_of_the_totals() {
+        let first = compare(&[record("late", 50, 0)], &[]);
+        let found = compare(&[record("late", 50, 0), record("new", 70, 0)], &[record("late", 50, 0)]).confirmed_by(&first);
+        assert_eq!((found.differences.len(), found.payments, found.changed), (0, 1, 1));
+        assert_eq!(found.totals["EUR"].map(|side| side.captured), [50, 50]);
     }
 }

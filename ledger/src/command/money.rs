@@ -140,7 +140,7 @@ pub enum MoneyCommand {
         #[n(10)]
         step: u64,
     },
-    /// The provider reported refunds of an order's payment, whoever made them.
+    /// The provider reported refunds of an order's payment: ours, and those made in its dashboard.
     #[n(5)]
     RefundsReported {
         #[n(0)]

@@ -60,6 +60,9 @@ pub struct Refund {
     /// The part of a failed refund that no later refund has made up for, in minor units.
     #[n(9)]
     pub owed: u64,
+    /// What staff paid the buyer without the provider, in minor units. Such a refund has the amount 0.
+    #[n(10)]
+    pub paid_elsewhere: u64,
 }
 
 /// A refund as the provider reports it.
@@ -90,7 +93,7 @@ impl Refund {
     pub(crate) fn new(id: RefundId, amount: u64, by: Actor, reason: &str, at: Timestamp) -> Self {
         let state = if amount == 0 { RefundState::Done } else { RefundState::Requested };
         let (tickets, code, reference) = (Vec::new(), Arc::default(), Arc::default());
-        Self { id, amount, tickets, reason: reason.into(), state, requested_at: at, by, code, reference, owed: 0 }
+        Self { id, amount, tickets, reason: reason.into(), state, requested_at: at, by, code, reference, owed: 0, paid_elsewhere: 0 }
     }
 
     /// Whether the provider must still be asked for it.
@@ -123,7 +126,17 @@ impl Order {
 
     /// The amount that can still be refunded, in minor units.
     pub fn refundable(&self) -> u64 {
-        self.total.saturating_sub(self.refunded).saturating_sub(self.disputed(DisputeState::Lost))
+        self.refund_limit().saturating_sub(self.refunded)
+    }
+
+    /// What staff paid the buyer without the provider, in minor units.
+    pub fn paid_elsewhere(&self) -> u64 {
+        self.refunds.iter().fold(0, |sum, refund| sum.saturating_add(refund.paid_elsewhere))
+    }
+
+    /// The most that all refunds may add up to: the total, less what reached the buyer through their bank or from staff.
+    fn refund_limit(&self) -> u64 {
+        self.total.saturating_sub(self.disputed(DisputeState::Lost)).saturating_sub(self.paid_elsewhere())
     }
 
     /// The total of the refunds that the provider has paid or is paying, in minor units.
@@ -147,7 +160,7 @@ impl Order {
 
     /// Reduces unsent refunds to what the provider has left of the payment, and recomputes `refunded`.
     pub(crate) fn recount_refunds(&mut self) {
-        let mut left = self.total.saturating_sub(self.refunded_at_provider()).saturating_sub(self.disputed(DisputeState::Lost));
+        let mut left = self.refund_limit().saturating_sub(self.refunded_at_provider());
         for refund in self.refunds.iter_mut().filter(|refund| refund.is_unsent()) {
             refund.amount = refund.amount.min(left);
             left -= refund.amount;

@@ -31,8 +31,9 @@ impl Transaction<'_> {
         }
         let mut rest = order.valid_ordinals();
         rest.retain(|ordinal| !void.contains(ordinal));
+        let is_all_back = refunded.saturating_add(order.paid_elsewhere()) >= order.total;
         let at_provider = order.refunds.iter_mut().rfind(|refund| refund.by == Actor::Provider && refund.is_at_provider());
-        if let Some(refund) = at_provider.filter(|_| refunded == order.total) {
+        if let Some(refund) = at_provider.filter(|_| is_all_back) {
             refund.tickets.extend(&rest);
             refund.tickets.sort_unstable();
             void.extend(rest);

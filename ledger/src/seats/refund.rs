@@ -208,7 +208,7 @@ impl Transaction<'_> {
         if order.owed() == 0 {
             return Err(wrong("the order has no failed refund that is still owed"));
         }
-        let record = Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at);
+        let record = Refund { paid_elsewhere: order.owed(), ..Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at) };
         self.change_order(id, |order| {
             order.make_up(u64::MAX);
             order.refunds.push(record);

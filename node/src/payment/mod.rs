@@ -187,7 +187,7 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// [`PaymentProvider::refunds`] first.
     async fn refund(&self, refund: &NewRefund<'_>) -> Result<Refunding, NoResponse>;
 
-    /// All refunds of a payment, whoever made them, oldest first.
+    /// All refunds of a payment, oldest first, including those made in the provider's dashboard.
     async fn refunds(&self, reference: &str) -> Result<Vec<RefundReport>, NoResponse>;
 
     /// All disputes about a payment.

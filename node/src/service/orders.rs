@@ -173,6 +173,7 @@ fn refund_view(order: OrderId, refund: &Refund, currency: Currency) -> RefundVie
         id: Text(refund.id),
         order: Text(order),
         amount: money(refund.amount, currency),
+        paid_elsewhere: (refund.paid_elsewhere > 0).then(|| money(refund.paid_elsewhere, currency)),
         tickets: refund.tickets.iter().map(|&ordinal| Text(TicketId::of_order(order, ordinal))).collect(),
         reason: refund.reason.to_string(),
         state: Named(refund.state),

@@ -237,6 +237,7 @@ impl Orders for Fake {
             id: Text(RefundId(request.id.0)),
             order: Text(order),
             amount: money(input.amount.unwrap_or(12_500), euro()),
+            paid_elsewhere: None,
             tickets: input.tickets.into_iter().map(Text).collect(),
             reason: input.reason,
             state: Named(RefundState::Requested),

@@ -92,7 +92,7 @@ impl Service {
         // A retry finds the new password in place, and the link used.
         let is_unused = account.undoable_changes(self.clock()).any(|former| former.link == link);
         if is_unused && self.passwords.verify(new.clone(), Some(account.password_hash.clone())).await? {
-            return Err(invalid("/password", "unchanged", "whoever changed the address knows this password; choose another one"));
+            return Err(invalid("/password", "unchanged", "this password was used to change the address: choose a new one"));
         }
         let command = EmailCommand::Undo { request, link, hash: self.hash_new_password(&account, new).await? };
         self.recover_account(cx, &account, &AccountCommand::Email { user, command }).await
