@@ -251,3 +251,22 @@ tests:
     - exp_labels: {severity: warn}
       exp_annotations: {summary: there is no backup yet}
   - {alertname: BoxofficeNoBackup, eval_time: 120m}
+- name: the archive
+  interval: 1m
+  input_series:
+  - {series: 'boxoffice_archive_files_missing{job="boxoffice",instance="n1"}', values: '0 1 0x100'}
+  - {series: 'boxoffice_archive_files_missing{job="boxoffice",instance="n2"}', values: '0x5 1x100'}
+  - {series: 'boxoffice_archive_failures_total{job="boxoffice",instance="n1"}', values: '0+3x100'}
+  alert_rule_test:
+  - {alertname: BoxofficeArchiveFile, eval_time: 4m}
+  - alertname: BoxofficeArchiveFile
+    eval_time: 10m
+    exp_alerts:
+    - exp_labels: {severity: warn, job: boxoffice, instance: n2}
+      exp_annotations: {summary: "n2 lacks the files of archived events, and cannot get them from other nodes"}
+  - {alertname: BoxofficeArchiveStuck, eval_time: 30m}
+  - alertname: BoxofficeArchiveStuck
+    eval_time: 70m
+    exp_alerts:
+    - exp_labels: {severity: warn}
+      exp_annotations: {summary: "archiving or recalling events has been failing for an hour"}

@@ -136,6 +136,20 @@ groups:
       severity: warn
     annotations:
       summary: "webhooks of organisers have been failing for 30 minutes"
+  - alert: BoxofficeArchiveFile
+    expr: boxoffice_archive_files_missing > 0
+    for: 2m
+    labels:
+      severity: warn
+    annotations:
+      summary: "{{ $labels.instance }} lacks the files of archived events, and cannot get them from other nodes"
+  - alert: BoxofficeArchiveStuck
+    expr: sum(increase(boxoffice_archive_failures_total[15m])) > 0
+    for: 1h
+    labels:
+      severity: warn
+    annotations:
+      summary: "archiving or recalling events has been failing for an hour"
   - alert: BoxofficeSearch
     expr: boxoffice_search_lag_seconds > 5
     for: 1m

@@ -3,6 +3,7 @@
 //! A value that has the shape of its JSON is one type: the node fills it in, the handler returns it, and the client reads it. Its doc
 //! comments are the descriptions in the OpenAPI document.
 
+mod archive;
 mod backup;
 mod booking;
 mod catalog;
@@ -32,6 +33,7 @@ mod types;
 mod waitlist;
 mod webhooks;
 
+pub use archive::*;
 pub use backup::*;
 pub use booking::*;
 pub use catalog::*;
@@ -88,6 +90,7 @@ pub trait Backend:
     + WebhookAdmin
     + Membership
     + Backups
+    + ArchiveAdmin
     + Inspection
 {
 }

@@ -71,6 +71,7 @@ impl EventVersions {
                 | Change::Sale { event, .. }
                 | Change::Price { event, .. }
                 | Change::Queue { event }
+                | Change::Archive { event }
                 | Change::CatalogEvent { event, .. } => *event,
                 Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => {
                     self.note_all();

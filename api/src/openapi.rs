@@ -109,6 +109,9 @@ fn common_problems(route: &Route) -> Vec<Code> {
     if route.path.contains('{') {
         codes.push(NotFound);
     }
+    if ["/event/{id}", "/order/{id}", "/user", "/scan", "/check/payment/ledger"].iter().any(|about| route.path.starts_with(about)) {
+        codes.extend([EventArchived, ArchiveUnavailable]);
+    }
     if route.has_freshness() {
         codes.push(RevisionGone);
     }

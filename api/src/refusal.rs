@@ -70,6 +70,10 @@ pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem 
             HttpProblem::new(Code::Upgrading, format!("Available when all nodes run version {version} or newer.")).after_ms(10_000)
         }
         Failure::NotReady(why) => HttpProblem::new(Code::NotReady, why).after_ms(1_000),
+        Failure::ArchiveUnreadable { is_lost } => {
+            let detail = "Nothing happened. The records of this past event cannot be read at the moment.";
+            HttpProblem::new(Code::ArchiveUnavailable, detail).after_ms(if is_lost { 60_000 } else { 2_000 })
+        }
         Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, "Nothing happened. Please try again shortly.").after_ms(ms),
         Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, "Nothing happened. Please try again shortly.").after_ms(ms),
         Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),
@@ -100,6 +104,7 @@ fn from_rejection(rejection: Rejection, offer: Option<&PriceList>) -> HttpProble
                 .after_ms(10_000)
         }
         Rejection::NotFound { what } => HttpProblem::not_found(&what),
+        Rejection::Archived => HttpProblem::new(Code::EventArchived, "The event is over, and has been archived."),
         Rejection::VersionMismatch { current } => {
             HttpProblem::new(Code::VersionMismatch, format!("The current version is {current}.")).with("current", current.into())
         }

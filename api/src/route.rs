@@ -3,6 +3,7 @@
 
 pub mod admin;
 pub mod allocation;
+pub mod archive;
 pub mod backup;
 pub mod change;
 pub mod event;
@@ -75,6 +76,7 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
     routes.tag("Changes", "The change feed, and webhooks.", &[change::routes, webhook::routes]);
     routes.tag("Cluster", "Nodes of the cluster, and leadership of its groups.", &[member::routes]);
     routes.tag("Backups", "Full backups, and their status.", &[backup::routes]);
+    routes.tag("Archive", "Past events, which are kept in files instead of memory.", &[archive::routes]);
     routes.tag(
         "Nodes",
         "Health, metrics and diagnostics of a node, the audit trail, and web pages.",

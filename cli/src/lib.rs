@@ -1,5 +1,6 @@
 //! The command line interface, one file per command. stdout is for data, stderr for everything else.
 
+mod archive;
 mod backup;
 mod check;
 mod cluster;
@@ -86,6 +87,9 @@ enum Command {
     /// Create, list, verify and restore backups.
     #[command(subcommand)]
     Backup(backup::BackupCommand),
+    /// Inspect and repair the archive of past events.
+    #[command(subcommand)]
+    Archive(archive::ArchiveCommand),
     /// Manage events.
     #[command(subcommand)]
     Event(event::EventCommand),
@@ -154,6 +158,7 @@ pub fn main() -> ExitCode {
         Command::Rush(args) => rush::run(&args),
         Command::Openapi => openapi(),
         Command::Backup(command) => backup::run(command),
+        Command::Archive(command) => archive::run(command),
         Command::Event(command) => event::run(command),
         Command::Venue(command) => venue::run(command),
         Command::User(command) => user::run(command),

@@ -119,7 +119,9 @@ fn of_seats(seats: &SeatLedger) -> Value {
         held += u64::from(totals.held);
         sold += u64::from(totals.sold);
     }
-    json!({"events": seats.events().count(), "available": available, "held": held, "sold": sold, "outbox": seats.outbox().waiting()})
+    let archived = seats.stubs().all().filter(|stub| stub.is_archived).count();
+    json!({"events": seats.events().count(), "archived": archived, "available": available, "held": held, "sold": sold,
+        "outbox": seats.outbox().waiting()})
 }
 
 fn of_accounts(accounts: &AccountLedger) -> Value {

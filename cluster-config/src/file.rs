@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::archive::Archive;
 use crate::backup::Backup;
 use crate::beacon::Beacon;
 use crate::changes::{Changes, Webhooks};
@@ -64,6 +65,9 @@ pub struct Config {
     /// The keys that sign tickets; the same on every node, except during a change.
     #[serde(default)]
     pub tickets: TicketKeys,
+    /// Past events.
+    #[serde(default)]
+    pub archive: Archive,
     /// The change journal.
     #[serde(default)]
     pub changes: Changes,

@@ -1,6 +1,7 @@
 //! The configuration of a node, the assignment of slots to groups, and limits and rules that several crates share. Does no I/O.
 
 mod addresses;
+pub mod archive;
 pub mod backup;
 pub mod beacon;
 pub mod changes;

@@ -189,6 +189,12 @@ pub enum Change {
         #[n(0)]
         event: EventId,
     },
+    /// An event was archived, or came back into memory.
+    #[n(18)]
+    Archive {
+        #[n(0)]
+        event: EventId,
+    },
 }
 
 /// The kind of a ticket's change.

@@ -1,6 +1,7 @@
 //! The commands of the ledgers. A command carries every id, name and random choice that it needs.
 
 mod accounts;
+mod archive;
 mod catalog;
 mod deliveries;
 mod events;
@@ -28,6 +29,7 @@ use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr};
 
 pub use accounts::*;
+pub use archive::{ArchiveCommand, ArchiveFile};
 pub use catalog::CatalogCommand;
 pub use deliveries::{Delivery, Incident, IncidentKind, OrderRecord};
 pub use queue::QueueCommand;

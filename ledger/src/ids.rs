@@ -249,6 +249,45 @@ impl core::str::FromStr for MediaHash {
     }
 }
 
+/// The name of an archive file: two bytes for the slot of its event, then the first 22 bytes of a hash of the file.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
+#[cbor(transparent)]
+pub struct ArchiveId(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 24]);
+
+impl ArchiveId {
+    pub fn new(slot: Slot, hash: &[u8; 32]) -> Self {
+        let mut id = [0; 24];
+        id[..2].copy_from_slice(&slot.number().to_be_bytes());
+        id[2..].copy_from_slice(&hash[..22]);
+        Self(id)
+    }
+
+    pub const fn slot(self) -> Slot {
+        Slot::new(u16::from_be_bytes([self.0[0], self.0[1]]))
+    }
+}
+
+impl fmt::Display for ArchiveId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("arc_")?;
+        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+    }
+}
+
+impl fmt::Debug for ArchiveId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}
+
+impl core::str::FromStr for ArchiveId {
+    type Err = IdError;
+
+    fn from_str(text: &str) -> Result<Self, IdError> {
+        text.strip_prefix("arc_").ok_or(IdError).and_then(hex_bytes).map(Self)
+    }
+}
+
 /// Identifies a person in the queue of one event: a keyed hash of their e-mail address, or of another proof of identity. It does not reveal
 /// who it is. Its text form has 32 lower-case hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]

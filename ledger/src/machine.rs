@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use crate::change::Change;
 use crate::codec::CodecError;
 use crate::digest::Digest;
+use crate::ids::EventId;
 use crate::level::Level;
 use crate::outcome::Reply;
 use crate::time::{Now, Steady};
@@ -28,6 +29,11 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// The lowest feature level at which a command may be proposed. Below it, some members cannot decode the command.
     fn needed_level(_command: &Self::Command) -> Level {
         Level::FIRST
+    }
+
+    /// The archived event that must come back into memory before this command is repeated; `None` if the outcome is final.
+    fn event_to_recall(_command: &Self::Command, _outcome: &Self::Outcome) -> Option<EventId> {
+        None
     }
 
     /// Creates the command that raises the feature level.

@@ -21,6 +21,7 @@ use alloc::vec::Vec;
 pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
 
+use crate::codec::{self, CodecError};
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, TicketId, UserId};
 use crate::money::Currency;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
@@ -255,6 +256,17 @@ impl Attempt {
 }
 
 impl Order {
+    /// The order's record, as in snapshots.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        codec::record(self)
+    }
+
+    /// # Errors
+    /// When the bytes are not those of [`Order::to_bytes`].
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, CodecError> {
+        codec::read_record(bytes)
+    }
+
     /// The index of an attempt.
     pub fn attempt(&self, id: AttemptId) -> Option<usize> {
         self.attempts.iter().position(|attempt| attempt.id == id)

@@ -72,6 +72,9 @@ pub enum Rejection {
         #[n(0)]
         what: String,
     },
+    /// The event is archived. This is never remembered, so that the command can be repeated once the event is back.
+    #[n(27)]
+    Archived,
     /// The object changed since the client read it.
     #[n(4)]
     VersionMismatch {

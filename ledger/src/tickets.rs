@@ -329,6 +329,8 @@ pub enum TicketState {
     Void,
     /// It belongs to another account now.
     Transferred,
+    /// Its event is archived. Only lists show this state: the ticket itself still says whether it was used.
+    Past,
 }
 
 /// A ticket as stored in its owner's group, with everything that is needed to display it.

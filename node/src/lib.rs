@@ -2,12 +2,14 @@
 //! in the background, and `replica.rs` connects the ledgers to Raft.
 
 mod api_config;
+pub mod archive;
 pub mod backup;
 mod beacon;
 mod blocking;
 pub mod certificates;
 mod credentials;
 mod disk_space;
+mod download;
 mod event_counters;
 mod event_lists;
 mod feed;

@@ -31,8 +31,8 @@ use cache::Cache;
 use picture::{Fault, KEPT_BYTES_MAX, Picture};
 use store::{Name, Store};
 
-/// How long a peer may take to send a part of an image.
-const PIECE_TIMEOUT: Duration = Duration::from_secs(2);
+use crate::download::download;
+
 /// How long a peer may take to fetch and store a new image.
 const COPY_TIMEOUT: Duration = Duration::from_secs(3);
 /// Uploads and resizes that may wait for a CPU; the next one is refused.
@@ -218,22 +218,11 @@ impl Library {
 
     /// Fetches a file from a node in parts, checks it and stores it.
     async fn fetch(&self, peers: &BlobPeers, peer: NodeId, hash: MediaHash) -> Result<Option<Bytes>, NoResponse> {
-        let mut whole = Vec::new();
-        loop {
-            let Some(piece) = peers.read(peer, hash.0, whole.len() as u64, PIECE_TIMEOUT).await? else { return Ok(None) };
-            whole.extend_from_slice(&piece.data);
-            if whole.len() as u64 >= piece.total {
-                break;
-            }
-            if piece.data.is_empty() || whole.len() > KEPT_BYTES_MAX {
-                return Err(NoResponse);
-            }
-        }
-        if hash_of(&whole) != hash {
+        let Some(bytes) = download(peers, peer, hash.0, KEPT_BYTES_MAX).await? else { return Ok(None) };
+        if hash_of(&bytes) != hash {
             tracing::error!(%peer, %hash, "a node returned the wrong image");
             return Err(NoResponse);
         }
-        let bytes = Bytes::from(whole);
         // A failed write does not matter for reading. Callers that need the file on disk check for it.
         let _ = self.store.write(Name { hash, width: None }, bytes.clone()).await;
         Ok(Some(bytes))

@@ -1,8 +1,8 @@
 //! A node for simulations: the real Raft, ledgers, service and workers, in the caller's thread.
 //!
 //! Parts that have their own threads or files do not run: the HTTP server, the change journal, the search indexer, images, e-mails,
-//! webhooks and backups. Simulations must not log in either, because passwords are hashed on threads. Join lists are real files, which
-//! survive every crash.
+//! webhooks, backups and the cache of past orders. Simulations must not log in either, because passwords are hashed on threads. Join lists
+//! are real files, which survive every crash. Archive files are on the simulated disk.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -20,6 +20,8 @@ use boxoffice_raft::node::RaftNode;
 use boxoffice_raft::options::RaftOptions;
 use tokio::task::JoinSet;
 
+use crate::archive::files::Files;
+use crate::archive::order_cache::OrderCache;
 use crate::certificates::Certificates;
 use crate::feed::Feed;
 use crate::join_list::JoinLists;
@@ -83,6 +85,7 @@ impl Node {
         let machines = replicas.machines(&feed);
         #[cfg(feature = "crash-points")]
         let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
+        let archive_files = Files::new(Arc::clone(&env.disk), &options.data_dir);
         let raft = Arc::new(RaftNode::open(options, env, machines).await?);
         let outside = Dependencies {
             provider,
@@ -92,6 +95,8 @@ impl Node {
             passwords: Arc::clone(&idle.passwords),
             webhook_sender: Arc::clone(&idle.webhook_sender),
             certificates: Arc::new(Certificates { peers: None, clients: None }),
+            archive_files,
+            order_cache: OrderCache::new(&config.data_dir, 0),
         };
         let (service, _) = assemble(config, &SECRET, outside, replicas, feed, &raft)?;
         let workers = workers::of_ledgers(&service);

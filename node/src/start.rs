@@ -29,6 +29,9 @@ use futures::future::BoxFuture;
 use tokio::net::TcpSocket;
 use tokio::sync::Semaphore;
 
+use crate::archive::Archive;
+use crate::archive::files::Files;
+use crate::archive::order_cache::OrderCache;
 use crate::beacon::Beacon;
 use crate::certificates::Certificates;
 use crate::credentials::Credentials;
@@ -43,7 +46,7 @@ use crate::passwords::Passwords;
 use crate::replica::Replica;
 use crate::search_index::SearchIndex;
 use crate::service::identity::AddressLocks;
-use crate::service::{BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service};
+use crate::service::{Archiving, BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service};
 use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
 use crate::{api_config, payment, secret, shared_settings, workers};
@@ -89,6 +92,8 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
         passwords: Arc::new(Passwords::new().context("cannot start the threads that hash passwords")?),
         webhook_sender: Arc::new(WebhookSender::new(config.webhooks.allow_private).context("cannot create the client for webhooks")?),
         certificates,
+        archive_files: Files::of(&config.data_dir),
+        order_cache: OrderCache::new(&config.data_dir, config.archive.cache_mib),
     };
     let (service, asked) = assemble(&config, &secret, outside, replicas, feed, &raft)?;
     workers::start(&service, asked);
@@ -130,6 +135,8 @@ pub(crate) struct Dependencies {
     pub passwords: Arc<Passwords>,
     pub webhook_sender: Arc<WebhookSender>,
     pub certificates: Arc<Certificates>,
+    pub archive_files: Files,
+    pub order_cache: OrderCache,
 }
 
 /// This node's replicas of all ledgers.
@@ -172,7 +179,8 @@ pub(crate) fn assemble(
     raft: &Arc<RaftNode>,
 ) -> anyhow::Result<(Arc<Service>, tokio::sync::mpsc::Receiver<LinkRequest>)> {
     let media = Library::open(&config.media, &config.data_dir, raft.blob_peers(), crate::scheduling::cores())?;
-    let shared_files = Arc::new(SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()) });
+    let archive = Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
+    let shared_files = Arc::new(SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) });
     raft.serve_blobs(Arc::downgrade(&shared_files) as Weak<dyn Blobs>);
     raft.announce_settings(shared_settings::fingerprints(config, secret));
     let (links_asked, asked) = tokio::sync::mpsc::channel(workers::links::WAITING_MAX);
@@ -190,6 +198,8 @@ pub(crate) fn assemble(
         names: parking_lot::Mutex::default(),
         media,
         shared_files,
+        archive,
+        archiving: Archiving::new(config.archive.after_days),
         joins: config.groups.event_groups().map(|group| (group, Joins::default())).collect(),
         beacon: Beacon::new(&config.beacon),
         provider: outside.provider,

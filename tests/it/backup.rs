@@ -29,20 +29,20 @@ fn backup(arguments: &[&str]) -> Output {
 
 /// The JSON output of a command that must succeed.
 #[track_caller]
-fn json_of(arguments: &[&str]) -> Value {
+pub fn json_of(arguments: &[&str]) -> Value {
     let output = backup(&[arguments, &["-o", "json"]].concat());
     assert!(output.status.success(), "{}\n{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     serde_json::from_slice(&output.stdout).expect("one JSON object")
 }
 
 /// The exit code and the error message of a command that must fail.
-fn refusal_of(arguments: &[&str]) -> (Option<i32>, String) {
+pub fn refusal_of(arguments: &[&str]) -> (Option<i32>, String) {
     let output = backup(arguments);
     (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
 /// The current time, once everything that was acknowledged before is in the backup.
-async fn shipped(cluster: &Cluster) -> String {
+pub async fn shipped(cluster: &Cluster) -> String {
     shipped_by(cluster, &(1..=cluster.size()).collect::<Vec<_>>()).await
 }
 
@@ -70,7 +70,7 @@ fn jiff_now() -> String {
 }
 
 /// A cluster that is prepared but not started, with the secret and the payment provider of another cluster.
-fn other(nodes: u64, first: &Cluster) -> Cluster {
+pub fn other(nodes: u64, first: &Cluster) -> Cluster {
     let secret = Some(config_of(first, 1).secret_file);
     let cluster = Cluster::prepare(Options { nodes, secret, ..Options::default() }).expect("configurations are written");
     for node in 1..=nodes {
@@ -79,20 +79,20 @@ fn other(nodes: u64, first: &Cluster) -> Cluster {
     cluster
 }
 
-fn config_of(cluster: &Cluster, node: u64) -> Config {
+pub fn config_of(cluster: &Cluster, node: u64) -> Config {
     Config::parse(&std::fs::read_to_string(cluster.config(node)).expect("it is there")).expect("it is right")
 }
 
-fn write_config(path: &Path, config: &Config) {
+pub fn write_config(path: &Path, config: &Config) {
     std::fs::write(path, toml::to_string(config).expect("it is TOML")).expect("it is written");
 }
 
-fn configs(cluster: &Cluster) -> String {
+pub fn configs(cluster: &Cluster) -> String {
     (1..=cluster.size()).map(|node| cluster.config(node).display().to_string()).collect::<Vec<_>>().join(",")
 }
 
 /// Starts the cluster and waits until sales are open. Returns the status of the restore.
-async fn reopened(cluster: &Cluster) -> Value {
+pub async fn reopened(cluster: &Cluster) -> Value {
     (1..=cluster.size()).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready");
     let operator = cluster.client(1, Role::Operator);
@@ -110,7 +110,7 @@ async fn reopened(cluster: &Cluster) -> Value {
 }
 
 /// Flips a bit in the middle of a file.
-fn flip(path: &Path) {
+pub fn flip(path: &Path) {
     let mut bytes = std::fs::read(path).expect("it is there");
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;

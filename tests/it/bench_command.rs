@@ -108,3 +108,12 @@ fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
     }
     assert_eq!(warnings(&["version"]), 0);
 }
+
+#[test]
+fn the_costs_of_past_events_are_measured() {
+    let words = ["bench", "archive", "--tickets", "1000", "--orders", "20", "--output", "json", "--config"];
+    let output = Command::new(binary::boxoffice()).args(words).arg(cluster().config(1)).output().expect("the command runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let figures: Value = serde_json::from_slice(&output.stdout).expect("one JSON object");
+    assert!(figures["file_loads"] == 1.0 && figures["file_megabytes"].as_f64() > Some(0.0), "{figures}");
+}

@@ -5,6 +5,7 @@ mod shared;
 mod abuse;
 mod accounts;
 mod addresses;
+mod archive;
 mod audit;
 mod backup;
 mod bad_input;

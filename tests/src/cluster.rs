@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_bench::{load::Buyer, setup};
+use boxoffice_cluster_config::archive::Archive;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
@@ -48,6 +49,8 @@ pub struct Options {
     pub limits: Limits,
     /// The timers and sizes of Raft.
     pub raft: RaftTuning,
+    /// When past events leave memory.
+    pub archive: Archive,
     /// The size of the change journal on each node.
     pub changes: Changes,
     /// Whether the nodes use the sandbox provider. It runs in any case.
@@ -91,6 +94,7 @@ impl Default for Options {
             },
             // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
             raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
+            archive: Archive::default(),
             changes: Changes::default(),
             takes_payments: true,
             bank_time_s: None,
@@ -205,6 +209,7 @@ impl Cluster {
                 media: options.media.clone(),
                 backup: options.backup.clone(),
                 tickets: TicketKeys::default(),
+                archive: options.archive,
                 changes: options.changes,
                 webhooks: Webhooks { allow_private: true },
                 beacon: Beacon { endpoints: drand::endpoints() },

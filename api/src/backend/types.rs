@@ -180,6 +180,11 @@ pub enum Failure {
     Upgrading(&'static str),
     /// This node cannot do this yet, for the given reason. Try again, or at another node.
     NotReady(String),
+    /// The file of an archived event cannot be read.
+    ArchiveUnreadable {
+        /// Whether all nodes lack it. Otherwise one that may have it does not respond.
+        is_lost: bool,
+    },
     /// There is no quorum. Try again after this many milliseconds.
     NoQuorum(u64),
     /// A queue or the disk is full. Try again after this many milliseconds.

@@ -141,8 +141,8 @@ async fn tickets(
     Query(query): Query<StateQuery>,
 ) -> JsonResult<ListOut<EventTicketOut<'static>>> {
     let invalid = || HttpProblem::field("?state", "invalid", "must be issued, offered, checked_in, checked_out or void");
-    let state =
-        query.state.map(|name| name.parse().ok().filter(|state| *state != TicketState::Transferred).ok_or_else(invalid)).transpose()?;
+    let is_listed = |state: &TicketState| !matches!(state, TicketState::Transferred | TicketState::Past);
+    let state = query.state.map(|name| name.parse().ok().filter(is_listed).ok_or_else(invalid)).transpose()?;
     let found = app.backend.event_tickets(cx, caller, event, state, paging.limit, paging.cursor()).await?;
     Ok(JsonResponse::page(&found, &paging, EventTicketOut::new))
 }

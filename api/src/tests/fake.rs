@@ -1,5 +1,6 @@
 //! An in-memory backend with one venue and one event, whose seats can be held and paid. Tests can make its calls fail.
 
+mod archive;
 mod backend;
 pub mod backup;
 pub mod changes;

@@ -23,6 +23,7 @@ fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
         Rejection::RequestReused => (422, "idempotency_key_reused"),
         Rejection::RequestsFull => (503, "overloaded"),
         Rejection::NotFound { .. } => (404, "not_found"),
+        Rejection::Archived => (410, "event_archived"),
         Rejection::VersionMismatch { .. } => (412, "version_mismatch"),
         Rejection::Frozen { .. } => (409, "field_frozen"),
         Rejection::EmailTaken => (409, "email_taken"),
@@ -61,6 +62,7 @@ fn rejections() -> Vec<Rejection> {
         Rejection::RequestReused,
         Rejection::RequestsFull,
         Rejection::NotFound { what: "hold".into() },
+        Rejection::Archived,
         Rejection::VersionMismatch { current: 9 },
         Rejection::Frozen { pointer: "/venue".into(), detail: "x".into() },
         Rejection::EmailTaken,
@@ -122,6 +124,7 @@ async fn every_failure_has_its_status_and_code() {
     let problem = Problem { pointer: "/name".into(), code: "too_long", detail: "x".into() };
     for (failure, status, code) in [
         (Failure::NotFound("event"), 404, "not_found"),
+        (Failure::ArchiveUnreadable { is_lost: true }, 503, "archive_unavailable"),
         (Failure::Forbidden("not yours"), 403, "forbidden"),
         (Failure::BadCredentials, 401, "bad_credentials"),
         (Failure::Invalid(vec![problem]), 422, "validation_failed"),

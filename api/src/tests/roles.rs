@@ -36,6 +36,7 @@ fn expected(route: &Route) -> Option<Role> {
     match (route.method, route.path) {
         (Verb::Get, "/event/{id}/sale") | (Verb::Post, "/order/{id}/cancel") => Some(Role::Coordinator),
         (Verb::Get, "/docs" | "/openapi.json" | "/media/{hash}") | (Verb::Post, "/event/availability") => None,
+        (Verb::Post, "/event/{id}/archive" | "/event/{id}/recall") => Some(Role::Operator),
         (Verb::Post, "/media") => Some(Role::Coordinator),
         (Verb::Post, "/cluster/join") => None,
         (Verb::Post, "/cluster/member" | "/cluster/bootstrap") | (Verb::Delete, "/cluster/member/{id}") => Some(Role::Admin),
@@ -127,6 +128,10 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/cluster/bootstrap",
         "/cluster/rebalance",
         "/cluster/reset-time",
+        "/archive/verify",
+        "/archive/repair",
+        "/event/{id}/archive",
+        "/event/{id}/recall",
     ];
     for route in ROUTES.all.iter().filter(|route| route.method != Verb::Get) {
         if free.contains(&route.path) && route.method == Verb::Post {

@@ -32,21 +32,27 @@ impl Client {
 
     /// Sends a GET request.
     pub async fn get(&mut self, path: &str) -> anyhow::Result<Value> {
-        self.call("GET", path, None).await
+        self.call("GET", path, "", None).await
     }
 
     /// Sends a POST request.
     pub async fn post(&mut self, path: &str, body: &Value) -> anyhow::Result<Value> {
-        self.call("POST", path, Some(body)).await
+        self.call("POST", path, "", Some(body)).await
+    }
+
+    /// Changes an object, whatever its version is.
+    pub async fn patch(&mut self, path: &str, body: &Value) -> anyhow::Result<Value> {
+        let version = self.get(&format!("{path}?consistency=linearizable")).await?["version"].clone();
+        self.call("PATCH", path, &format!("If-Match: \"{version}\"\r\n"), Some(body)).await
     }
 
     /// Reads a path whose response is not JSON.
     pub async fn bytes(&mut self, path: &str) -> anyhow::Result<Vec<u8>> {
-        self.exchange("GET", path, None).await
+        self.exchange("GET", path, "", None).await
     }
 
-    async fn call(&mut self, method: &str, path: &str, body: Option<&Value>) -> anyhow::Result<Value> {
-        let response = self.exchange(method, path, body).await?;
+    async fn call(&mut self, method: &str, path: &str, headers: &str, body: Option<&Value>) -> anyhow::Result<Value> {
+        let response = self.exchange(method, path, headers, body).await?;
         if response.is_empty() {
             return Ok(Value::Null);
         }
@@ -54,12 +60,12 @@ impl Client {
     }
 
     /// Repeats a request with the same key until the response is definite or `TIMEOUT` is over.
-    async fn exchange(&mut self, method: &str, path: &str, body: Option<&Value>) -> anyhow::Result<Vec<u8>> {
+    async fn exchange(&mut self, method: &str, path: &str, headers: &str, body: Option<&Value>) -> anyhow::Result<Vec<u8>> {
         let body = body.map(ToString::to_string).unwrap_or_default();
         self.calls += 1;
         let request = format!(
             "{method} {path} HTTP/1.1\r\nHost: {}\r\nAuthorization: Bearer {}\r\nContent-Type: application/json\r\n\
-             Idempotency-Key: setup-{:x}-{}-{}\r\nContent-Length: {}\r\n\r\n{body}",
+             {headers}Idempotency-Key: setup-{:x}-{}-{}\r\nContent-Length: {}\r\n\r\n{body}",
             self.address,
             self.token,
             self.run,

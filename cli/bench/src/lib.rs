@@ -11,7 +11,8 @@
 //! - At the end, the seat map of every node is compared with the acknowledged sales. With `--pricing demand`, every price is recomputed
 //!   from its recorded inputs.
 
-pub mod backups;
+pub mod archive;
+mod backups;
 pub mod client;
 pub mod compare;
 pub mod connection;
@@ -86,6 +87,9 @@ enum Benchmark {
     /// Mix reads and bookings, 100 to 1 by default.
     #[command(after_help = "Example:\n  boxoffice bench mix --config node.toml")]
     Mix(mix::MixArgs),
+    /// Measure what past events cost: memory, start, files, receipts and late refunds.
+    #[command(after_help = "Example:\n  boxoffice bench archive --config node.toml")]
+    Archive(archive::ArchiveArgs),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -170,6 +174,7 @@ pub fn run(args: &BenchArgs) -> anyhow::Result<ExitCode> {
         Benchmark::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Live(args) => live::run(args).map(|clean| if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }),
         Benchmark::Mix(args) => mix::run(args),
+        Benchmark::Archive(args) => archive::run(args).map(|()| ExitCode::SUCCESS),
     }
 }
 

@@ -11,7 +11,10 @@ use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::{BackupId, MediaHash};
+use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_node::archive::files::Files;
+use boxoffice_node::backup::archive::StoredFiles;
 use boxoffice_raft::history::{History, StoppedNode};
 use boxoffice_raft::rescue::Rescue;
 use bytes::Bytes;
@@ -143,6 +146,15 @@ async fn read_image(configs: &[Config], image: MediaHash) -> Option<Bytes> {
     None
 }
 
+/// Adds the files of archived events, each from the first node that has it intact.
+async fn add_archive_files(target: &Target, configs: &[Config], files: Vec<ListedFile>) -> anyhow::Result<()> {
+    let get = |listed: ListedFile| async move { configs.iter().find_map(|config| Files::of(&config.data_dir).read(listed.id)) }.boxed();
+    for listed in StoredFiles::default().add(target, &mut files.into_iter(), &get).await?.iter().filter(|listed| listed.is_needed) {
+        print_progress(format!("warning: no node has the file of {}, so its orders are not in the backup", listed.event));
+    }
+    Ok(())
+}
+
 /// Adds the join lists of queues, each from the first node that has it. The log has those who joined after its group's snapshot.
 async fn add_lists(target: &Target, backup: BackupId, configs: &[Config], queues: &[Queue<'_>]) {
     for queue in queues.iter().filter(|queue| queue.before() > 0) {
@@ -189,6 +201,7 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
     if missing > 0 {
         print_progress(format!("warning: {missing} images of events were not found and are not in the backup"));
     }
+    add_archive_files(&target, configs, state.archive_files()).await?;
     add_lists(&target, chain.backup, configs, &state.queues(Timestamp(until_us))).await;
     Ok(json!({
         "object": "backup", "id": chain.backup.to_string(), "state": "done", "bytes": chain.bytes(),

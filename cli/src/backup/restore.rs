@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::{LocationArgs, Output, print_progress, select_backup};
 use crate::output::table;
 use crate::serve::{read_config, secret_files};
+use boxoffice_node::backup::archive;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
 use boxoffice_node::backup::restore::{Plan, format_time};
@@ -38,6 +39,9 @@ pub struct RestoreArgs {
     /// Accept a secret that is not the old cluster's. All ticket codes, sessions, API keys and webhook secrets become invalid.
     #[arg(long)]
     new_secret: bool,
+    /// Restore even if the backup lacks the files of archived events. Their orders cannot be read until the files are found.
+    #[arg(long)]
+    without_archive: bool,
     /// Replay and check everything and print what would be restored, but write nothing.
     #[arg(long)]
     dry_run: bool,
@@ -60,6 +64,10 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
     let mut state = Replayed::build(&target, &stored, plan.cut_us, &mut print_progress).await?;
     state.check()?;
     plan.founders(state.catalog.machine.members())?;
+    if !args.without_archive {
+        let checked = archive::check(&target, &state.archive_files(), &mut print_progress).await;
+        checked.map_err(|error| anyhow::anyhow!("{error:#}; to restore everything else, add --without-archive"))?;
+    }
     let speed = Speed::of(&state, &stored, begun);
     let groups = value_of_groups(&state);
     if args.output == Output::Table {

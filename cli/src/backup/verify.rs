@@ -64,6 +64,7 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
 async fn check(target: &Target, stored: &Stored) -> anyhow::Result<Replayed> {
     let state = Replayed::build(target, stored, stored.head.until_us, &mut print_progress).await?;
     state.check()?;
+    boxoffice_node::backup::archive::check(target, &state.archive_files(), &mut print_progress).await?;
     for image in state.images() {
         if media::read(target, image).await?.is_none() {
             print_progress(format!("image {image} is not in the backup"));

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use boxoffice_api::client::{Client, ClientError};
+use boxoffice_cluster_config::archive::Archive;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
@@ -140,6 +141,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -
             allowed_origins: Vec::new(),
             media: Media::default(),
             tickets: TicketKeys::default(),
+            archive: Archive::default(),
             changes: Changes::default(),
             // Receivers in development run on this machine, too.
             webhooks: Webhooks { allow_private: true },

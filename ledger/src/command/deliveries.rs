@@ -111,9 +111,15 @@ impl Delivery {
             Self::SeatsHeld { user, .. } | Self::Incident { user, .. } => *user,
         }
     }
-}
 
-impl Delivery {
+    pub fn event(&self) -> EventId {
+        match self {
+            Self::Ticket(ticket) => ticket.event,
+            Self::Order(order) => order.event,
+            Self::SeatsHeld { event, .. } | Self::Incident { event, .. } => *event,
+        }
+    }
+
     /// The size of its encoding, in bytes.
     pub fn encoded_len(&self) -> usize {
         minicbor::len(self)

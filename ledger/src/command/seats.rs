@@ -1,6 +1,6 @@
 //! Commands of an event group.
 
-use super::{Audited, BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, QueueCommand, SaleAction, SaleTerms};
+use super::{ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, QueueCommand, SaleAction, SaleTerms};
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
 use crate::level::Level;
 use crate::orders::Actor;
@@ -264,6 +264,9 @@ pub enum SeatCommand {
     /// Commands of an event's queue.
     #[n(22)]
     Queue(#[n(0)] QueueCommand),
+    /// Move an event between memory and the archive.
+    #[n(23)]
+    Archive(#[n(0)] ArchiveCommand),
     /// A privileged command, with the account and address that sent it.
     #[n(99)]
     Audited(#[cbor(n(0), with = "crate::codec::audited")] Audited<SeatCommand>),

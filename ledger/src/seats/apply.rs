@@ -12,7 +12,7 @@ use super::schedule::Agenda;
 use super::seating_index::SeatingIndex;
 use super::transaction::Transaction;
 use super::validate::{self, malformed};
-use super::{SeatLedger, hashes};
+use super::{SeatLedger, archive, hashes};
 use crate::change::Change;
 use crate::codec::{self, CodecError};
 use crate::command::{MoneyCommand, SaleTerms, SeatCommand};
@@ -64,6 +64,10 @@ impl Machine for SeatLedger {
         crate::next_level::needed(command)
     }
 
+    fn event_to_recall(command: &SeatCommand, outcome: &SeatOutcome) -> Option<EventId> {
+        matches!(outcome, SeatOutcome::Rejected(Rejection::Archived)).then(|| archive::event_to_recall(command)).flatten()
+    }
+
     fn raise(level: Level) -> SeatCommand {
         SeatCommand::Raise(level)
     }
@@ -80,6 +84,7 @@ impl Machine for SeatLedger {
         all.add(hashes::clock(self.now));
         all.add(self.level.hash());
         all.merge(self.requests.accumulator());
+        all.merge(self.stubs.accumulator());
         all.merge(self.blobs.accumulator());
         all.merge(self.audit.accumulator());
         all.digest()
@@ -192,9 +197,8 @@ impl SeatLedger {
                 Err(rejection) => return refused(rejection),
             }
         }
-        let agenda = self.agenda.get_or_insert_with(Agenda::default);
         let reply = match sale.take() {
-            None => refused(not_found("event")),
+            None => refused(self.absent(event, command)),
             Some(sale) => {
                 // The first change after a clone copies the event's lists of chunks.
                 let sale = Arc::make_mut(sale);
@@ -204,7 +208,7 @@ impl SeatLedger {
                     sale,
                     digest: &mut self.digest,
                     outbox: &mut self.outbox,
-                    agenda,
+                    agenda: self.agenda.get_or_insert_with(Agenda::default),
                     changes,
                 };
                 let told = run(&mut tx, command);
@@ -215,7 +219,7 @@ impl SeatLedger {
                 }
             }
         };
-        if let Some(write) = write {
+        if let Some(write) = write.filter(|_| !matches!(reply.outcome, SeatOutcome::Rejected(Rejection::Archived))) {
             let was_refused = matches!(reply.outcome, SeatOutcome::Rejected(_));
             self.requests.remember(write, self.now.steady, was_refused, |bytes| {
                 codec::write(&Reply { outcome: &reply.outcome, replayed: false }, bytes)
@@ -229,6 +233,7 @@ impl SeatLedger {
         let done = match command {
             SeatCommand::PlanChunk(chunk) => self.blobs.put(chunk).map(|_| ()),
             SeatCommand::CreateEvent { event, plan, terms } => self.create_event(*event, *plan, terms, changes),
+            SeatCommand::Archive(command) => self.run_archive(command, changes),
             SeatCommand::OutboxAck { acks } => {
                 self.acknowledge(acks);
                 Ok(())
@@ -246,7 +251,7 @@ impl SeatLedger {
     }
 
     fn create_event(&mut self, event: EventId, plan_hash: PlanHash, terms: &SaleTerms, changes: &mut Vec<Change>) -> Result<(), Rejection> {
-        if self.events.contains_key(&event) {
+        if self.has_event(event) {
             return Ok(());
         }
         let sale = self.new_sale(event, plan_hash, terms)?;
@@ -391,6 +396,7 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::OutboxAck { .. }
+        | SeatCommand::Archive(_)
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
         | SeatCommand::Audited(_) => Ok((SeatOutcome::Done, false)),

@@ -40,6 +40,10 @@ impl SeatLedger {
         for sale in self.events.values() {
             check_event(sale, self).map_err(|what| format!("event {}: {what}", sale.id))?;
         }
+        for stub in self.stubs.all() {
+            must!(stub.is_archived != self.events.contains_key(&stub.event), "event {} must be either in memory or archived", stub.event);
+        }
+        must!(self.stubs.is_consistent(), "the stubs do not match their digest, or the pieces of an event do not match its stub");
         self.requests.check_invariants()?;
         self.blobs.check_invariants()?;
         self.check_outbox()?;
@@ -52,21 +56,7 @@ impl SeatLedger {
     /// Recomputes the digest of all records.
     pub(super) fn recount_digest(&self) -> Accumulator {
         let mut digest = Accumulator::default();
-        for sale in self.events.values() {
-            let event = sale.id;
-            digest.add(sale.head_hash());
-            digest.add(sale.round.hash(event));
-            (0_u32..).zip(sale.cells.iter()).for_each(|(seat, cell)| digest.add(hashes::cell(event, SeatIndex(seat), cell)));
-            (0_u16..).zip(&sale.areas).for_each(|(area, cell)| digest.add(hashes::area(event, AreaIndex(area), cell)));
-            sale.users.sorted().into_iter().for_each(|(&user, &count)| digest.add(hashes::user(event, user, count)));
-            sale.holds.sorted().into_iter().for_each(|(_, hold)| digest.add(hashes::hold(event, hold)));
-            sale.orders.sorted().into_iter().for_each(|(_, order)| digest.add(hashes::order(event, order)));
-            sale.book.add_hashes(event, &mut digest);
-            sale.promos.add_hashes(event, &mut digest);
-            sale.prices.add_hashes(event, &mut digest);
-            sale.queue().into_iter().for_each(|queue| queue.add_hashes(event, &mut digest));
-            sale.waitlist.add_hashes(event, &mut digest);
-        }
+        self.events.values().for_each(|sale| digest.merge(sale.recount_digest()));
         for (target, acknowledged, _) in self.outbox.cursors() {
             digest.add(hashes::cursor(target, acknowledged));
             for (sequence, record) in self.outbox.records(target) {
@@ -111,7 +101,27 @@ impl SeatLedger {
     }
 }
 
-fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
+impl EventSale {
+    /// Recomputes the event's share of the group's digest.
+    pub(super) fn recount_digest(&self) -> Accumulator {
+        let (event, mut digest) = (self.id, Accumulator::default());
+        digest.add(self.head_hash());
+        digest.add(self.round.hash(event));
+        (0_u32..).zip(self.cells.iter()).for_each(|(seat, cell)| digest.add(hashes::cell(event, SeatIndex(seat), cell)));
+        (0_u16..).zip(&self.areas).for_each(|(area, cell)| digest.add(hashes::area(event, AreaIndex(area), cell)));
+        self.users.sorted().into_iter().for_each(|(&user, &count)| digest.add(hashes::user(event, user, count)));
+        self.holds.sorted().into_iter().for_each(|(_, hold)| digest.add(hashes::hold(event, hold)));
+        self.orders.sorted().into_iter().for_each(|(_, order)| digest.add(hashes::order(event, order)));
+        self.book.add_hashes(event, &mut digest);
+        self.promos.add_hashes(event, &mut digest);
+        self.prices.add_hashes(event, &mut digest);
+        self.queue().into_iter().for_each(|queue| queue.add_hashes(event, &mut digest));
+        self.waitlist.add_hashes(event, &mut digest);
+        digest
+    }
+}
+
+pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     must!(sale.terms.prices.len() == sale.seating.level_count(), "prices do not fit the plan");
     must!(sale.cells.len() == sale.seating.seat_count() as usize, "seats do not fit the plan");
     must!(sale.cells.is_consistent(), "the packed states of the seats do not match their records");

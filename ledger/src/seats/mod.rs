@@ -7,18 +7,19 @@
 //!              areas, holds, orders (with attempts and tickets), users, scans, promos, prices, queue,  } and in snapshots
 //!              waiting list                                                                            }
 //!              free_seats, counters                                                                    } derived
-//!  per group   plans, remembered requests, outbox, audit trail                                         records
+//!  per group   plans, remembered requests, outbox, audit trail, stubs                                  records
 //!              schedule: deadlines, ended holds, open attempts                                         derived
 //! ```
 //! Seats: `seating_index` (a plan's index), `free_seats` (bits), `best_available` and `rules` (which seats go together).
 //! Commands: `hold` with `sale_round`, `lifecycle`, `pay`, `refund`, `provider_reports`, `undo`, `scan`, `transfer`, `promo_codes`,
-//! `allocation`, `reprice`, `queue_commands`, `waitlist`, `audited`.
+//! `allocation`, `reprice`, `queue_commands`, `waitlist`, `audited`, `archive` with `stubs`.
 //! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
 //! change the other records.
 
 mod address_limits;
 mod allocation;
 mod apply;
+mod archive;
 mod audited;
 mod best_available;
 mod card_limits;
@@ -47,6 +48,7 @@ mod schedule;
 mod seat_records;
 mod seating_index;
 mod snapshot;
+mod stubs;
 mod tickets;
 mod transaction;
 mod transfer;
@@ -61,6 +63,8 @@ pub use promos::{AllocationView, Promo, Tally};
 pub use queue::{Closing, Draw, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
 pub use refund_progress::{Incidents, RefundProgress};
+pub use snapshot::{ArchiveCodec, EncodedEvent};
+pub use stubs::{ListedFile, Stub, Stubs};
 pub use tickets::{Conflict, DeadCode, Gate};
 #[cfg(feature = "next-level")]
 pub(crate) use transaction::Transaction;
@@ -88,12 +92,14 @@ pub struct SeatLedger {
     now: Now,
     level: Level,
     events: BTreeMap<EventId, Arc<EventSale>>,
+    /// Of events that are archived, or were once.
+    stubs: Stubs,
     blobs: Blobs,
     requests: Requests,
     outbox: Outbox,
     /// Actions of staff.
     audit: Audit,
-    /// The digest of all records except those of `blobs`, `requests` and `audit`, which have their own.
+    /// The digest of all records except those of `stubs`, `blobs`, `requests` and `audit`, which have their own.
     digest: Accumulator,
     /// `None` in a clone that has not applied a command yet.
     agenda: Option<Agenda>,
@@ -106,6 +112,7 @@ impl Clone for SeatLedger {
             now: self.now,
             level: self.level,
             events: self.events.clone(),
+            stubs: self.stubs.clone(),
             blobs: self.blobs.clone(),
             requests: self.requests.clone(),
             outbox: self.outbox.clone(),

@@ -211,13 +211,17 @@ impl Cell {
 }
 
 /// Numbers of seats and places by state, for a section, an area or a whole event.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Counts {
+    #[n(0)]
     pub available: u32,
     /// Held or being paid.
+    #[n(1)]
     pub held: u32,
+    #[n(2)]
     pub sold: u32,
     /// Off sale: blocked, killed, or kept for an allocation.
+    #[n(3)]
     pub blocked: u32,
 }
 

@@ -1,6 +1,7 @@
 //! Snapshots of an event group. They contain only records. Reading one recomputes the states of the seats, the counters and the indexes.
 //! The digest at the end verifies the result.
 
+mod archive;
 mod price;
 mod promo;
 mod queue;
@@ -9,10 +10,13 @@ mod scans;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+pub use archive::{ArchiveCodec, EncodedEvent};
+
 use super::SeatLedger;
 use super::event::EventSale;
 use super::records::{Cell, Hold};
 use super::sale_round::SaleRound;
+use super::stubs;
 use super::waitlist::{ListedPlace, WaitlistEntry};
 use crate::codec::{CodecError, read_record};
 use crate::command::SaleTerms;
@@ -49,6 +53,7 @@ impl SeatLedger {
         for sale in self.events.values() {
             write_event(sale, &mut writer);
         }
+        self.stubs.write_snapshot(&mut writer);
         for (target, acknowledged, _) in self.outbox.cursors() {
             writer.record(TARGET, &(target, acknowledged));
             for (_, record) in self.outbox.records(target) {
@@ -73,15 +78,7 @@ impl SeatLedger {
                     ledger.close(open.take())?;
                     open = Some(read_event(&ledger, read_record(bytes)?)?);
                 }
-                OFF_SALE => read_off_sale(part(&mut open)?, &read_record(bytes)?)?,
-                HOLD => read_hold(part(&mut open)?, read_record(bytes)?)?,
-                ORDER => read_order(part(&mut open)?, read_record(bytes)?)?,
-                price::LEVELS..=price::CHANGES => price::read(part(&mut open)?, kind, bytes)?,
-                promo::ALLOCATIONS..=promo::CODES => promo::read(part(&mut open)?, kind, bytes)?,
-                queue::QUEUE..=queue::BYPASSES => queue::read(part(&mut open)?, kind, bytes)?,
-                WAITLIST => read_waiting(part(&mut open)?, read_record(bytes)?)?,
-                LISTED_PLACE => read_listed_place(part(&mut open)?, read_record(bytes)?)?,
-                scans::GATES..=scans::SCANS => scans::read(&mut part(&mut open)?.book, kind, bytes)?,
+                stubs::STUB..=stubs::FENCES => ledger.stubs.read_record(kind, bytes)?,
                 TARGET => {
                     let (number, acknowledged): (u32, u64) = read_record(bytes)?;
                     ledger.outbox.restore(number, acknowledged);
@@ -93,7 +90,7 @@ impl SeatLedger {
                 }
                 AUDIT_ROOT => ledger.audit.read_root(bytes)?,
                 AUDIT_ENTRY => ledger.audit.read_entry(bytes)?,
-                _ => return Err(CodecError::unknown("a kind of snapshot record")),
+                _ => read_part(open.as_mut(), kind, bytes)?,
             }
         }
         ledger.close(open.take())?;
@@ -102,15 +99,9 @@ impl SeatLedger {
         Ok(ledger)
     }
 
-    /// Stores an event whose records have been read, with everything derived from them.
+    /// Stores an event whose records have been read.
     fn close(&mut self, sale: Option<EventSale>) -> Result<(), CodecError> {
-        let Some(mut sale) = sale else { return Ok(()) };
-        promo::keep(&mut sale);
-        price::check(&sale)?;
-        sale.derive();
-        sale.derive_promos();
-        sale.derive_prices();
-        sale.derive_cards();
+        let Some(sale) = sale.map(finish_event).transpose()? else { return Ok(()) };
         if self.events.insert(sale.id, Arc::new(sale)).is_some() {
             return Err(CodecError::broken("a duplicate event"));
         }
@@ -118,8 +109,32 @@ impl SeatLedger {
     }
 }
 
-fn part(open: &mut Option<EventSale>) -> Result<&mut EventSale, CodecError> {
-    open.as_mut().ok_or_else(|| CodecError::broken("a record before its event"))
+/// Reads one of the records that follow the first record of an event.
+fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(), CodecError> {
+    let sale = open.ok_or_else(|| CodecError::broken("a record before its event"));
+    match kind {
+        OFF_SALE => read_off_sale(sale?, &read_record(bytes)?),
+        HOLD => read_hold(sale?, read_record(bytes)?),
+        ORDER => read_order(sale?, read_record(bytes)?),
+        price::LEVELS..=price::CHANGES => price::read(sale?, kind, bytes),
+        promo::ALLOCATIONS..=promo::CODES => promo::read(sale?, kind, bytes),
+        queue::QUEUE..=queue::BYPASSES => queue::read(sale?, kind, bytes),
+        WAITLIST => read_waiting(sale?, read_record(bytes)?),
+        LISTED_PLACE => read_listed_place(sale?, read_record(bytes)?),
+        scans::GATES..=scans::SCANS => scans::read(&mut sale?.book, kind, bytes),
+        _ => Err(CodecError::unknown("a kind of snapshot record")),
+    }
+}
+
+/// Derives the counters and indexes of an event whose records have been read.
+fn finish_event(mut sale: EventSale) -> Result<EventSale, CodecError> {
+    promo::keep(&mut sale);
+    price::check(&sale)?;
+    sale.derive();
+    sale.derive_promos();
+    sale.derive_prices();
+    sale.derive_cards();
+    Ok(sale)
 }
 
 /// The first record of an event.

@@ -49,6 +49,7 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::OutboxAck { .. }
+        | SeatCommand::Archive(_)
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
         | SeatCommand::Audited(_) => None,
@@ -110,6 +111,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::PlanChunk(_)
         | SeatCommand::SetSale { .. }
         | SeatCommand::Reprice { .. }
+        | SeatCommand::Archive(_)
         | SeatCommand::Pulse
         | SeatCommand::Raise(_) => Ok(()),
         #[cfg(feature = "next-level")]

@@ -53,11 +53,6 @@ impl SeatLedger {
         self.events.get(&event).cloned()
     }
 
-    /// Finds a ticket whose event is not known.
-    pub fn find_ticket(&self, ticket: TicketId) -> Option<(EventId, TicketRecord)> {
-        self.events.values().find_map(|sale| Some((sale.id, sale.ticket(ticket)?)))
-    }
-
     /// Tickets of all events that are offered to this e-mail address.
     pub fn offers_to(&self, email: &str) -> Vec<TicketRecord> {
         let events = self.events.values();

@@ -135,7 +135,10 @@ pub fn frames(ledger: &SeatLedger) -> Vec<Vec<u8>> {
     frames
 }
 
-/// A ledger that was read from this one's snapshot.
+/// A ledger that was read from this one's snapshot. Also checks that its settled events can be archived.
 pub fn through_snapshot(ledger: &SeatLedger) -> SeatLedger {
+    for sale in ledger.events().filter(|sale| sale.check_settled(ledger.at()).is_ok()) {
+        ledger.archive_codec().encode(sale).unwrap();
+    }
     SeatLedger::read_snapshot(&mut frames(ledger).into_iter()).unwrap()
 }

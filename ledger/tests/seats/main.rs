@@ -1,6 +1,7 @@
 //! Tests of the seat ledger from outside: text tables of all transitions and refusals, and properties under random commands.
 #![allow(clippy::unwrap_used)]
 
+mod archive;
 mod house;
 mod money;
 mod money_random;

@@ -22,7 +22,7 @@ use crate::house::{self, SLOT, event};
 use crate::money::refund_id;
 use crate::script::{attempt_id, hold_id, order_id, user_id};
 
-const HOUSE: &str = "S A=7 B=.acr.ca C=4 | T/1 A=66 | Floor*9/1";
+pub const HOUSE: &str = "S A=7 B=.acr.ca C=4 | T/1 A=66 | Floor*9/1";
 const SEATS: u32 = 7 + 7 + 4 + 66;
 
 /// A command with small numbers, so that many commands concern the same records.
@@ -85,6 +85,12 @@ fn command() -> impl Strategy<Value = SeatCommand> {
             }
         })
         .prop_map(house::by_staff)
+}
+
+/// A new hold of one seat.
+pub fn hold_of_seat(seat: u32) -> SeatCommand {
+    let choice = Choice::Chosen { seats: vec![SeatIndex(seat)], areas: vec![] };
+    hold_for(Request { id: RequestId(999), fingerprint: 0 }, event(), (hold_id("h99"), user_id(3)), choice, None)
 }
 
 fn hold_for(request: Request, event: EventId, (hold, user): (HoldId, UserId), choice: Choice, expect_total: Option<u64>) -> SeatCommand {
@@ -184,7 +190,7 @@ fn terms() -> impl Strategy<Value = SaleTerms> {
 }
 
 /// Commands, each with the number of seconds that pass before it.
-fn entries(count: usize) -> impl Strategy<Value = Vec<(u64, SeatCommand)>> {
+pub fn entries(count: usize) -> impl Strategy<Value = Vec<(u64, SeatCommand)>> {
     let pause = prop_oneof![6 => 0_u64..5, 2 => 5_u64..130, 1 => Just(40_000_u64)];
     prop::collection::vec((pause, command()), 1..count)
 }

@@ -4,7 +4,7 @@ use boxoffice_raft::stamp::{Stamp, is_ahead};
 use prost::Message;
 
 /// The only format that is written and read. It includes the encodings of the ledger.
-pub const VERSION: u32 = 4;
+pub const VERSION: u32 = 5;
 
 /// The start of a backup: the cluster and its snapshots.
 #[derive(Clone, PartialEq, Message)]
@@ -196,5 +196,12 @@ pub mod name {
 
     pub fn image(hash: MediaHash) -> String {
         format!("media/{hash}")
+    }
+
+    /// The folder of archive files.
+    pub const ARCHIVE: &str = "archive";
+
+    pub fn archive_file(id: boxoffice_ledger::ids::ArchiveId) -> String {
+        format!("{ARCHIVE}/{id}")
     }
 }

@@ -35,9 +35,7 @@ pub async fn add(target: &Target, images: Vec<MediaHash>, known: &mut HashSet<Me
                 missing += 1;
                 continue;
             };
-            let frames = bytes.chunks(FRAME_BYTES).map(<[u8]>::to_vec);
-            let (object, _) = seal::object(&place, target.key(), frames)?;
-            target.put(&place, object).await?;
+            put_file(target, &place, &bytes).await?;
         }
         known.insert(image);
     }
@@ -50,9 +48,21 @@ pub async fn add(target: &Target, images: Vec<MediaHash>, known: &mut HashSet<Me
 /// When it is damaged.
 pub async fn read(target: &Target, image: MediaHash) -> anyhow::Result<Option<Bytes>> {
     let place = name::image(image);
-    let Some(object) = target.get(&place).await? else { return Ok(None) };
-    let frames = ObjectReader::open(&place, &object, target.key())?;
+    let bytes = get_file(target, &place).await?;
+    ensure!(bytes.as_ref().is_none_or(|bytes| hash_of(bytes) == image), "{place} is damaged: its content does not match its hash");
+    Ok(bytes)
+}
+
+/// Stores a whole file as an object.
+pub(super) async fn put_file(target: &Target, place: &str, bytes: &[u8]) -> anyhow::Result<()> {
+    let (object, _) = seal::object(place, target.key(), bytes.chunks(FRAME_BYTES).map(<[u8]>::to_vec))?;
+    target.put(place, object).await
+}
+
+/// Reads an object of [`put_file`]; `None` when the target does not have it.
+pub(super) async fn get_file(target: &Target, place: &str) -> anyhow::Result<Option<Bytes>> {
+    let Some(object) = target.get(place).await? else { return Ok(None) };
+    let frames = ObjectReader::open(place, &object, target.key())?;
     let bytes = frames.collect::<Result<Vec<_>, _>>().with_context(|| format!("cannot read {place}"))?.concat();
-    ensure!(hash_of(&bytes) == image, "{place} is damaged: its content does not match its hash");
     Ok(Some(bytes.into()))
 }

@@ -9,6 +9,7 @@
 //!   <id>/queue/<event>     the join list of a queue
 //!   <id>/head              the last round, and the time up to which the backup is complete
 //!   media/<hash>           images, shared by all backups of the cluster
+//!   archive/<file>         the files of archived events, shared likewise
 //! target --> replay through the ledgers, up to a time --> verify: invariants, digests
 //!                                                     '-> restore: the same snapshots in the new data directories of all nodes
 //! ```
@@ -17,6 +18,7 @@
 use boxoffice_ledger::backups::BackupStatus;
 use boxoffice_raft::group::Group;
 
+pub mod archive;
 pub mod chain;
 pub mod disk;
 pub mod format;

@@ -12,7 +12,7 @@ use boxoffice_ledger::change::Change;
 use boxoffice_ledger::codec::CodecError;
 use boxoffice_ledger::ids::{EventId, MediaHash, PersonId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::seats::{ListedFile, SeatLedger};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::history::batch_of;
 use boxoffice_raft::state_machine::{Frozen, Stamp};
@@ -270,6 +270,11 @@ impl Replayed {
             }
         }
         queues
+    }
+
+    /// The files of all events that are archived, or were once.
+    pub fn archive_files(&self) -> Vec<ListedFile> {
+        self.events.values().flat_map(|group| group.machine.stubs().files()).collect()
     }
 
     /// The images that events refer to.

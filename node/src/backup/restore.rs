@@ -11,6 +11,7 @@ use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::backups::{BackupCommand, Recovery};
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::members::{Founder, MemberCommand, MemberState, Members};
+use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::address_book::AddressBook;
 use boxoffice_raft::bootstrap::prepare;
@@ -20,7 +21,8 @@ use boxoffice_raft::history::{NewIncarnation, Seed, seed};
 use super::reading::Stored;
 use super::replay::Replayed;
 use super::target::Target;
-use super::{lists, media};
+use super::{archive, lists, media};
+use crate::archive::files::Files;
 use crate::join_list::JoinLists;
 use crate::new_id;
 
@@ -151,6 +153,7 @@ impl Plan {
                     None => told(format!("image {image} is not in the backup")),
                 }
             }
+            restore_archive(target, state, dir, told).await?;
             for queue in state.queues(Timestamp(self.cut_us)) {
                 match lists::read(target, stored.backup, &queue).await {
                     Ok(Some(bytes)) => JoinLists::new(dir).restore(queue.event, &bytes).context("cannot write a join list")?,
@@ -165,6 +168,19 @@ impl Plan {
         }
         Ok(())
     }
+}
+
+/// Writes the archive files into a data directory. The caller has checked that those are there which the operator cannot do without.
+async fn restore_archive(target: &Target, state: &Replayed, dir: &Path, told: &mut dyn FnMut(String)) -> anyhow::Result<()> {
+    let files = Files::of(dir);
+    for ListedFile { event, id, .. } in state.archive_files() {
+        match archive::read(target, id).await {
+            Ok(Some(file)) => files.write(id, &file).with_context(|| format!("cannot write {id} to {}", dir.display()))?,
+            Ok(None) => told(format!("{id} of {event} is not in the backup")),
+            Err(error) => told(format!("{id} of {event} is lost: {error:#}")),
+        }
+    }
+    Ok(())
 }
 
 /// Fails for a data directory that a restore has not completed.

@@ -173,6 +173,13 @@ impl Target {
         Ok(found)
     }
 
+    /// The names of the objects in a folder, without the folder.
+    pub async fn names_in(&self, folder: &str) -> anyhow::Result<Vec<String>> {
+        let names =
+            self.objects.list(Some(&Place::from(folder))).map_ok(|object| object.location.filename().unwrap_or_default().to_owned());
+        names.try_collect().await.with_context(|| format!("cannot list {folder} in {}", self.says))
+    }
+
     /// The id for a backup that is made at this time, in milliseconds since the Unix epoch. It sorts after all existing ones, even if
     /// clocks were ahead when they were made.
     pub async fn next_id(&self, at_ms: u64) -> anyhow::Result<BackupId> {

@@ -109,12 +109,14 @@ impl OutboxRecords {
 /// Every ticket and order in a user group was issued by its event's group. The seat ledgers must be at least as new as the account ledger.
 pub fn check_issued<'a>(ledger: &AccountLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
     let mut finding = Finding::new("delivery", "every ticket and order that a user sees was issued to that user");
+    // The records of an archived event were checked when its file was written.
+    let in_memory = |event| seats(event).filter(|seats| seats.stubs().archived(event).is_none());
     for ticket in ledger.tickets() {
-        let Some(seats) = seats(ticket.event) else { continue };
+        let Some(seats) = in_memory(ticket.event) else { continue };
         finding.record(not_issued(ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
     }
     for order in ledger.orders() {
-        let Some(seats) = seats(order.event) else { continue };
+        let Some(seats) = in_memory(order.event) else { continue };
         finding.record(not_sold(order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
     }
     finding
@@ -143,7 +145,7 @@ pub fn check_provisioned<'a>(catalog: &CatalogLedger, seats: impl Fn(EventId) ->
     let mut finding = Finding::new("provisioned", "every event marked as provisioned exists in its group");
     for event in catalog.events().filter(|event| event.provisioned) {
         let Some(seats) = seats(event.id) else { continue };
-        finding.record(seats.event(event.id).is_none().then(|| format!("{} is not in its group", event.id)));
+        finding.record((!seats.has_event(event.id)).then(|| format!("{} is not in its group", event.id)));
     }
     finding
 }

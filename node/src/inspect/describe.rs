@@ -8,7 +8,9 @@ use boxoffice_api::wire::Rfc3339;
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{AccountCommand, Audited, CatalogCommand, Choice, Delivery, MoneyCommand, QueueCommand, SeatCommand};
+use boxoffice_ledger::command::{
+    AccountCommand, ArchiveCommand, Audited, CatalogCommand, Choice, Delivery, MoneyCommand, QueueCommand, SeatCommand,
+};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::tickets::TicketAction;
@@ -113,11 +115,22 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         SeatCommand::SetPolicy { event, level, policy, .. } => {
             vec![("event", event.to_string()), ("level", level.0.to_string()), ("policy", variant(policy))]
         }
+        SeatCommand::Archive(command) => return named(command, of_archive(command)),
         SeatCommand::OutboxAck { acks } => vec![("targets", acks.len().to_string())],
         SeatCommand::Raise(level) => vec![("level", level.0.to_string())],
         _ => Vec::new(),
     };
     named(command, about)
+}
+
+fn of_archive(command: &ArchiveCommand) -> Pairs {
+    match command {
+        ArchiveCommand::Archive { event, file, .. } => vec![("event", event.to_string()), ("file", file.id.to_string())],
+        ArchiveCommand::Recall { event, file, offset, .. } => {
+            vec![("event", event.to_string()), ("file", file.to_string()), ("offset", offset.to_string())]
+        }
+        ArchiveCommand::Fence => Vec::new(),
+    }
 }
 
 fn of_money(command: &MoneyCommand) -> Pairs {

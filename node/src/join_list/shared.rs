@@ -1,4 +1,4 @@
-//! The files that other nodes can request: images, by the hash of their content, and tiles of join lists.
+//! The files that other nodes can request: images, by the hash of their content, tiles of join lists, and archive files.
 
 use std::sync::Arc;
 
@@ -10,6 +10,7 @@ use boxoffice_raft::blobs::{BlobHash, Blobs, Piece};
 use bytes::Bytes;
 
 use super::JoinLists;
+use crate::archive::{Archive, file_named};
 use crate::blocking::blocking;
 use crate::media::Library;
 
@@ -34,11 +35,16 @@ fn tile_of(name: &BlobHash) -> Option<(EventId, u64)> {
 pub struct SharedFiles {
     pub images: Arc<Library>,
     pub lists: Arc<JoinLists>,
+    pub archive: Arc<Archive>,
 }
 
 #[async_trait]
 impl Blobs for SharedFiles {
     async fn read(&self, name: BlobHash, offset: u64, bytes_max: u32) -> Option<Piece> {
+        if let Some(id) = file_named(&name) {
+            let files = self.archive.files.clone();
+            return blocking(move || Ok(files.piece(id, offset, bytes_max as usize))).await.ok()?;
+        }
         let Some((event, tile)) = tile_of(&name) else { return self.images.read(name, offset, bytes_max).await };
         let list = self.lists.get(event);
         let ids = blocking(move || list.tile(tile, list.count())).await.ok()?;
@@ -48,7 +54,10 @@ impl Blobs for SharedFiles {
     }
 
     async fn keep(&self, from: NodeId, name: BlobHash) -> bool {
-        self.images.keep(from, name).await
+        match file_named(&name) {
+            Some(id) => self.archive.keep(from, id).await,
+            None => self.images.keep(from, name).await,
+        }
     }
 }
 

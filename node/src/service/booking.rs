@@ -88,7 +88,7 @@ impl Service {
         let Some(round) = round else { return Ok(None) };
         let group = self.event_group(event);
         // A new node does not know the incarnation of the cluster before it has data.
-        if self.seats(event)?.read().event(event).is_none() {
+        if !self.seats(event)?.read().has_event(event) {
             self.barrier(cx, group).await?;
         }
         Ok(Some(if round.incarnation == self.group(group)?.incarnation() { round.number } else { 0 }))

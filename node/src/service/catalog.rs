@@ -30,7 +30,7 @@ const CATALOG_SLOT: Slot = Slot::new(0);
 impl Catalog for Service {
     async fn seat_map(&self, cx: Context, id: EventId) -> BackendResult<Read<SeatMap>> {
         let end = self.catalog.read().event(id).map_or(Timestamp(u64::MAX), Event::sales_end);
-        let found = self.find(cx, self.seats(id)?, |ledger| self.seat_map_in(ledger, id, end)).await?;
+        let found = self.find_in_memory(cx, id, |ledger| self.seat_map_in(ledger, id, end)).await?;
         found.ok_or(Failure::NotFound("event"))
     }
 

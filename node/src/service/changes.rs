@@ -184,7 +184,8 @@ impl Service {
 
     /// The currency of an event's sale, which never changes.
     fn currency_of(&self, event: EventId) -> Option<Currency> {
-        self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().currency)
+        let in_memory = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().currency);
+        in_memory.or_else(|| self.catalog.read().event(event).map(|event| event.terms.currency))
     }
 
     /// Whether the reader may see an event's changes. An event that this node's catalog does not have yet is confirmed by a quorum.

@@ -22,6 +22,7 @@ use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_raft::crash_point;
 
+use super::archive_reads::archived_sale;
 use super::{Service, audited, refused};
 use crate::event_lists::Rank;
 use crate::new_id;
@@ -253,8 +254,8 @@ impl Service {
     }
 
     /// The sale of an event in a ledger that has applied the log up to `index`. `end` is when the sale closes.
-    pub(super) fn sale_in(&self, ledger: &SeatLedger, index: u64, id: EventId, end: Timestamp) -> Option<SaleView> {
-        let sale = ledger.event(id)?;
+    fn sale_in(&self, ledger: &SeatLedger, index: u64, id: EventId, end: Timestamp) -> Option<SaleView> {
+        let Some(sale) = ledger.event(id) else { return ledger.stubs().archived(id).map(|stub| archived_sale(stub, index)) };
         let totals = sale.totals();
         let (stage, until) = SaleStage::at(sale.state(), sale.terms().opens_at, end, self.clock());
         Some(SaleView {
@@ -324,6 +325,7 @@ impl Service {
         if let CatalogOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
+        self.recall_if_running(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, id).await;
         self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
         let view = self.event_view(id).ok_or(Failure::Unknown)?;
         Ok(applied.written(view))

@@ -168,7 +168,7 @@ impl Service {
         }
         let is_registered =
             |ledger: &SeatLedger| ledger.event(event.id)?.gates().iter().any(|gate| lets(gate, Some(caller.user))).then_some(());
-        self.find(cx, self.seats(event.id)?, is_registered).await?.ok_or(Failure::NotFound("event"))?;
+        self.find_in_memory(cx, event.id, is_registered).await?.ok_or(Failure::NotFound("event"))?;
         Ok((event, Some(caller.user)))
     }
 

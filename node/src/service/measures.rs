@@ -61,6 +61,7 @@ impl Service {
         all.extend(self.of_payments());
         all.extend(self.of_levels());
         all.extend(self.of_backups());
+        all.extend(self.of_archive());
         all.extend(of_process());
         all.push(self.of_certificates());
         all.push(Measure::gauge("node_is_ready", "1 if `/readyz` reports this node as ready", f64::from(u8::from(self.ready().is_ok()))));

@@ -2,6 +2,9 @@
 //! share.
 
 mod accounts;
+mod archive_admin;
+mod archive_reads;
+mod archiving;
 mod backups;
 mod booking;
 mod catalog;
@@ -63,6 +66,7 @@ use boxoffice_raft::error::{ProposeError, ReadError};
 use boxoffice_raft::group::{Committed, Group};
 use bytes::Bytes;
 
+use crate::archive::Archive;
 use crate::beacon::Beacon;
 use crate::certificates::Certificates;
 use crate::credentials::Credentials;
@@ -80,6 +84,7 @@ use crate::replica::Replica;
 use crate::search_index::SearchIndex;
 use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
+pub use archiving::Archiving;
 pub use backups::BackupJobs;
 pub use booking::SOLD_OUT_HOLDS_MAX;
 pub use catalog::chunks;
@@ -118,6 +123,9 @@ pub struct Service {
     pub media: Arc<Library>,
     /// The files that other nodes request, as long as this exists.
     pub shared_files: Arc<SharedFiles>,
+    /// The files of archived events.
+    pub archive: Arc<Archive>,
+    pub archiving: Archiving,
     /// People who join queues, by event group.
     pub joins: BTreeMap<GroupId, Joins>,
     /// Limits on holds during an overload, by event group.
@@ -234,9 +242,19 @@ impl Service {
         self.groups.get(&group).ok_or(Failure::NoQuorum(1000))
     }
 
-    /// Proposes a command to a group, and returns the ledger's reply. All commands of this node take this path. It refuses those that some
-    /// members of the group do not support yet.
+    /// Proposes a command to a group, and returns the ledger's reply. If the command needs an event that is archived, this brings the event
+    /// back and repeats the command.
     pub async fn write<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
+        loop {
+            let applied = self.propose::<M>(cx, group, command).await?;
+            let Some(event) = M::event_to_recall(command, &applied.outcome) else { return Ok(applied) };
+            // Few calls get here. Without the box, the futures of all would be large enough for it.
+            Box::pin(self.recall(cx, event)).await?;
+        }
+    }
+
+    /// All commands of this node take this path. It refuses those that some members of the group do not support yet.
+    async fn propose<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
         self.check_supported(group, M::needed_level(command))?;
         let bytes = Bytes::from(M::encode_command(command));
         let committed = self.group(group)?.propose_for(cx.request, bytes, cx.deadline.into()).await.map_err(propose_failure)?;

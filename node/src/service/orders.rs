@@ -2,8 +2,8 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Incidents, OrderView, Orders, Progress, Read, RefundCounts,
-    RefundInput, RefundView, SaleStage, SaleStatus, SaleView, WriteContext, Written,
+    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Freshness, Incidents, OrderView, Orders, Progress, Read,
+    RefundCounts, RefundInput, RefundView, SaleStage, SaleStatus, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Rfc3339, Text, money};
 use boxoffice_ledger::command::{Event, MoneyCommand, Role, SeatCommand};
@@ -14,19 +14,17 @@ use boxoffice_ledger::orders::{Attempt, DisputeState, Order, Refund};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 
+use super::archive_reads::FoundOrder;
 use super::{Service, audited, refused};
-
-/// An order with its event and currency, from one read.
-type FoundOrder = (EventId, Currency, boxoffice_ledger::seats::OrderView);
 
 #[async_trait]
 impl Orders for Service {
     /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends the refund to the provider.
     async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
         let WriteContext { cx, caller, request } = write;
-        let ((event, currency, view), _) = self.order_of(cx, caller, order).await?;
+        let FoundOrder { event, currency, order: known } = self.order_of(cx, caller, order).await?.value;
         let needs_staff = input.staff || input.block || input.amount.is_some() || input.paid_elsewhere;
-        let actor = if view.order.user == caller.user && !needs_staff {
+        let actor = if known.user == caller.user && !needs_staff {
             Actor::User(caller.user)
         } else {
             self.check_staff(cx, caller, event).await?;
@@ -59,19 +57,17 @@ impl Orders for Service {
             _ => return Err(Failure::Unknown),
         }
         // This node may not have applied the write yet.
-        self.barrier(cx, self.event_group(event)).await.map_err(|_| Failure::Unknown)?;
-        let known = self.seats(event)?.read().order(event, order).and_then(|view| view.order.refund(refund).cloned());
-        let view = refund_view(order, &known.ok_or(Failure::Unknown)?, currency);
-        Ok(applied.written(view))
+        let found = self.find_order(Context { freshness: Freshness::Linearizable, ..cx }, order, Some(known.user)).await.ok().flatten();
+        let view = found.and_then(|found| Some(refund_view(order, found.value.order.refund(refund)?, currency)));
+        Ok(applied.written(view.ok_or(Failure::Unknown)?))
     }
 
     async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
         self.own_event(cx, caller, event).await?;
         let end = self.catalog.read().event(event).map(Event::sales_end).ok_or(Failure::NotFound("event"))?;
-        let seats = self.seats(event)?;
-        let look = |ledger: &SeatLedger| Some((self.sale_in(ledger, seats.index(), event, end)?, ledger.frozen(event)?));
-        let Read { value: (sale, frozen), revision, age_ms } = self.find(cx, seats, look).await?.ok_or(Failure::NotFound("event"))?;
-        let refunds = (sale.stage == SaleStage::Cancelled).then(|| frozen.refund_progress());
+        let Read { value: frozen, revision, age_ms } = self.frozen_sale(cx, event).await?;
+        let (totals, (stage, _)) = (frozen.totals(), SaleStage::at(frozen.state(), frozen.terms().opens_at, end, self.clock()));
+        let refunds = (stage == SaleStage::Cancelled).then(|| frozen.refund_progress());
         let refunds = refunds.map(|all| RefundCounts { orders: all.orders, done: all.done, pending: all.pending, failed: all.failed });
         let found = frozen.incidents();
         let incidents = Incidents {
@@ -79,14 +75,13 @@ impl Orders for Service {
             disputed: found.disputed.into(),
             charged_back: found.charged_back.into(),
         };
-        let SaleView { available, held, sold, capacity, .. } = sale;
-        let value = SaleStatus { event: Text(event), state: Named(sale.stage), available, held, sold, capacity, refunds, incidents };
+        let (available, held, sold, capacity) = (totals.available, totals.held, totals.sold, totals.total());
+        let value = SaleStatus { event: Text(event), state: Named(stage), available, held, sold, capacity, refunds, incidents };
         Ok(Read { value, revision, age_ms })
     }
 
     async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
-        let ((event, currency, view), read) = self.order_of(cx, caller, order).await?;
-        let known = view.order;
+        let Read { value: FoundOrder { event, currency, order: known }, revision, age_ms } = self.order_of(cx, caller, order).await?;
         let mine = known.user == caller.user;
         let value = OrderView {
             order,
@@ -98,7 +93,7 @@ impl Orders for Service {
             promo: known.promo.as_ref().map(|applied| (applied.code.to_string(), applied.discount)),
             currency,
             receipt: (known.receipt > 0).then_some(known.receipt),
-            tickets: view.tickets,
+            tickets: known.tickets().map(|(ticket, _)| ticket).collect(),
             refunded: known.refunded,
             charged_back: known.disputed(DisputeState::Lost),
             owed: known.owed(),
@@ -106,22 +101,18 @@ impl Orders for Service {
             disputes: if mine { Vec::new() } else { disputes(&known, currency) },
             attempts: if mine { Vec::new() } else { known.attempts.iter().map(attempt_view).collect() },
         };
-        Ok(Read { value, revision: read.revision, age_ms: read.age_ms })
+        Ok(Read { value, revision, age_ms })
     }
 }
 
 impl Service {
-    /// An order that the caller may see. This searches all events of the group, because the id of an order does not contain its event.
-    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<(FoundOrder, Read<()>)> {
-        let group = self.counts.of_event_slot(order.slot().number());
-        let seats = self.events.get(&group).ok_or(Failure::NotFound("order"))?;
-        let look =
-            |ledger: &SeatLedger| ledger.events().find_map(|sale| sale.order(order).map(|view| (sale.id(), sale.terms().currency, view)));
-        let Read { value: found, revision, age_ms } = self.find(cx, seats, look).await?.ok_or(Failure::NotFound("order"))?;
-        if found.2.order.user != caller.user {
-            self.check_staff(cx, caller, found.0).await?;
+    /// An order that the caller may see.
+    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<FoundOrder>> {
+        let found = self.find_order(cx, order, Some(caller.user)).await?.ok_or(Failure::NotFound("order"))?;
+        if found.value.order.user != caller.user {
+            self.check_staff(cx, caller, found.value.event).await?;
         }
-        Ok((found, Read { value: (), revision, age_ms }))
+        Ok(found)
     }
 
     /// Fails with "not found" if the caller is not staff of the event, so that the response does not reveal the order.

@@ -20,12 +20,14 @@ impl PaymentRecords for Service {
         let mut events = Vec::new();
         for (group, seats) in &self.events {
             self.barrier(cx, *group).await?;
-            events.extend(seats.read().events().map(EventSale::id).filter(|event| *event >= after.0));
+            let ledger = seats.read();
+            let archived = ledger.stubs().all().filter(|stub| stub.is_archived && stub.has_orders()).map(|stub| stub.event);
+            events.extend(ledger.events().map(EventSale::id).chain(archived).filter(|event| *event >= after.0));
         }
         events.sort_unstable();
         let mut page = Page { items: Vec::new(), next: None };
         'events: for event in events {
-            let Some(sale) = self.seats(event)?.read().frozen(event) else { continue };
+            let sale = self.frozen_sale(cx, event).await?.value;
             for order in sale.orders().filter(|order| (event, order.id) > after) {
                 page.items.extend(order.attempts.iter().map(|attempt| of_ledger(&sale, order, attempt)));
                 if page.items.len() >= limit {

@@ -7,10 +7,9 @@
 use std::sync::atomic::Ordering::Relaxed;
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{BackendResult, Context, Failure, PaymentMessages, Problem};
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, PaymentMessages, Problem};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::{Attempt, Order, RefundReport};
-use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::{AttemptState, RefundState};
 
 use super::reconcile::StepOutcome;
@@ -30,6 +29,8 @@ pub enum Later {
     InProgress,
     /// The provider or the event's group did not respond.
     NoResponse,
+    /// The order is in an archive file that no node has.
+    FileLost,
 }
 
 impl From<NoResponse> for Later {
@@ -39,7 +40,7 @@ impl From<NoResponse> for Later {
 }
 
 /// An attempt in the ledger.
-struct Known {
+pub(super) struct Known {
     order: Order,
     attempt: Attempt,
     currency: Currency,
@@ -60,7 +61,7 @@ impl PaymentMessages for Service {
             }
         })?;
         if let Some(event) = received
-            && let Err(_) | Ok(Err(Later::NoResponse)) =
+            && let Err(_) | Ok(Err(Later::NoResponse | Later::FileLost)) =
                 tokio::time::timeout_at(cx.deadline.into(), self.handle_payment_event(&event)).await
         {
             stats.webhooks_failed.fetch_add(1, Relaxed);
@@ -133,24 +134,29 @@ impl Service {
     }
 
     /// The attempt of a payment; `None` if a quorum confirms that the ledger does not have it.
-    async fn known_attempt(&self, origin: Origin) -> Result<Option<Known>, NoResponse> {
-        let look = |ledger: &SeatLedger| {
-            let sale = ledger.event(origin.event)?;
-            let order = sale.order(origin.order)?.order;
-            let attempt = order.attempts.get(order.attempt(origin.attempt)?)?.clone();
-            Some(Known { order, attempt, currency: sale.terms().currency })
-        };
-        let Ok(seats) = self.seats(origin.event) else { return Ok(None) };
-        Ok(self.find(context_of_system(), seats, look).await.map_err(|_| NoResponse)?.map(|found| found.value))
+    pub(super) async fn known_attempt(&self, origin: Origin) -> Result<Option<Known>, Later> {
+        for freshness in [Freshness::Local, Freshness::Linearizable] {
+            let (order, currency) =
+                match self.order_of_event(Context { freshness, ..context_of_system() }, origin.event, origin.order).await {
+                    Ok(Some(found)) => (found.order, found.currency),
+                    Ok(None) => continue,
+                    Err(Failure::ArchiveUnreadable { is_lost: true }) => return Err(Later::FileLost),
+                    Err(_) => return Err(Later::NoResponse),
+                };
+            if let Some(attempt) = order.attempt(origin.attempt).map(|place| order.attempts[place].clone()) {
+                return Ok(Some(Known { order, attempt, currency }));
+            }
+        }
+        Ok(None)
     }
 
     /// The attempt, once this node has applied a step.
-    async fn known_after(&self, step: StepOutcome, origin: Origin) -> Result<Known, NoResponse> {
+    async fn known_after(&self, step: StepOutcome, origin: Origin) -> Result<Known, Later> {
         if step == StepOutcome::NoResponse {
-            return Err(NoResponse);
+            return Err(Later::NoResponse);
         }
         self.barrier(context_of_system(), self.event_group(origin.event)).await.map_err(|_| NoResponse)?;
-        self.known_attempt(origin).await?.ok_or(NoResponse)
+        self.known_attempt(origin).await?.ok_or(Later::NoResponse)
     }
 
     async fn reconcile_attempt(&self, Origin { event, order, attempt }: Origin) -> StepOutcome {

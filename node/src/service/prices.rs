@@ -57,7 +57,8 @@ impl Service {
         look: impl Fn(&EventSale) -> Option<T>,
         what: &'static str,
     ) -> BackendResult<Read<T>> {
-        let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
+        let found = self.find_in_memory(cx, event, |ledger| ledger.frozen(event)).await?;
+        let Read { value: sale, revision, age_ms } = found.ok_or(Failure::NotFound("event"))?;
         Ok(Read { value: look(&sale).ok_or(Failure::NotFound(what))?, revision, age_ms })
     }
 }

@@ -81,10 +81,8 @@ impl Service {
         look: impl Fn(&EventSale) -> Option<T>,
     ) -> BackendResult<T> {
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
-        self.fresh(fresh, self.event_group(event)).await.map_err(|_| Failure::Unknown)?;
-        // Clone the sale: iterating over many codes or seats must not delay apply.
-        let sale = self.seats(event)?.read().frozen(event);
-        sale.and_then(|sale| look(&sale)).ok_or(Failure::Unknown)
+        let sale = self.frozen_sale(fresh, event).await.map_err(|_| Failure::Unknown)?;
+        look(&sale.value).ok_or(Failure::Unknown)
     }
 
     /// Reads the sale of an event that the caller may manage.

@@ -264,13 +264,13 @@ impl Service {
         if cx.freshness == Freshness::Local && has_queue(&replica.read()).is_some() {
             return Ok(());
         }
-        Box::pin(self.find(*cx, replica, has_queue)).await?.map(|_| ()).ok_or(Failure::NotFound("queue"))
+        Box::pin(self.find_in_memory(*cx, event, has_queue)).await?.map(|_| ()).ok_or(Failure::NotFound("queue"))
     }
 
     /// Reads a queue with its sale. If this node does not know it, a quorum confirms that it does not exist.
     async fn read_queue<T>(&self, cx: Context, event: EventId, look: impl Fn(&Queue, &EventSale) -> T) -> BackendResult<Read<T>> {
         let find = |ledger: &SeatLedger| ledger.event(event).and_then(|sale| Some(look(sale.queue()?, sale)));
-        self.find(cx, self.seats(event)?, find).await?.ok_or(Failure::NotFound("queue"))
+        self.find_in_memory(cx, event, find).await?.ok_or(Failure::NotFound("queue"))
     }
 
     /// Reads join lists for a client, with few others at a time.

@@ -1,14 +1,14 @@
 //! How fresh this node's state is, and the availability of many events at once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{BackendResult, Context, EventAvailability, Read, ReadPosition, Reads, Revision, SaleStage, SeatMap};
+use boxoffice_api::backend::{BackendResult, Context, EventAvailability, Read, ReadPosition, Reads, Revision, SaleView, SeatMap};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::money::Money;
+use boxoffice_ledger::money::{Currency, Money};
 
 use super::Service;
 
@@ -30,30 +30,19 @@ impl Reads for Service {
     }
 
     async fn availability(&self, cx: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>> {
-        let (mut by_group, mut ends, now) = (BTreeMap::<GroupId, Vec<EventId>>::new(), BTreeMap::new(), self.clock());
-        {
+        let listed: Vec<(EventId, Currency)> = {
             let catalog = self.catalog.read();
-            for &event in events {
-                if let Some(found) = catalog.event(event).filter(|found| found.status != EventStatus::Draft) {
-                    ends.insert(event, found.sales_end());
-                    by_group.entry(self.event_group(event)).or_default().push(event);
-                }
-            }
+            let listed = events.iter().filter_map(|event| catalog.event(*event)).filter(|found| found.status != EventStatus::Draft);
+            listed.map(|found| (found.id, found.terms.currency)).collect()
+        };
+        for group in listed.iter().map(|(event, _)| self.event_group(*event)).collect::<BTreeSet<GroupId>>() {
+            self.fresh(cx, group).await?;
         }
         let mut found = BTreeMap::new();
-        for (group, events) in by_group {
-            self.fresh(cx, group).await?;
-            let Some(replica) = self.events.get(&group) else { continue };
-            let ledger = replica.read();
-            for id in events {
-                let Some(sale) = ledger.event(id) else { continue };
-                let (totals, currency) = (sale.totals(), sale.terms().currency);
-                let from_price = sale.from_price().map(|amount| Money { amount, currency });
-                let (available, capacity) = (totals.available, totals.total());
-                let end = ends.get(&id).copied().unwrap_or(now);
-                let (stage, _) = SaleStage::at(sale.state(), sale.terms().opens_at, end, now);
-                found.insert(id, EventAvailability { event: id, stage, available, capacity, from_price });
-            }
+        for (event, currency) in listed {
+            let Some(SaleView { stage, available, capacity, from_price, .. }) = self.sale_view(event) else { continue };
+            let from_price = from_price.map(|amount| Money { amount, currency });
+            found.insert(event, EventAvailability { event, stage, available, capacity, from_price });
         }
         Ok(events.iter().filter_map(|id| found.remove(id)).collect())
     }

@@ -9,8 +9,8 @@ use boxoffice_ledger::orders::OpenAttempt;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::reconcile::StepOutcome;
-use super::{Service, context_of_system};
-use crate::payment::{NoResponse, Origin, ProviderPayment, ProviderStatus};
+use super::{Later, Service, context_of_system};
+use crate::payment::{NoResponse, ProviderPayment, ProviderStatus};
 
 /// Concurrent calls to the provider.
 const AT_ONCE: usize = 32;
@@ -69,8 +69,7 @@ impl Service {
         self.reconcile_open(attempts).await.map_err(|NoResponse| "the payment provider does not respond to queries about open payments")?;
         let later = self.payments_after(recovery).await.map_err(|NoResponse| "the payment provider does not list its payments")?;
         let mut settled = Settled { asked: asked + later.len() as u64, returned: 0 };
-        let unknown = later.into_iter().filter(|payment| !self.has_payment(&payment.origin));
-        let ended: Vec<bool> = stream::iter(unknown.map(|payment| self.return_money(payment)))
+        let ended: Vec<bool> = stream::iter(later.into_iter().map(|payment| self.return_if_unknown(payment)))
             .buffer_unordered(AT_ONCE)
             .try_collect()
             .await
@@ -103,15 +102,15 @@ impl Service {
         }
     }
 
-    /// Whether the restored state has this payment. If so, the payment worker handles it.
-    fn has_payment(&self, origin: &Origin) -> bool {
-        let view = self.seats(origin.event).ok().and_then(|seats| seats.read().order(origin.event, origin.order));
-        view.is_some_and(|view| view.order.attempts.iter().any(|attempt| attempt.id == origin.attempt))
-    }
-
-    /// Voids or refunds a payment that the restored state does not have. Returns whether there was any money to return.
-    async fn return_money(&self, payment: ProviderPayment) -> Result<bool, NoResponse> {
+    /// Voids or refunds a payment, if the restored state does not have it. Returns whether there was any money to return.
+    async fn return_if_unknown(&self, payment: ProviderPayment) -> Result<bool, NoResponse> {
         let ProviderPayment { origin, reference, status, total, .. } = payment;
+        match self.known_attempt(origin).await {
+            Ok(None) => {}
+            // The payment worker handles a known payment. An event was settled before it was archived.
+            Ok(Some(_)) | Err(Later::FileLost) => return Ok(false),
+            Err(_) => return Err(NoResponse),
+        }
         match status {
             ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => return Ok(false),
             ProviderStatus::Captured { amount, refunded } if refunded >= amount => return Ok(false),

@@ -71,7 +71,7 @@ impl Service {
     }
 
     async fn record_refunds(&self, event: EventId, order: OrderId, mut reports: Vec<RefundReport>) -> Result<(), NoResponse> {
-        let known = self.seats(event).ok().and_then(|seats| seats.read().order(event, order)).ok_or(NoResponse)?.order.refunds;
+        let known = self.order_of_event(context_of_system(), event, order).await.ok().flatten().ok_or(NoResponse)?.order.refunds;
         reports.retain(|report| known.iter().all(|known| *known.reference != report.reference || known.is_before(report.state)));
         // Failed refunds free the money that later ones have taken.
         reports.sort_by_key(|report| report.state != RefundState::Failed);

@@ -1,7 +1,5 @@
 //! A user's tickets and orders: from the user's group, and from the event groups as long as their outboxes have not delivered them.
 
-use std::sync::Arc;
-
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Catalog, Context, Drawing, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketPage, TicketView,
@@ -10,15 +8,16 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Delivery, OrderRecord};
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
+use boxoffice_ledger::orders::order_of;
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::tickets::{TicketRecord, TicketState};
 use bytes::Bytes;
 
 use super::Service;
 use super::catalog::page_of;
 use super::events::bad_cursor;
+use crate::replica::Replica;
 use crate::tickets::pass::Pass;
 use crate::tickets::{Printed, pdf, svg};
 
@@ -69,6 +68,9 @@ impl Tickets for Service {
     async fn ticket(&self, cx: Context, caller: Caller, id: TicketId) -> BackendResult<Read<TicketView>> {
         let mut read = self.find_own_ticket(cx, caller, id).await?;
         let view = &mut read.value;
+        if view.state == TicketState::Past {
+            view.state = self.state_of_past(cx, &view.ticket).await?;
+        }
         if let (Some(event), true) = (&view.event, admits(view.state)) {
             view.code = Some(self.code_of(&view.ticket, event));
         }
@@ -177,27 +179,35 @@ impl Service {
 
     /// A ticket with its event, and with its current state in the event's group, as far as this node knows.
     pub fn ticket_view(&self, ticket: TicketRecord, pending: bool) -> TicketView {
-        let now = self.clock();
-        let mut state = ticket.state(now);
-        if admits(state)
-            && let Ok(seats) = self.seats(ticket.event)
-            && let ledger = seats.read()
-            && let Some(sale) = ledger.event(ticket.event)
-            && sale.ticket(ticket.id).is_some_and(|known| known.epoch == ticket.epoch)
-        {
-            state = sale.ticket_state(ticket.id, now).unwrap_or(state);
-        }
+        let state = self.current_state(&ticket);
         TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
+    }
+
+    fn current_state(&self, ticket: &TicketRecord) -> TicketState {
+        let now = self.clock();
+        let state = ticket.state(now);
+        let Some(ledger) = self.seats(ticket.event).ok().filter(|_| admits(state)).map(Replica::read) else { return state };
+        match ledger.event(ticket.event) {
+            Some(sale) if sale.ticket(ticket.id).is_some_and(|known| known.epoch == ticket.epoch) => {
+                sale.ticket_state(ticket.id, now).unwrap_or(state)
+            }
+            None if ledger.stubs().archived(ticket.event).is_some() => TicketState::Past,
+            _ => state,
+        }
+    }
+
+    /// The state that a ticket had when its event was archived.
+    async fn state_of_past(&self, cx: Context, ticket: &TicketRecord) -> BackendResult<TicketState> {
+        let stub = self.seats(ticket.event)?.read().stubs().archived(ticket.event).cloned();
+        let (order, ordinal) = order_of(ticket.id);
+        let found = self.past_order(cx, order, stub.as_slice()).await?;
+        // Without a stub, the event has just come back.
+        Ok(found.and_then(|(_, past)| past.tickets.get(usize::from(ordinal)).copied()).unwrap_or_else(|| self.current_state(ticket)))
     }
 
     fn code_of(&self, ticket: &TicketRecord, event: &EventView) -> String {
         let doors = event.event.terms.entry.doors(event.event.starts_at);
         self.keyring.sign(&Pass::of(ticket, doors))
-    }
-
-    /// A clone of an event's sale, so that iterating over it does not delay apply.
-    pub async fn frozen_sale(&self, cx: Context, event: EventId) -> BackendResult<Read<Arc<EventSale>>> {
-        self.find(cx, self.seats(event)?, |ledger| ledger.frozen(event)).await?.ok_or(Failure::NotFound("event"))
     }
 }
 

@@ -7,6 +7,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId};
+use boxoffice_ledger::orders::order_of;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::tickets::{OFFER_TTL, TicketAction, TicketOutcome, TicketRecord, TicketState};
@@ -158,10 +159,9 @@ impl Service {
     }
 
     async fn event_of_ticket(&self, cx: Context, ticket: TicketId) -> BackendResult<EventId> {
-        let group = self.counts.of_event_slot(ticket.slot().number());
-        let seats = self.events.get(&group).ok_or(Failure::NotFound("ticket"))?;
-        let found = self.find(cx, seats, |ledger| ledger.find_ticket(ticket)).await?;
-        found.map(|found| found.value.0).ok_or(Failure::NotFound("ticket"))
+        let (order, ordinal) = order_of(ticket);
+        let found = self.find_order(cx, order, None).await?.filter(|found| usize::from(ordinal) < found.value.order.tickets.len());
+        found.map(|found| found.value.event).ok_or(Failure::NotFound("ticket"))
     }
 
     /// Writes an action on a ticket to its event's group.

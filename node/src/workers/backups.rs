@@ -15,12 +15,14 @@ use boxoffice_ledger::backups::{BackupCommand, BackupNote, BackupStatus, FAILURE
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::{BackupId, EventId, MediaHash};
+use boxoffice_ledger::seats::Stubs;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::stamp::is_ahead;
 use futures::FutureExt;
 
 use super::join_lists::{queues, tree_of};
 use super::{leads_catalog, write};
+use crate::backup::archive::StoredFiles;
 use crate::backup::chain::{Chain, Cut, Reading};
 use crate::backup::format::name;
 use crate::backup::reading;
@@ -49,6 +51,7 @@ struct LeaderState {
     /// The existing backup cannot be extended, so a full one is needed.
     is_broken: bool,
     images: HashSet<MediaHash>,
+    archive_files: StoredFiles,
     /// The full backup that is being made.
     making: Option<BackupId>,
     next: Option<Instant>,
@@ -240,10 +243,10 @@ impl LeaderState {
         let about = service.about_backups()?;
         let begun = tokio::select! {
             begun = chain::begin(target, &about, backup, &cut, &reading) => begun?,
-            never = extend(service, target, previous) => match never {},
+            never = extend(service, target, previous, &mut self.archive_files) => match never {},
         };
         let missing = add_lists(service, target, backup).await;
-        let made = begun.complete(target, &service.cut_for_backup().await?).await?;
+        let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
         add_images(service, target, &mut self.images).await?;
         (self.chain, self.is_broken, self.has_looked) = (Some(made), false, true);
         self.publish(service).await;
@@ -255,7 +258,7 @@ impl LeaderState {
 
     async fn add(&mut self, service: &Service) -> anyhow::Result<()> {
         let (Some(target), Some(chain)) = (&self.target, &mut self.chain) else { return Ok(()) };
-        let cut: Cut = service.cut_for_backup().await?;
+        let cut = cut_with_files(service, target, &mut self.archive_files).await?;
         chain.add(target, &cut).await?;
         self.publish(service).await;
         add_images(service, target, &mut self.images).await?;
@@ -273,7 +276,7 @@ impl LeaderState {
         }
         // The next round reads from the target how far the backup is, and which images it has. It may be another disk by then.
         (self.target, self.chain, self.has_looked) = (None, None, self.is_broken);
-        self.images.clear();
+        (self.images, self.archive_files) = Default::default();
         tracing::error!("backup failed: {error:#}");
         service.backups.standing.change(|now| {
             now.running = None;
@@ -290,7 +293,7 @@ impl LeaderState {
 }
 
 /// Extends the previous backup for as long as the next one is not complete, so that no more than the configured time can be lost.
-async fn extend(service: &Service, target: &Target, previous: Option<Chain>) -> Infallible {
+async fn extend(service: &Service, target: &Target, previous: Option<Chain>, files: &mut StoredFiles) -> Infallible {
     if let Some(mut chain) = previous {
         loop {
             tokio::time::sleep(ship_after(service)).await;
@@ -298,7 +301,7 @@ async fn extend(service: &Service, target: &Target, previous: Option<Chain>) -> 
                 // The new leader extends it.
                 break;
             }
-            let added = async { chain.add(target, &service.cut_for_backup().await?).await }.await;
+            let added = async { chain.add(target, &cut_with_files(service, target, files).await?).await }.await;
             if let Err(error) = added {
                 tracing::warn!(backup = %chain.backup, "failed to extend the previous backup until the next one is complete: {error:#}");
                 break;
@@ -307,6 +310,18 @@ async fn extend(service: &Service, target: &Target, previous: Option<Chain>) -> 
         }
     }
     std::future::pending().await
+}
+
+/// Cuts the log, and copies the archive files that are listed up to there. A file that no node can read does not stop the backups of all
+/// other events: the alert about it is raised, and it is copied once it is repaired.
+async fn cut_with_files(service: &Service, target: &Target, stored: &mut StoredFiles) -> anyhow::Result<Cut> {
+    let cut = service.cut_for_backup().await?;
+    let (stubs, get) = (service.all_stubs(), |listed| async move { service.archive_file(listed).await.ok() }.boxed());
+    let missing = stored.add(target, &mut stubs.iter().flat_map(Stubs::files), &get).await?;
+    if let Some(first) = missing.iter().find(|listed| listed.is_needed) {
+        tracing::warn!(missing = missing.len(), event = %first.event, "archive files missing on this node and in the backup");
+    }
+    Ok(cut)
 }
 
 /// Shows how far the backup is on this node.

@@ -12,6 +12,7 @@ use boxoffice_ledger::members::{MemberCommand, MemberState, Members};
 use boxoffice_raft::group::Group;
 use boxoffice_raft::membership::{MembershipStep, TargetMembers};
 
+use super::new_replicas::NewReplicas;
 use super::{PAUSE, leads_catalog, write};
 use crate::members::target_members;
 use crate::service::Service;
@@ -20,23 +21,29 @@ use crate::service::Service;
 const STEPS_MAX: usize = 8;
 
 pub async fn run(service: Arc<Service>) {
+    let mut new_replicas = NewReplicas::default();
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads_catalog(&service) {
             *service.settling.lock() = None;
+            new_replicas = NewReplicas::default();
             continue;
         }
         register_founders(&service).await;
         let members = service.catalog.read().members().clone();
-        let (arrived, note) = converge_all(&service, &members).await;
-        *service.settling.lock() = note;
+        let (arrived, mut note) = converge_all(&service, &members).await;
         for node in arrived {
+            if let Err(why) = new_replicas.copy_files(&service, node).await {
+                note = note.or(Some(why));
+                continue;
+            }
             let command = CatalogCommand::Member(MemberCommand::Activate { node: node.0 });
             // If this fails, the next round tries again.
             if write::<CatalogLedger>(&service, CATALOG, &command).await.is_ok() {
                 tracing::info!(%node, "node has replicas of all groups and is now a voter");
             }
         }
+        *service.settling.lock() = note;
     }
 }
 

@@ -1,6 +1,8 @@
 //! Background loops. Those of a group run on its leader only. Every step may run twice, such as during a change of leader: receivers
 //! identify commands by a natural key, so a repeat changes nothing.
 
+mod archive;
+mod archive_files;
 mod backups;
 mod beacons;
 mod catalog_news;
@@ -14,6 +16,7 @@ mod levels;
 pub mod links;
 mod media;
 mod members;
+mod new_replicas;
 mod notices;
 mod outbox;
 mod payment_events;
@@ -65,7 +68,7 @@ pub fn start(service: &Arc<Service>, links: tokio::sync::mpsc::Receiver<LinkRequ
     tokio::spawn(vital::task(pass_on_panics(workers)));
 }
 
-/// Starts the workers that only use ledgers, join lists and the payment provider. They have no threads or network connections of their own.
+/// Starts the workers that only use ledgers, their files and the payment provider. They have no threads or connections of their own.
 pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     let mut workers = JoinSet::new();
     workers.spawn(members::run(Arc::clone(service)));
@@ -77,6 +80,7 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     workers.spawn(catalog_news::run(Arc::clone(service)));
     workers.spawn(views::run(Arc::clone(service)));
     workers.spawn(join_lists::run(Arc::clone(service)));
+    workers.spawn(archive_files::run(Arc::clone(service)));
     for group in service.counts.user_groups() {
         workers.spawn(guests::run(Arc::clone(service), group));
         for mail in [Mail::Transactional, Mail::Bulk] {
@@ -90,6 +94,7 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
         workers.spawn(pricing::run(Arc::clone(service), group));
         workers.spawn(joins::run(Arc::clone(service), group));
         workers.spawn(queues::run(Arc::clone(service), group));
+        workers.spawn(archive::run(Arc::clone(service), group));
     }
     workers
 }

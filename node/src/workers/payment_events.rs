@@ -96,6 +96,15 @@ impl Follower {
                     service.payment_events.listed.fetch_add(event.origin.is_some().into(), Relaxed);
                     self.handled.insert(event.id);
                 }
+                // Waiting for the repair would hold up the events of all other payments.
+                Err(Later::FileLost) => {
+                    let payment = event.reference;
+                    tracing::error!(
+                        payment,
+                        "payment event skipped, its archive file is lost: run `boxoffice check payments` after the repair"
+                    );
+                    self.handled.insert(event.id);
+                }
                 Err(why) => later.push(why),
             }
         }

@@ -76,6 +76,13 @@ impl Script<'_, '_> {
         self.call(&staff, "getSale", &path, Value::Null).await;
         self.call(&staff, "cancelEvent", &path, Value::Null).await;
         self.call(&staff, "getSale", &path, Value::Null).await;
+        let operator = self.cluster.client(1, boxoffice_ledger::command::Role::Operator);
+        self.call(&operator, "archiveEvent", &path, Value::Null).await;
+        for id in ["getArchive", "verifyArchive", "repairArchive"] {
+            self.call(&operator, id, &[], Value::Null).await;
+        }
+        self.call(&staff, "getSale", &path, Value::Null).await;
+        self.call(&operator, "recallEvent", &path, Value::Null).await;
     }
 
     async fn event(&mut self, venue: &str, terms: Terms) -> Value {

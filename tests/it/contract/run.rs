@@ -29,7 +29,7 @@ const NEVER_DONE: [(&str, &str); 6] = [
 ];
 
 /// Operations that affect others. They are tested last.
-const LAST: [&str; 5] = ["closeSale", "cancelEvent", "setRole", "logOut", "rotateSigningKey"];
+const LAST: [&str; 6] = ["closeSale", "cancelEvent", "archiveEvent", "setRole", "logOut", "rotateSigningKey"];
 
 /// The minimum number of requests. With fewer, a part of the test did not run.
 const REQUESTS_MIN: usize = 5000;

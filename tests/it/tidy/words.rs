@@ -22,8 +22,8 @@ const HOMES: [(&str, &[&str]); 18] = [
     ("crc32c", &["raft/"]),
     ("prost", &["ledger/", "raft/", "node/src/backup"]),
     ("tantivy", &["search/"]),
-    ("sled", &["node/src/journal"]),
-    ("bincode", &["node/src/journal"]),
+    ("sled", &["node/src/archive"]),
+    ("bincode", &["node/src/archive"]),
 ];
 
 /// Where the clock of a single machine may be read: ids, certificates, e-mails, commands in a terminal. Cluster time comes from a quorum:

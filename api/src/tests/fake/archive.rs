@@ -1,0 +1,34 @@
+//! The fake's archive: one event, whose file is missing.
+
+use async_trait::async_trait;
+use boxoffice_ledger::ids::EventId;
+
+use super::{Fake, event_id};
+use crate::backend::{ArchiveAdmin, ArchiveCheck, ArchiveStatus, ArchivedEvent, BackendResult, Context, MissingFile, Written};
+use crate::wire::Text;
+
+fn missing() -> Vec<MissingFile> {
+    vec![MissingFile { event: Text(event_id()), file: "arc_1".into(), needed: true }]
+}
+
+#[async_trait]
+impl ArchiveAdmin for Fake {
+    fn archive_status(&self) -> ArchiveStatus {
+        ArchiveStatus { archived: 1, files: 1, missing_count: 1, missing: missing(), ..ArchiveStatus::default() }
+    }
+
+    async fn archive_now(&self, _: Context, event: EventId) -> BackendResult<Written<ArchivedEvent>> {
+        self.enter("archive_now")?;
+        self.written(ArchivedEvent { event: Text(event), archived: true, file: Some("arc_1".into()) })
+    }
+
+    async fn recall_now(&self, _: Context, event: EventId) -> BackendResult<Written<ArchivedEvent>> {
+        self.enter("recall_now")?;
+        self.written(ArchivedEvent { event: Text(event), archived: false, file: None })
+    }
+
+    async fn check_archive(&self, _: bool, _: Option<EventId>) -> BackendResult<ArchiveCheck> {
+        self.enter("check_archive")?;
+        Ok(ArchiveCheck { files: 1, missing: missing(), ..ArchiveCheck::default() })
+    }
+}
