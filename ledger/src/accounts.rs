@@ -11,6 +11,7 @@ mod keys;
 mod notice_queues;
 mod notices;
 mod passwords;
+mod purchase;
 mod sessions;
 mod store;
 mod wrong_passwords;
@@ -24,7 +25,7 @@ use alloc::vec::Vec;
 use crate::audit::{Audit, AuditAction};
 use crate::change::Change;
 use crate::codec::{self, CodecError};
-use crate::command::{AccountCommand, OrderRecord, Role};
+use crate::command::{AccountCommand, Role};
 use crate::cow::CowMap;
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{Request, TicketId, UserId, text};
@@ -33,7 +34,6 @@ use crate::machine::Machine;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::requests::{Requests, Write};
 use crate::snapshot::{FrameReader, FrameWriter, Header};
-use crate::tickets::TicketRecord;
 use crate::time::{Now, Steady, Timestamp};
 
 pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Session};
@@ -54,8 +54,7 @@ const MACHINE: &str = "accounts";
 
 /// Record kinds in snapshots, also used as digest tags.
 const ACCOUNT: u8 = 16;
-const TICKET: u8 = 17;
-const ORDER: u8 = 18;
+const PURCHASE: u8 = 17;
 const POINTER: u8 = 19;
 const CLUSTER: u8 = 20;
 const AUDIT_ROOT: u8 = 21;
@@ -109,7 +108,7 @@ pub struct AccountLedger {
     /// Pending e-mails.
     notices: Notices,
     requests: Requests,
-    /// Covers accounts, pointers, the cluster's identity, tickets and orders. The other fields have their own digests.
+    /// Covers accounts, pointers, the cluster's identity and purchases. The other fields have their own digests.
     digest: Accumulator,
 }
 
@@ -165,7 +164,7 @@ impl AccountLedger {
     }
 
     fn order_count(&self, user: UserId) -> u32 {
-        self.holdings.get(&user).map_or(0, |holdings| holdings.orders().len() as u32)
+        self.orders_of(user, None).count() as u32
     }
 
     pub fn identity(&self) -> &ClusterIdentity {
@@ -371,7 +370,7 @@ impl Machine for AccountLedger {
         self.guesses.check()?;
         self.notices.check()?;
         let mut digest = self.check_accounts()?;
-        self.holdings.sorted().into_iter().try_for_each(|(user, holdings)| holdings.check(*user, &mut digest))?;
+        self.check_purchases(&mut digest)?;
         if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the accounts does not match")) }
     }
 
@@ -379,13 +378,7 @@ impl Machine for AccountLedger {
         let header = Header { machine: MACHINE, now: self.now, request_limit: self.requests.limit(), level: self.level };
         let mut writer = FrameWriter::new(sink, &header);
         self.accounts.sorted().into_iter().for_each(|(_, account)| writer.record(ACCOUNT, &**account));
-        let holdings = self.holdings.sorted();
-        for (_, holdings) in &holdings {
-            holdings.tickets().iter().for_each(|ticket| writer.record(TICKET, &**ticket));
-        }
-        for (_, holdings) in &holdings {
-            holdings.orders().iter().for_each(|order| writer.record(ORDER, &**order));
-        }
+        self.write_purchases(&mut writer);
         for (email, pointer) in self.pointers.sorted() {
             writer.record(POINTER, &(&**email, *pointer));
         }
@@ -442,14 +435,6 @@ impl Machine for AccountLedger {
 
 fn hash_account(account: &Account) -> u128 {
     hash_record(ACCOUNT, account)
-}
-
-fn hash_ticket(ticket: &TicketRecord) -> u128 {
-    hash_record(TICKET, ticket)
-}
-
-fn hash_order(order: &OrderRecord) -> u128 {
-    hash_record(ORDER, order)
 }
 
 fn hash_pointer(email: &str, pointer: Pointer) -> u128 {

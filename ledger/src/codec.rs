@@ -15,7 +15,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use minicbor::{CborLen, Decode, Encode};
+use minicbor::{CborLen, Decode, Decoder, Encode};
 
 /// The first byte of commands, replies and plans. Its lower half is the version number.
 pub(crate) const VERSION: u8 = 0xc1;
@@ -137,6 +137,13 @@ pub(crate) fn write_record<T: Encode<()>>(value: &T, bytes: &mut Vec<u8>) {
     // Writing to a vector cannot fail, and every type of the ledger can be encoded.
     let written = minicbor::encode(value, bytes);
     debug_assert!(written.is_ok());
+}
+
+/// Decodes a list without spare capacity: `#[cbor(decode_with = "crate::codec::exact")]`.
+pub(crate) fn exact<'b, C, T: Decode<'b, C>>(decoder: &mut Decoder<'b>, context: &mut C) -> Result<Vec<T>, minicbor::decode::Error> {
+    let mut list = Vec::decode(decoder, context)?;
+    list.shrink_to_fit();
+    Ok(list)
 }
 
 /// Decodes a record.

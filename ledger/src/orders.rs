@@ -168,13 +168,13 @@ pub struct Order {
     #[n(9)]
     pub confirmed_at: Timestamp,
     /// Oldest first, at most [`ATTEMPTS_MAX`]. Only the last one can be in progress.
-    #[n(10)]
+    #[cbor(n(10), decode_with = "crate::codec::exact")]
     pub attempts: Vec<Attempt>,
     /// In order of their ordinals; empty until the order is confirmed.
     #[cbor(n(11), with = "crate::codec::shared")]
     pub tickets: Arc<[Ticket]>,
     /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts, plus those made at the provider.
-    #[n(13)]
+    #[cbor(n(13), decode_with = "crate::codec::exact")]
     pub refunds: Vec<Refund>,
     /// The latest disputes about the payment, oldest first; at most [`DISPUTES_MAX`].
     #[n(14)]
@@ -296,6 +296,12 @@ impl Order {
             currency,
         }
     }
+}
+
+/// Appends to a list of an order. `push` would make room for four items, and nearly all of these lists have one at most.
+pub(crate) fn push_exact<T>(list: &mut Vec<T>, item: T) {
+    list.reserve_exact(1);
+    list.push(item);
 }
 
 /// The order of a ticket, and the ticket's ordinal in it.

@@ -101,7 +101,7 @@ impl AccountLedger {
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
-        if self.orders_of(user, None, usize::MAX).iter().any(|order| at > order.confirmed_at.plus(CORRECTION_TTL)) {
+        if self.orders_of(user, None).any(|order| at > order.confirmed_at.plus(CORRECTION_TTL)) {
             return Err(Rejection::WrongState { detail: "the address can be corrected only within a day after an order".into() });
         }
         self.change_guest(user, changes, |account| {

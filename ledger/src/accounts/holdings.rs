@@ -6,185 +6,185 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{AccountLedger, hash_order, hash_ticket};
+use minicbor::bytes::ByteSlice;
+
+use super::notices::offer_key;
+use super::purchase::{Packed, Purchase};
+use super::{AccountLedger, PURCHASE};
 use crate::change::Change;
+use crate::codec::CodecError;
 use crate::command::{Delivery, OrderRecord};
-use crate::digest::Accumulator;
-use crate::ids::{OrderId, TicketId, UserId};
+use crate::digest::{Accumulator, RecordHasher};
+use crate::ids::{EventId, OrderId, TicketId, UserId};
+use crate::orders::order_of;
+use crate::snapshot::FrameWriter;
 use crate::tickets::TicketRecord;
 
+/// The purchases of one user, ascending by the id of their order, and so by creation time.
+pub(super) type Holdings = Vec<Packed>;
+
+/// Read access. Records are unpacked when an iterator reaches them.
 impl AccountLedger {
-    /// A page of a user's tickets, including void ones, newest first. Starts after ticket `after` and has at most `limit` tickets.
-    pub fn tickets_of(&self, user: UserId, after: Option<TicketId>, limit: usize) -> Vec<&TicketRecord> {
-        let all = self.holdings.get(&user).into_iter().flat_map(|holdings| holdings.tickets_before(after));
-        all.take(limit).collect()
+    /// A user's tickets, including void ones, newest first. Starts after ticket `after`.
+    pub fn tickets_of(&self, user: UserId, after: Option<TicketId>) -> impl Iterator<Item = TicketRecord> {
+        let all = self.purchases(user);
+        let end = after.map_or(all.len(), |after| all.partition_point(|packed| packed.id() <= order_of(after).0));
+        let tickets = all[..end].iter().rev().flat_map(move |packed| packed.unpack(user).tickets.into_iter().rev());
+        tickets.filter(move |ticket| after.is_none_or(|after| ticket.id < after))
     }
 
-    pub fn ticket(&self, user: UserId, id: TicketId) -> Option<&TicketRecord> {
-        self.holdings.get(&user)?.ticket(id)
+    /// The tickets of an order that a user has or had, ascending by id.
+    pub fn tickets_in(&self, user: UserId, order: OrderId) -> Vec<TicketRecord> {
+        self.purchase(user, order).tickets
     }
 
-    /// A page of a user's orders, like [`AccountLedger::tickets_of`].
-    pub fn orders_of(&self, user: UserId, after: Option<OrderId>, limit: usize) -> Vec<&OrderRecord> {
-        let all = self.holdings.get(&user).into_iter().flat_map(|holdings| holdings.orders_before(after));
-        all.take(limit).collect()
+    pub fn ticket(&self, user: UserId, id: TicketId) -> Option<TicketRecord> {
+        self.tickets_in(user, order_of(id).0).into_iter().find(|ticket| ticket.id == id)
     }
 
-    pub fn order(&self, user: UserId, id: OrderId) -> Option<&OrderRecord> {
-        self.holdings.get(&user)?.order(id)
+    /// A user's orders, newest first. Starts after order `after`.
+    pub fn orders_of(&self, user: UserId, after: Option<OrderId>) -> impl Iterator<Item = OrderRecord> {
+        let all = self.purchases(user);
+        let end = after.map_or(all.len(), |after| all.partition_point(|packed| packed.id() < after));
+        all[..end].iter().rev().filter_map(move |packed| packed.unpack(user).order)
     }
 
-    /// Stores records from event groups.
+    pub fn order(&self, user: UserId, id: OrderId) -> Option<OrderRecord> {
+        self.purchase(user, id).order
+    }
+
+    /// The tickets of all users, by owner and id.
+    pub fn tickets(&self) -> impl Iterator<Item = TicketRecord> {
+        self.all_purchases().flat_map(|(user, packed)| packed.unpack(user).tickets)
+    }
+
+    /// The orders of all users, by buyer and id.
+    pub fn orders(&self) -> impl Iterator<Item = OrderRecord> {
+        self.all_purchases().filter_map(|(user, packed)| packed.unpack(user).order)
+    }
+
+    /// The users with a valid ticket for an event, ascending.
+    pub(super) fn holders_of(&self, event: EventId) -> BTreeSet<UserId> {
+        let is_valid = |ticket: &TicketRecord| !ticket.void && !ticket.moved;
+        let of_event = self.all_purchases().filter(|(_, packed)| packed.event() == event);
+        of_event.filter(|(user, packed)| packed.unpack(*user).tickets.iter().any(is_valid)).map(|(user, _)| user).collect()
+    }
+
+    pub(super) fn purchases(&self, user: UserId) -> &[Packed] {
+        self.holdings.get(&user).map_or(&[], |holdings| holdings.as_slice())
+    }
+
+    /// Empty if the user has nothing of this order.
+    fn purchase(&self, user: UserId, order: OrderId) -> Purchase {
+        let all = self.purchases(user);
+        all.binary_search_by_key(&order, Packed::id).map(|place| all[place].unpack(user)).unwrap_or_default()
+    }
+
+    fn all_purchases(&self) -> impl Iterator<Item = (UserId, &Packed)> {
+        self.holdings.sorted().into_iter().flat_map(|(user, holdings)| holdings.iter().map(move |packed| (*user, packed)))
+    }
+}
+
+impl AccountLedger {
+    /// Stores records from event groups. Consecutive records of one purchase share the work of unpacking and packing it.
     pub(super) fn deliver(&mut self, records: &[Delivery], changes: &mut Vec<Change>) {
         let mut touched = BTreeSet::new();
-        for record in records {
-            if self.put(record, true) {
-                touched.insert(record.user());
+        for run in records.chunk_by(|left, right| purchase_of(left) == purchase_of(right)) {
+            let (user, order) = purchase_of(&run[0]);
+            let mut purchase = order.map(|order| self.purchase(user, order)).unwrap_or_default();
+            let mut has_changed = false;
+            for record in run {
+                has_changed |= self.put(&mut purchase, record);
+            }
+            // Known records are not stored again, so that data shared with a snapshot is not copied.
+            if has_changed && let Some(packed) = purchase.pack() {
+                self.store_purchase(user, packed);
+                touched.insert(user);
             }
         }
         changes.extend(touched.into_iter().map(|user| Change::Account { user }));
     }
 
-    /// Stores a record. A known record is only looked up, so that data shared with a snapshot is not copied. If `is_news`, the user is
-    /// notified.
-    pub(super) fn put(&mut self, record: &Delivery, is_news: bool) -> bool {
-        let user = record.user();
-        let holdings = self.holdings.get(&user);
-        let is_known = match record {
-            Delivery::Ticket(ticket) => holdings.is_some_and(|holdings| holdings.has_ticket(ticket.id, ticket.epoch)),
-            Delivery::Order(order) => holdings.is_some_and(|holdings| holdings.has_order(order.id, order.revision)),
-            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => {
-                self.queue_notice(record);
+    /// Adds a record to its purchase and notifies its user, unless the same or a newer version is there. Returns whether it was added.
+    fn put(&mut self, purchase: &mut Purchase, record: &Delivery) -> bool {
+        match record {
+            Delivery::Ticket(new) if purchase.ticket(new.id).is_none_or(|old| old.epoch < new.epoch) => {
+                self.queue_notice(record, purchase);
+                self.index_offer(purchase.ticket(new.id), new);
+                purchase.put_ticket(new.clone());
                 true
             }
-        };
-        if is_known {
-            return false;
+            Delivery::Order(new) if purchase.order.as_ref().is_none_or(|old| old.revision < new.revision) => {
+                self.queue_notice(record, purchase);
+                purchase.order = Some(new.clone());
+                true
+            }
+            Delivery::Ticket(_) | Delivery::Order(_) => false,
+            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => {
+                self.queue_notice(record, purchase);
+                false
+            }
         }
-        if is_news {
-            self.queue_notice(record);
-        }
-        if let Delivery::Ticket(ticket) = record {
-            self.index_offer(ticket);
-        }
+    }
+
+    /// Inserts or replaces a purchase. Returns whether it is new.
+    pub(super) fn store_purchase(&mut self, user: UserId, packed: Packed) -> bool {
+        self.digest.add(hash_purchase(user, &packed));
         let holdings = Arc::make_mut(self.holdings.get_or_insert_with(user, Arc::default));
-        let stored = match record {
-            Delivery::Ticket(ticket) => holdings.put_ticket(ticket, &mut self.digest),
-            Delivery::Order(order) => holdings.put_order(order, &mut self.digest),
-            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => false,
-        };
-        self.index_guest(user);
-        stored
-    }
-}
-
-/// The records of one user. Each list is ascending by id and so by creation time.
-#[derive(Clone, Debug, Default)]
-pub struct Holdings {
-    tickets: Vec<Arc<TicketRecord>>,
-    orders: Vec<Arc<OrderRecord>>,
-}
-
-impl Holdings {
-    /// Stores a ticket unless the same or a newer epoch is stored. Returns whether it was stored.
-    pub fn put_ticket(&mut self, ticket: &TicketRecord, digest: &mut Accumulator) -> bool {
-        let place = self.tickets.binary_search_by(|known| known.id.cmp(&ticket.id));
-        let old = place.ok().map(|place| &self.tickets[place]);
-        if old.is_some_and(|old| old.epoch >= ticket.epoch) {
-            return false;
-        }
-        if let Some(old) = old {
-            digest.remove(hash_ticket(old));
-        }
-        digest.add(hash_ticket(ticket));
-        let new = Arc::new(ticket.clone());
+        let place = holdings.binary_search_by_key(&packed.id(), Packed::id);
         match place {
-            Ok(place) => self.tickets[place] = new,
-            Err(place) => self.tickets.insert(place, new),
+            Ok(place) => self.digest.remove(hash_purchase(user, &core::mem::replace(&mut holdings[place], packed))),
+            Err(place) => {
+                if holdings.len() == holdings.capacity() {
+                    // Most users have few purchases, so the list grows by an eighth instead of doubling.
+                    holdings.reserve_exact(1 + holdings.len() / 8);
+                }
+                holdings.insert(place, packed);
+            }
         }
-        true
-    }
-
-    /// Stores an order unless the same or a newer revision is stored. Returns whether it was stored.
-    pub fn put_order(&mut self, order: &OrderRecord, digest: &mut Accumulator) -> bool {
-        let place = self.orders.binary_search_by(|known| known.id.cmp(&order.id));
-        let old = place.ok().map(|place| &self.orders[place]);
-        if old.is_some_and(|old| old.revision >= order.revision) {
-            return false;
+        if self.is_guest(user) {
+            self.index_guest(user);
         }
-        if let Some(old) = old {
-            digest.remove(hash_order(old));
+        place.is_err()
+    }
+
+    pub(super) fn write_purchases(&self, writer: &mut FrameWriter<'_>) {
+        self.all_purchases().for_each(|(user, packed)| writer.record(PURCHASE, &(user, <&ByteSlice>::from(packed.bytes()))));
+    }
+
+    /// Restores a record of [`AccountLedger::write_purchases`]. Returns whether it is new.
+    pub(super) fn read_purchase(&mut self, bytes: &[u8]) -> Result<bool, CodecError> {
+        let record: (UserId, &ByteSlice) = minicbor::decode(bytes)?;
+        if minicbor::len(record) != bytes.len() {
+            return Err(CodecError::unknown("a field of a purchase"));
         }
-        digest.add(hash_order(order));
-        let new = Arc::new(order.clone());
-        match place {
-            Ok(place) => self.orders[place] = new,
-            Err(place) => self.orders.insert(place, new),
+        let (user, (packed, has_offer)) = (record.0, Packed::read(record.1)?);
+        if has_offer {
+            self.offers.extend(packed.unpack(user).tickets.iter().filter_map(offer_key));
         }
-        true
+        Ok(self.store_purchase(user, packed))
     }
 
-    /// Whether this epoch of a ticket, or a newer one, is stored.
-    pub fn has_ticket(&self, id: TicketId, epoch: u32) -> bool {
-        self.ticket(id).is_some_and(|known| known.epoch >= epoch)
-    }
-
-    /// Whether this revision of an order, or a newer one, is stored.
-    pub fn has_order(&self, id: OrderId, revision: u32) -> bool {
-        self.order(id).is_some_and(|known| known.revision >= revision)
-    }
-
-    pub fn ticket(&self, id: TicketId) -> Option<&TicketRecord> {
-        let place = self.tickets.binary_search_by(|known| known.id.cmp(&id)).ok()?;
-        self.tickets.get(place).map(|ticket| &**ticket)
-    }
-
-    pub fn order(&self, id: OrderId) -> Option<&OrderRecord> {
-        let place = self.orders.binary_search_by(|known| known.id.cmp(&id)).ok()?;
-        self.orders.get(place).map(|order| &**order)
-    }
-
-    /// Tickets with an id below `after`, newest first; all of them without `after`.
-    pub fn tickets_before(&self, after: Option<TicketId>) -> impl Iterator<Item = &TicketRecord> {
-        let end = after.map_or(self.tickets.len(), |id| self.tickets.partition_point(|known| known.id < id));
-        self.tickets[..end].iter().rev().map(|ticket| &**ticket)
-    }
-
-    /// Orders with an id below `after`, newest first; all of them without `after`.
-    pub fn orders_before(&self, after: Option<OrderId>) -> impl Iterator<Item = &OrderRecord> {
-        let end = after.map_or(self.orders.len(), |id| self.orders.partition_point(|known| known.id < id));
-        self.orders[..end].iter().rev().map(|order| &**order)
-    }
-
-    pub fn tickets(&self) -> &[Arc<TicketRecord>] {
-        &self.tickets
-    }
-
-    pub fn orders(&self) -> &[Arc<OrderRecord>] {
-        &self.orders
-    }
-
-    /// Checks that the records are sorted and belong to this user, and adds them to the digest.
-    pub fn check(&self, user: UserId, digest: &mut Accumulator) -> Result<(), String> {
-        self.tickets.iter().for_each(|ticket| digest.add(hash_ticket(ticket)));
-        self.orders.iter().for_each(|order| digest.add(hash_order(order)));
-        let sorted =
-            self.tickets.is_sorted_by(|left, right| left.id < right.id) && self.orders.is_sorted_by(|left, right| left.id < right.id);
-        let own = self.tickets.iter().all(|ticket| ticket.user == user) && self.orders.iter().all(|order| order.user == user);
-        if sorted && own { Ok(()) } else { Err(format!("the records of {user} are out of order or of another user")) }
+    /// Checks that the purchases of each user are sorted, and adds them to the digest.
+    pub(super) fn check_purchases(&self, digest: &mut Accumulator) -> Result<(), String> {
+        self.all_purchases().for_each(|(user, packed)| digest.add(hash_purchase(user, packed)));
+        match self.holdings.sorted().into_iter().find(|(_, all)| !all.is_sorted_by(|left, right| left.id() < right.id())) {
+            Some((user, _)) => Err(format!("the purchases of {user} are out of order")),
+            None => Ok(()),
+        }
     }
 }
 
-impl AccountLedger {
-    /// The tickets of all users, by owner and id.
-    pub fn tickets(&self) -> impl Iterator<Item = &TicketRecord> {
-        let owners = self.holdings.sorted().into_iter();
-        owners.flat_map(|(_, holdings)| holdings.tickets().iter().map(|ticket| &**ticket))
-    }
+/// The user of a record, and its order if it is stored.
+fn purchase_of(record: &Delivery) -> (UserId, Option<OrderId>) {
+    let order = match record {
+        Delivery::Ticket(ticket) => Some(order_of(ticket.id).0),
+        Delivery::Order(order) => Some(order.id),
+        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => None,
+    };
+    (record.user(), order)
+}
 
-    /// The orders of all users, by buyer and id.
-    pub fn orders(&self) -> impl Iterator<Item = &OrderRecord> {
-        let buyers = self.holdings.sorted().into_iter();
-        buyers.flat_map(|(_, holdings)| holdings.orders().iter().map(|order| &**order))
-    }
+fn hash_purchase(user: UserId, packed: &Packed) -> u128 {
+    RecordHasher::new(PURCHASE.into()).u128(user.0).bytes(packed.bytes()).finish()
 }

@@ -7,6 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::ops::Bound::{Excluded, Included, Unbounded};
 
+use super::purchase::Purchase;
 use super::{Account, AccountLedger, NOTICE, Notices, hash_record};
 use crate::command::{Delivery, Incident, Mail, OrderRecord, Role};
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
@@ -177,14 +178,11 @@ impl AccountLedger {
         self.notices.push(notice, self.now.steady);
     }
 
-    /// Queues a notice if a record that is about to be stored changes something for its user, and others if the offer of a ticket changes.
-    pub(super) fn queue_notice(&mut self, record: &Delivery) {
+    /// Queues a notice if a record changes something in this purchase, and others if the offer of a ticket changes.
+    pub(super) fn queue_notice(&mut self, record: &Delivery, known: &Purchase) {
         let (user, event, news) = match record {
-            Delivery::Order(order) => (order.user, order.event, of_order(self.order(order.user, order.id), order)),
-            Delivery::Ticket(ticket) => {
-                let is_buyer = self.order(ticket.user, ticket.order).is_some();
-                (ticket.user, ticket.event, of_ticket(self.ticket(ticket.user, ticket.id), ticket, is_buyer))
-            }
+            Delivery::Order(order) => (order.user, order.event, of_order(known.order.as_ref(), order)),
+            Delivery::Ticket(ticket) => (ticket.user, ticket.event, of_ticket(known.ticket(ticket.id), ticket, known.order.is_some())),
             Delivery::SeatsHeld { user, event, hold, is_revoked } => {
                 let news = if *is_revoked { News::SeatsRevoked(*hold) } else { News::SeatsHeld(*hold) };
                 return self.queue_once(*user, *event, news);
@@ -195,7 +193,7 @@ impl AccountLedger {
             self.queue(Notice { user, event: Some(event), news, to: None });
         }
         if let Delivery::Ticket(ticket) = record {
-            self.queue_offer_notice(ticket);
+            self.queue_offer_notice(known.ticket(ticket.id), ticket);
         }
     }
 
@@ -208,11 +206,11 @@ impl AccountLedger {
         });
     }
 
-    fn queue_offer_notice(&mut self, new: &TicketRecord) {
+    fn queue_offer_notice(&mut self, old: Option<&TicketRecord>, new: &TicketRecord) {
         if new.epoch > OFFER_EPOCH_MAX + u32::from(new.offer.is_none()) {
             return;
         }
-        let before = self.ticket(new.user, new.id).and_then(|old| old.offer.clone());
+        let before = old.and_then(|old| old.offer.clone());
         let (user, event) = (new.user, Some(new.event));
         match (&new.offer, before) {
             (Some(made), before) if before.as_ref() != Some(made) => {
@@ -230,8 +228,8 @@ impl AccountLedger {
     }
 
     /// Updates the index of offers before a ticket is stored.
-    pub(super) fn index_offer(&mut self, new: &TicketRecord) {
-        if let Some(old) = self.ticket(new.user, new.id).and_then(offer_key) {
+    pub(super) fn index_offer(&mut self, old: Option<&TicketRecord>, new: &TicketRecord) {
+        if let Some(old) = old.and_then(offer_key) {
             self.offers.remove(&old);
         }
         self.offers.extend(offer_key(new));
@@ -276,7 +274,7 @@ impl AccountLedger {
     pub(super) fn access_of(&self, account: &Account, keep: Option<SessionId>, has_new_password: bool) -> AccessEnded {
         let at = self.now.at;
         let sessions = account.sessions.iter().filter(|session| Some(session.id) != keep && !session.is_expired(at));
-        let tickets = self.tickets_of(account.id, None, usize::MAX).into_iter();
+        let tickets = self.tickets_of(account.id, None);
         AccessEnded {
             has_new_password,
             sessions: sessions.count() as u32,
@@ -289,11 +287,7 @@ impl AccountLedger {
 
     /// Queues a notice about an event for everybody with a valid ticket.
     pub(super) fn queue_event_notices(&mut self, event: EventId, news: News) {
-        let is_good = |ticket: &TicketRecord| ticket.event == event && !ticket.void && !ticket.moved;
-        let holders = self.holdings.sorted().into_iter();
-        let holders: Vec<UserId> =
-            holders.filter(|(_, holdings)| holdings.tickets().iter().any(|ticket| is_good(ticket))).map(|(user, _)| *user).collect();
-        holders.into_iter().for_each(|user| self.queue(Notice { user, event: Some(event), news: news.clone(), to: None }));
+        self.holders_of(event).into_iter().for_each(|user| self.queue(Notice { user, event: Some(event), news: news.clone(), to: None }));
     }
 }
 

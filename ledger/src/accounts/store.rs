@@ -9,13 +9,13 @@ use alloc::vec::Vec;
 use super::notices::offer_key;
 use super::{
     ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, EmailStep,
-    FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, ORDER, POINTER, Pointer, RESETS_MAX, SESSIONS_MAX, TICKET, hash_account,
+    FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE, Pointer, RESETS_MAX, SESSIONS_MAX, hash_account,
     hash_identity, hash_pointer, not_found,
 };
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::codec::{self, CodecError};
-use crate::command::{Delivery, Role};
+use crate::command::Role;
 use crate::digest::Accumulator;
 use crate::ids::UserId;
 use crate::outcome::{AccountOutcome, Rejection};
@@ -88,7 +88,10 @@ impl AccountLedger {
     }
 
     /// Inserts or replaces an account.
-    pub(super) fn store(&mut self, account: Account) {
+    pub(super) fn store(&mut self, mut account: Account) {
+        // A list makes room for four items at a time, and most accounts have one session and one link at most.
+        account.sessions.shrink_to_fit();
+        account.resets.shrink_to_fit();
         if let Some(old) = self.accounts.get(&account.id).cloned() {
             self.digest.remove(hash_account(&old));
             if old.email != account.email {
@@ -146,8 +149,7 @@ impl AccountLedger {
                 self.store(account);
                 new
             }
-            TICKET => self.put(&Delivery::Ticket(codec::read_record(bytes)?), false),
-            ORDER => self.put(&Delivery::Order(codec::read_record(bytes)?), false),
+            PURCHASE => self.read_purchase(bytes)?,
             GUESSES => self.guesses.restore(codec::read_record(bytes)?),
             NOTICES => {
                 self.notices.begin_at(codec::read_record(bytes)?);
@@ -193,7 +195,7 @@ impl AccountLedger {
             return Err(format!("{} e-mail addresses for {first_addresses} accounts", self.emails.len()));
         }
         self.check_guests()?;
-        if self.tickets().filter_map(offer_key).collect::<BTreeSet<_>>() != self.offers {
+        if self.tickets().filter_map(|ticket| offer_key(&ticket)).collect::<BTreeSet<_>>() != self.offers {
             return Err(String::from("the index of offers does not match the tickets"));
         }
         if moving != self.moving {

@@ -7,7 +7,7 @@ mod notices;
 
 use super::*;
 use crate::codec::VERSION;
-use crate::command::Delivery;
+use crate::command::{Delivery, OrderRecord};
 use crate::ids::{EventId, OrderId, RequestId, TicketId};
 use crate::money::Currency;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
@@ -15,18 +15,28 @@ use crate::requests::Kind;
 use crate::states::OrderState;
 use crate::tables::{self, Line};
 use crate::testing::{check_replay, check_round_trips, frames, ledger_after, restore};
+use crate::tickets::TicketRecord;
 use alloc::string::ToString;
 use alloc::vec;
 use proptest::prelude::*;
 
+fn order_id(number: u64) -> OrderId {
+    OrderId(u128::from(number) << 16)
+}
+
+/// A ticket of order 5.
+fn ticket_id(ordinal: u64) -> TicketId {
+    TicketId::of_order(order_id(5), ordinal as u16)
+}
+
 fn ticket(user: u64, id: u64, epoch: u64, void: bool) -> Delivery {
     let seated = id.is_multiple_of(2);
     Delivery::Ticket(TicketRecord {
-        id: TicketId(id.into()),
+        id: ticket_id(id),
         epoch: epoch as u32,
         user: UserId(user.into()),
         event: EventId(900),
-        order: OrderId(5),
+        order: order_id(5),
         seat: seated.then_some(SeatIndex(id as u32)),
         area: (!seated).then_some(AreaIndex(1)),
         section: "Stalls".to_string(),
@@ -45,13 +55,13 @@ fn ticket(user: u64, id: u64, epoch: u64, void: bool) -> Delivery {
 fn order(user: u64, id: u64, revision: u64) -> Delivery {
     Delivery::Order(OrderRecord {
         discount: 0,
-        id: OrderId(id.into()),
+        id: order_id(id),
         revision: revision as u32,
         user: UserId(user.into()),
         event: EventId(900),
         total: 25_000,
         refunded: 0,
-        currency: Currency::parse("USD").unwrap(),
+        currency: Currency::parse("EUR").unwrap(),
         receipt: 1,
         tickets: 2,
         confirmed_at: Timestamp(3),
@@ -100,19 +110,19 @@ fn words(reply: &Reply<AccountOutcome>) -> String {
 }
 
 fn view(ledger: &AccountLedger, line: &Line<'_>) -> Option<String> {
-    let (user, id) = (UserId(line.number("user", 0).into()), u128::from(line.number("id", 0)));
-    let (limit, after) = (line.number("limit", 100) as usize, line.text("after").map(|text| text.parse::<u128>().unwrap()));
+    let (user, id) = (UserId(line.number("user", 0).into()), line.number("id", 0));
+    let (limit, after) = (line.number("limit", 100) as usize, line.text("after").map(|text| text.parse::<u64>().unwrap()));
     let list = |ids: Vec<u128>| ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
     let none = || "none".to_string();
     Some(match line.verb {
         "by-email" => ledger.user_by_email(line.text("email")?).map_or("nobody".to_string(), |account| account.id.0.to_string()),
         "show-role" => format!("{:?}", ledger.user(user)?.role),
         "show-ticket" => ledger
-            .ticket(user, TicketId(id))
+            .ticket(user, ticket_id(id))
             .map_or_else(none, |ticket| format!("epoch {}{}", ticket.epoch, if ticket.void { " void" } else { "" })),
-        "show-order" => ledger.order(user, OrderId(id)).map_or_else(none, |order| format!("revision {}", order.revision)),
-        "tickets" => list(ledger.tickets_of(user, after.map(TicketId), limit).iter().map(|ticket| ticket.id.0).collect()),
-        "orders" => list(ledger.orders_of(user, after.map(OrderId), limit).iter().map(|order| order.id.0).collect()),
+        "show-order" => ledger.order(user, order_id(id)).map_or_else(none, |order| format!("revision {}", order.revision)),
+        "tickets" => list(ledger.tickets_of(user, after.map(ticket_id)).take(limit).map(|ticket| ticket.id.0 & 0xffff).collect()),
+        "orders" => list(ledger.orders_of(user, after.map(order_id)).take(limit).map(|order| order.id.0 >> 16).collect()),
         _ => return None,
     })
 }
@@ -191,6 +201,22 @@ proptest! {
         mixed.apply(Timestamp(1), &AccountCommand::Deliver { records: shuffled }, &mut vec![]);
         prop_assert!(straight.tickets().eq(mixed.tickets()) && straight.orders().eq(mixed.orders()));
     }
+}
+
+#[test]
+fn pages_of_tickets_continue_across_orders() {
+    let of_order = |(order, ordinal): (u64, u16)| {
+        let Delivery::Ticket(record) = ticket(1, 0, 1, false) else { unreachable!("a ticket") };
+        TicketRecord { id: TicketId::of_order(order_id(order), ordinal), order: order_id(order), ..record }
+    };
+    let all = [(9, 1), (9, 0), (7, 2), (3, 1), (3, 0)].map(of_order);
+    let records = [2, 0, 4, 1, 3].map(|place| Delivery::Ticket(all[place].clone())).to_vec();
+    let ledger: AccountLedger = restore(&ledger_after(&[AccountCommand::Deliver { records }]));
+    assert_eq!(ledger.tickets_of(UserId(1), None).collect::<Vec<_>>(), all);
+    for (place, after) in all.iter().enumerate() {
+        assert_eq!(ledger.tickets_of(UserId(1), Some(after.id)).collect::<Vec<_>>(), all[place + 1..]);
+    }
+    assert_eq!(ledger.orders_of(UserId(1), None).count(), 0, "others bought them");
 }
 
 #[test]

@@ -20,7 +20,8 @@ impl<C> Shared<C> for Arc<str> {
     }
 
     fn read(decoder: &mut Decoder<'_>, _: &mut C) -> Result<Self, Error> {
-        decoder.str().map(Into::into)
+        // The default allocates nothing.
+        decoder.str().map(|text| if text.is_empty() { Self::default() } else { text.into() })
     }
 
     fn len(&self, context: &mut C) -> usize {

@@ -15,7 +15,7 @@ use super::transaction::Transaction;
 use crate::command::Delivery;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::orders::Actor;
-use crate::orders::{Attempt, BANK_TIME_MIN, Move, Order, RESPONSE_TIME, Ticket, TicketPlace, failure};
+use crate::orders::{Attempt, BANK_TIME_MIN, Move, Order, RESPONSE_TIME, Ticket, TicketPlace, failure, push_exact};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::promos::Shares;
 use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
@@ -64,7 +64,7 @@ impl Transaction<'_> {
         let deadline = self.now.steady.plus(RESPONSE_TIME);
         let new = Attempt { method: method.into(), deadline, ..Attempt::new(attempt, AttemptState::Created, self.now) };
         self.change_order(order, |order| {
-            order.attempts.push(new);
+            push_exact(&mut order.attempts, new);
             order.card = card.unwrap_or(0);
         });
         self.change_attempt(order, attempt, |_| ());

@@ -11,7 +11,7 @@ use crate::change::Change;
 use crate::command::{Delivery, Incident, IncidentKind};
 use crate::digest::RecordHasher;
 use crate::ids::{OrderId, RefundId, UserId};
-use crate::orders::{Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport};
+use crate::orders::{Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
@@ -154,5 +154,5 @@ fn add(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u
         _ if refund.tickets.is_empty() => order.make_up(report.amount),
         _ => (),
     }
-    order.refunds.push(refund);
+    push_exact(&mut order.refunds, refund);
 }

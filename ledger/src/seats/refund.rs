@@ -15,7 +15,7 @@ use crate::command::{Delivery, RefundWho};
 use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
 use crate::money::Money;
 use crate::orders::Actor;
-use crate::orders::{Move, Order, REFUNDS_MAX, Refund, TicketPlace, order_of};
+use crate::orders::{Move, Order, REFUNDS_MAX, Refund, TicketPlace, order_of, push_exact};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 use crate::time::Timestamp;
@@ -76,7 +76,7 @@ impl Transaction<'_> {
         self.void(wanted.order, &ordinals, wanted.block, |order| {
             order.make_up(made_up);
             order.refunded = order.refunded.saturating_add(amount);
-            order.refunds.push(refund);
+            push_exact(&mut order.refunds, refund);
             order.state = order.state_by_refunds();
         });
         self.emit_refund(wanted.order, wanted.refund, state);
@@ -211,7 +211,7 @@ impl Transaction<'_> {
         let record = Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at);
         self.change_order(id, |order| {
             order.make_up(u64::MAX);
-            order.refunds.push(record);
+            push_exact(&mut order.refunds, record);
         });
         self.schedule_refunds(id);
         self.emit_refund(id, refund, RefundState::Done);

@@ -18,8 +18,8 @@ const BLOCK: usize = 1024;
 /// The records of all seats. A clone costs one reference count per block.
 #[derive(Clone, Debug)]
 pub(crate) struct Cells {
-    /// All blocks are full except the last.
-    blocks: Vec<Arc<Block>>,
+    /// All blocks are full except the last. `None` = all its seats have always been free, which costs no memory.
+    blocks: Vec<Option<Arc<Block>>>,
     len: usize,
 }
 
@@ -48,8 +48,7 @@ impl Block {
 impl Cells {
     /// `len` free seats.
     pub(crate) fn free(len: usize) -> Self {
-        let blocks = (0..len).step_by(BLOCK).map(|first| Arc::new(Block::free(BLOCK.min(len - first)))).collect();
-        Self { blocks, len }
+        Self { blocks: vec![None; len.div_ceil(BLOCK)], len }
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -58,17 +57,25 @@ impl Cells {
 
     /// A seat's record, or `None` past the last seat.
     pub(crate) fn get(&self, seat: usize) -> Option<Cell> {
-        self.blocks.get(seat / BLOCK)?.get(seat % BLOCK)
+        match self.blocks.get(seat / BLOCK)? {
+            Some(block) => block.get(seat % BLOCK),
+            None => (seat < self.len).then_some(Cell::FREE),
+        }
     }
 
     /// A seat's state, or `None` past the last seat.
     pub(crate) fn state(&self, seat: usize) -> Option<SeatState> {
-        self.blocks.get(seat / BLOCK)?.states.get(seat % BLOCK).copied()
+        match self.blocks.get(seat / BLOCK)? {
+            Some(block) => block.states.get(seat % BLOCK).copied(),
+            None => (seat < self.len).then_some(SeatState::Available),
+        }
     }
 
     /// Sets a seat's record and returns the old one. Does nothing past the last seat.
     pub(crate) fn set(&mut self, seat: usize, cell: Cell) -> Option<Cell> {
-        let (block, at) = (Arc::make_mut(self.blocks.get_mut(seat / BLOCK)?), seat % BLOCK);
+        let at = seat % BLOCK;
+        let block = self.blocks.get_mut(seat / BLOCK)?.get_or_insert_with(|| Arc::new(Block::free(BLOCK.min(self.len - (seat - at)))));
+        let block = Arc::make_mut(block);
         let old = block.get(at)?;
         block.states[at] = cell.state;
         if cell.state != SeatState::Available {
@@ -80,13 +87,17 @@ impl Cells {
 
     /// All records, in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = Cell> + '_ {
-        self.blocks.iter().flat_map(|block| (0..block.states.len()).filter_map(|at| block.get(at)))
+        (0..self.len).filter_map(|seat| self.get(seat))
     }
 
     /// The public states of all seats, four per byte.
     pub(crate) fn packed(&self) -> Vec<u8> {
-        let mut packed = Vec::with_capacity(self.len.div_ceil(PER_BYTE));
-        self.blocks.iter().for_each(|block| packed.extend_from_slice(&block.shown));
+        let mut packed = vec![0; self.len.div_ceil(PER_BYTE)];
+        for (bytes, block) in packed.chunks_mut(BLOCK / PER_BYTE).zip(&self.blocks) {
+            if let Some(block) = block {
+                bytes.copy_from_slice(&block.shown);
+            }
+        }
         packed
     }
 
@@ -114,6 +125,15 @@ mod tests {
         }
         assert_eq!((cells.set(5_001, Cell::FREE), cells.packed().len()), (None, 1_251));
     }
+
+    #[test]
+    fn only_blocks_that_were_used_take_memory() {
+        let mut cells = Cells::free(2_500);
+        cells.set(1_024, Cell::new(SeatState::Sold, 8));
+        assert_eq!(cells.blocks.iter().map(Option::is_some).collect::<Vec<_>>(), [false, true, false]);
+        assert_eq!((cells.iter().count(), cells.is_consistent()), (2_500, true));
+    }
+
     #[test]
     fn a_clone_stays_as_it_was_and_shares_what_did_not_change() {
         let mut cells = Cells::free(2_500);
@@ -126,7 +146,8 @@ mod tests {
         let (held, free) = ((Some(Cell::new(SeatState::Held, 7)), Some(SeatState::Held)), (Some(Cell::FREE), Some(SeatState::Available)));
         let blocked = (Some(Cell::new(SeatState::Blocked, 9)), Some(SeatState::Blocked));
         assert_eq!((read(&cells), read(&frozen)), ([held, free, blocked, (None, None)], [held, free, free, (None, None)]));
-        let shared = cells.blocks.iter().zip(&frozen.blocks).map(|(left, right)| Arc::ptr_eq(left, right));
+        let shared =
+            cells.blocks.iter().zip(&frozen.blocks).map(|(left, right)| left.as_ref().map(Arc::as_ptr) == right.as_ref().map(Arc::as_ptr));
         assert_eq!(shared.collect::<Vec<_>>(), [true, false, false]);
     }
 }

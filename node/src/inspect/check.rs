@@ -111,11 +111,11 @@ pub fn check_issued<'a>(ledger: &AccountLedger, seats: impl Fn(EventId) -> Optio
     let mut finding = Finding::new("delivery", "every ticket and order that a user sees was issued to that user");
     for ticket in ledger.tickets() {
         let Some(seats) = seats(ticket.event) else { continue };
-        finding.record(not_issued(ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
+        finding.record(not_issued(&ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
     }
     for order in ledger.orders() {
         let Some(seats) = seats(order.event) else { continue };
-        finding.record(not_sold(order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
+        finding.record(not_sold(&order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
     }
     finding
 }

@@ -3,16 +3,13 @@
 use boxoffice_api::backend::{EventView, SaleStage};
 use boxoffice_ledger::accounts::{AccountLedger, News, Notice};
 use boxoffice_ledger::command::{EventStatus, OrderRecord, Role};
-use boxoffice_ledger::ids::{OrderId, UserId};
+use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
 
 use super::Email;
-
-/// How many of an account's newest tickets are searched for those of an order.
-const TICKETS_MAX: usize = 1000;
 
 /// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has the same news. `tickets` is the link to
 /// their tickets.
@@ -24,12 +21,12 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
         // A guest gets the same content in the e-mail with the link to their tickets.
         News::Ordered(_) if account.role == Role::Guest => return None,
         News::Ordered(id) => {
-            (format!("Your tickets for {name}"), format!("Thank you for your order.\n\n{}", ordered(ledger, event, order(id)?)))
+            (format!("Your tickets for {name}"), format!("Thank you for your order.\n\n{}", ordered(ledger, event, &order(id)?)))
         }
         News::Refunded { order: id, amount } => {
             let subject = if is_cancelled { format!("Cancelled: {name}") } else { format!("Your refund for {name}") };
             let why = if is_cancelled { format!("{name} is cancelled. ") } else { String::new() };
-            (subject, format!("{why}{}\n\n{}", refunded(ledger, order(id)?, amount), facts(event)))
+            (subject, format!("{why}{}\n\n{}", refunded(ledger, &order(id)?, amount), facts(event)))
         }
         News::RefundFailed { order: id, amount } => {
             let money = Money { amount, currency: order(id)?.currency };
@@ -40,23 +37,23 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
         News::PaymentFailed(id) => {
             let subject = format!("Your order for {name} is cancelled");
             let why = "Your payment failed, so your order is cancelled and its tickets are not valid. You were not charged.";
-            (subject, format!("{why}\n\n{}", ordered(ledger, event, order(id)?)))
+            (subject, format!("{why}\n\n{}", ordered(ledger, event, &order(id)?)))
         }
         News::ChargedBack(id) => {
             let why = "Your bank has reversed the payment for this order, so its tickets are no longer valid.";
-            (format!("Your tickets for {name} are no longer valid"), format!("{why}\n\n{}", ordered(ledger, event, order(id)?)))
+            (format!("Your tickets for {name} are no longer valid"), format!("{why}\n\n{}", ordered(ledger, event, &order(id)?)))
         }
         News::Received(id) => {
-            let place = ledger.ticket(notice.user, id).map(place).unwrap_or_default();
+            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
             (format!("Your ticket for {name}"), format!("The ticket is now yours.\n\n{}{place}\n", facts(event)))
         }
         News::Given(id) => {
-            let place = ledger.ticket(notice.user, id).map(place).unwrap_or_default();
+            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
             let text = "The ticket that you offered was accepted. Your QR code for it is no longer valid.";
             (format!("Your ticket for {name} was transferred"), format!("{text}\n\n{}{place}\n", facts(event)))
         }
         News::Lost(id) => {
-            let place = ledger.ticket(notice.user, id).map(place).unwrap_or_default();
+            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
             let (subject, text) = if is_cancelled {
                 (format!("Cancelled: {name}"), format!("{name} is cancelled. The buyer of your ticket gets the refund."))
             } else {
@@ -122,14 +119,14 @@ fn refunded(ledger: &AccountLedger, order: &OrderRecord, amount: u64) -> String 
         0 => "The tickets are not refundable under the terms of sale.".to_owned(),
         _ => format!("We are refunding {money} to your payment method."),
     };
-    let tickets = tickets_of(ledger, order.user, order.id);
+    let tickets = ledger.tickets_in(order.user, order.id);
     let (void, moved) = (tickets.iter().filter(|ticket| ticket.void).count(), tickets.iter().any(|ticket| ticket.moved));
     match void {
         0 if !moved => return format!("{back} Your tickets stay valid."),
         void if void == tickets.len() => return format!("Your tickets were returned and are no longer valid. {back}"),
         _ => {}
     }
-    let line = |ticket: &&TicketRecord| {
+    let line = |ticket: &TicketRecord| {
         let stands = match (ticket.void, ticket.moved) {
             (true, _) => "returned, no longer valid",
             (false, true) => "transferred to someone else",
@@ -142,16 +139,10 @@ fn refunded(ledger: &AccountLedger, order: &OrderRecord, amount: u64) -> String 
 
 /// An order with its event, seats and total.
 pub fn ordered(ledger: &AccountLedger, event: &EventView, order: &OrderRecord) -> String {
-    let tickets = tickets_of(ledger, order.user, order.id);
+    let tickets = ledger.tickets_in(order.user, order.id);
     let places: String = tickets.iter().map(|ticket| format!("{}\n", place(ticket))).collect();
     let total = Money { amount: order.total, currency: order.currency };
     format!("{}{places}Total: {total}\n", facts(event))
-}
-
-fn tickets_of(ledger: &AccountLedger, user: UserId, order: OrderId) -> Vec<&TicketRecord> {
-    let mut tickets: Vec<_> = ledger.tickets_of(user, None, TICKETS_MAX).into_iter().filter(|ticket| ticket.order == order).collect();
-    tickets.reverse();
-    tickets
 }
 
 /// Name, date and venue of an event.

@@ -156,7 +156,7 @@ impl Service {
         let group = self.user_group(guest.id);
         let orders: Vec<_> = {
             let accounts = self.accounts(group)?.read();
-            newest(accounts.orders_of(guest.id, None, usize::MAX), after as usize).cloned().collect()
+            newest(accounts.orders_of(guest.id, None).collect(), after as usize).collect()
         };
         let mut text = String::new();
         for order in orders {
@@ -215,7 +215,7 @@ impl Service {
         let group = self.user_group(guest);
         self.barrier(cx, group).await?;
         let known = |accounts: &AccountLedger| -> Vec<(EventId, TicketId)> {
-            let tickets = accounts.tickets_of(guest, None, TICKETS_MAX).into_iter();
+            let tickets = accounts.tickets_of(guest, None).take(TICKETS_MAX);
             tickets.filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| (ticket.event, ticket.id)).collect()
         };
         let mut found = known(&self.accounts(group)?.read());

@@ -53,7 +53,7 @@ impl Service {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
             News::Offered(ticket) => {
-                let offer = accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer.clone());
+                let offer = accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
                 let stands = offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
                 let link = format!("{}/#/tickets/{}", self.links, self.address_token(&to));
                 Ok(stands.then(|| templates::ticket_offered(to, &notices::facts(event), &link)))
@@ -82,7 +82,7 @@ impl Service {
         let (id, is_to_come) = (event.event.id, event.event.starts_at > self.clock());
         let (known, at) = {
             let accounts = self.accounts(self.user_group(notice.user))?.read();
-            (accounts.ticket(notice.user, ticket).cloned(), accounts.at())
+            (accounts.ticket(notice.user, ticket), accounts.at())
         };
         let epoch = self.seats(id)?.read().ticket(id, ticket).map(|ticket| ticket.epoch);
         let unchanged = known.filter(|known| Some(known.epoch) == epoch && is_to_come);

@@ -22,15 +22,12 @@ use super::events::bad_cursor;
 use crate::tickets::pass::Pass;
 use crate::tickets::{Printed, pdf, svg};
 
-/// Number of tickets that are read at a time while a filter is applied.
-const TICKETS_AT_ONCE: usize = 200;
-
 #[async_trait]
 impl Tickets for Service {
     async fn orders(&self, cx: Context, caller: Caller, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>> {
         let after = cursor.map(|text| OrderId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let group = self.user_group(caller.user);
-        let own = |ledger: &AccountLedger| ledger.orders_of(caller.user, after, limit + 1).into_iter().cloned().collect::<Vec<_>>();
+        let own = |ledger: &AccountLedger| ledger.orders_of(caller.user, after).take(limit + 1).collect::<Vec<_>>();
         let orders = self.read(cx, self.accounts(group)?, own).await?;
         Ok(orders.map(|orders| page_of(orders, limit, |order| order.id.to_string())))
     }
@@ -52,7 +49,7 @@ impl Tickets for Service {
         waiting.retain(|ticket| self.fits(ticket, filter));
         let (delivered, waiting) = {
             let accounts = self.accounts(group)?.read();
-            let delivered = self.delivered(&accounts, caller.user, after, filter, limit + 1);
+            let delivered = accounts.tickets_of(caller.user, after).filter(|ticket| self.fits(ticket, filter)).take(limit + 1).collect();
             let waiting: Vec<TicketRecord> = waiting
                 .into_iter()
                 .filter(|ticket| accounts.ticket(caller.user, ticket.id).is_none_or(|known| known.epoch < ticket.epoch))
@@ -102,27 +99,6 @@ impl Tickets for Service {
 }
 
 impl Service {
-    /// The first tickets in a user's group that match the filter.
-    fn delivered(
-        &self,
-        accounts: &boxoffice_ledger::accounts::AccountLedger,
-        user: UserId,
-        after: Option<TicketId>,
-        filter: TicketFilter,
-        most: usize,
-    ) -> Vec<TicketRecord> {
-        let mut found = Vec::new();
-        let mut after = after;
-        loop {
-            let looked_at = accounts.tickets_of(user, after, TICKETS_AT_ONCE);
-            after = looked_at.last().map(|ticket| ticket.id);
-            found.extend(looked_at.into_iter().filter(|ticket| self.fits(ticket, filter)).take(most - found.len()).cloned());
-            if after.is_none() || found.len() >= most {
-                return found;
-            }
-        }
-    }
-
     fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {
         if filter.event.is_some_and(|event| event != ticket.event) {
             return false;
@@ -140,7 +116,7 @@ impl Service {
         let accounts = self.accounts(group)?;
         let issuing = self.counts.of_event_slot(id.slot().number());
         let waiting = self.undelivered_in(cx, issuing, caller.user).await;
-        let found = self.find(cx, accounts, |ledger| ledger.ticket(caller.user, id).cloned()).await?;
+        let found = self.find(cx, accounts, |ledger| ledger.ticket(caller.user, id)).await?;
         match (found, newest_of(id, waiting)) {
             (Some(Read { value: known, revision, age_ms }), waiting) => {
                 let newer = waiting.ok().flatten().filter(|ticket| ticket.epoch > known.epoch);

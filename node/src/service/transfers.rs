@@ -113,7 +113,7 @@ impl Service {
         let now = self.clock();
         let offered: Vec<TicketId> = {
             let ledger = accounts.read();
-            let tickets = ledger.tickets_of(caller.user, None, OFFERS_MAX).into_iter();
+            let tickets = ledger.tickets_of(caller.user, None).take(OFFERS_MAX);
             tickets.filter(|ticket| ticket.state(now) == TicketState::Offered).map(|ticket| ticket.id).collect()
         };
         for ticket in offered {

@@ -34,15 +34,15 @@ fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, News
 #[test]
 fn each_change_of_orders_and_tickets_queues_one_notice() {
     let mut ledger = AccountLedger::default();
-    let id = OrderId(5);
+    let id = order_id(5);
     let sale = vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false)];
     assert_eq!(deliver(&mut ledger, sale.clone()), [(ADA, News::Ordered(id))]);
     assert_eq!(deliver(&mut ledger, sale), []);
     assert_eq!(deliver(&mut ledger, vec![ticket(ADA, 10, 2, false)]), [], "an offer changes its code");
     let given = vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)];
-    assert_eq!(deliver(&mut ledger, given), [(ADA, News::Given(TicketId(10))), (BOB, News::Received(TicketId(10)))]);
+    assert_eq!(deliver(&mut ledger, given), [(ADA, News::Given(ticket_id(10))), (BOB, News::Received(ticket_id(10)))]);
     let back = vec![bought(ADA, 2, OrderState::PartRefunded, 12_500), ticket(BOB, 10, 4, true)];
-    assert_eq!(deliver(&mut ledger, back), [(ADA, News::Refunded { order: id, amount: 12_500 }), (BOB, News::Lost(TicketId(10)))]);
+    assert_eq!(deliver(&mut ledger, back), [(ADA, News::Refunded { order: id, amount: 12_500 }), (BOB, News::Lost(ticket_id(10)))]);
     let back = vec![bought(ADA, 3, OrderState::Refunded, 25_000), ticket(ADA, 11, 2, true)];
     assert_eq!(deliver(&mut ledger, back), [(ADA, News::Refunded { order: id, amount: 12_500 })]);
     let refused = vec![bought(ADA, 4, OrderState::Refunded, 12_500)];
@@ -129,7 +129,7 @@ fn offered(epoch: u64, to: &str, is_silent: bool) -> Delivery {
 #[test]
 fn offers_of_tickets_queue_notices_to_both_sides() {
     let mut ledger = registered();
-    let (ada, ben, id) = ("ada@b".to_string(), "ben@b".to_string(), TicketId(10));
+    let (ada, ben, id) = ("ada@b".to_string(), "ben@b".to_string(), ticket_id(10));
     let made = |to: &str| (ada.clone(), News::OfferMade { receiver: to.to_string() });
     deliver(&mut ledger, vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false)]);
     let mut expected = emails(&ledger);
@@ -161,7 +161,7 @@ fn offering(is_silent: bool) -> AccountLedger {
 }
 
 fn expired(ledger: &AccountLedger) -> Vec<String> {
-    let emails = emails(ledger).into_iter().filter(|(_, news)| *news == News::OfferExpired(TicketId(10)));
+    let emails = emails(ledger).into_iter().filter(|(_, news)| *news == News::OfferExpired(ticket_id(10)));
     emails.map(|(to, _)| to).collect()
 }
 
