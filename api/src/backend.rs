@@ -21,6 +21,7 @@ mod media;
 mod money;
 mod nodes;
 mod orders;
+mod personal_data;
 mod price;
 mod promo;
 mod queue;
@@ -50,6 +51,7 @@ pub use media::*;
 pub use money::*;
 pub use nodes::*;
 pub use orders::*;
+pub use personal_data::*;
 pub use price::*;
 pub use promo::*;
 pub use queue::*;
@@ -76,6 +78,7 @@ pub trait Backend:
     + Diagnostics
     + Identity
     + Guests
+    + PersonalData
     + Promotions
     + Pricing
     + Queues

@@ -20,6 +20,7 @@ pub mod node;
 pub mod order;
 pub mod payment;
 pub mod performer;
+pub mod personal_data;
 pub mod price;
 pub mod price_policy;
 pub mod promo;
@@ -69,7 +70,11 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
     routes.tag("Gates", "Online and offline scans of tickets, and their statistics.", &[scan::routes, gate::routes]);
     routes.tag("Catalog", "Venues with their seating plans, and performers.", &[venue::routes, performer::routes]);
     routes.tag("Images", "Images and posters of events.", &[media::routes]);
-    routes.tag("Accounts", "Accounts with their password, e-mail address and role, and API keys.", &[user::routes, key::routes]);
+    routes.tag(
+        "Accounts",
+        "Accounts with their password, e-mail address, role and personal data, and API keys.",
+        &[user::routes, personal_data::routes, key::routes],
+    );
     routes.tag("Guests", "Purchases with an e-mail address and without a password.", &[guest::routes]);
     routes.tag("Sessions", "Log-in, refresh and log-out.", &[session::routes]);
     routes.tag("Changes", "The change feed, and webhooks.", &[change::routes, webhook::routes]);

@@ -21,6 +21,7 @@ mod media;
 mod money;
 mod nodes;
 mod pages;
+mod personal_data;
 mod prices;
 mod problems;
 mod promos;

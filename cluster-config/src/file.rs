@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::accounts::Accounts;
 use crate::backup::Backup;
 use crate::beacon::Beacon;
 use crate::changes::{Changes, Webhooks};
@@ -55,6 +56,9 @@ pub struct Config {
     /// The payment provider.
     #[serde(default)]
     pub payment: Payment,
+    /// How long accounts are kept.
+    #[serde(default)]
+    pub accounts: Accounts,
     /// E-mails to users.
     #[serde(default)]
     pub mail: Mail,

@@ -5,6 +5,7 @@ mod account;
 mod check;
 mod cluster;
 mod emails;
+mod erasure;
 mod guests;
 mod holdings;
 mod keys;
@@ -28,7 +29,7 @@ use crate::codec::{self, CodecError};
 use crate::command::{AccountCommand, Role};
 use crate::cow::CowMap;
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
-use crate::ids::{Request, TicketId, UserId, text};
+use crate::ids::{Request, UserId, text};
 use crate::level::Level;
 use crate::machine::Machine;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
@@ -40,6 +41,7 @@ pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Se
 pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_BYTES_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
 pub use cluster::{ClusterIdentity, KEY_EPOCHS_MAX, KeyEpoch};
 pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
+pub use erasure::Erasure;
 pub use guests::{GUEST_LINK_TTL, GUEST_TTL};
 use holdings::Holdings;
 pub use keys::KEYS_MAX;
@@ -55,6 +57,7 @@ const MACHINE: &str = "accounts";
 /// Record kinds in snapshots, also used as digest tags.
 const ACCOUNT: u8 = 16;
 const PURCHASE: u8 = 17;
+const ERASED: u8 = 18;
 const POINTER: u8 = 19;
 const CLUSTER: u8 = 20;
 const AUDIT_ROOT: u8 = 21;
@@ -95,6 +98,11 @@ pub struct AccountLedger {
     uninvited: BTreeSet<UserId>,
     /// Guests who bought something, by e-mail address; ascending.
     buyers: CowMap<Arc<str>, Arc<[UserId]>>,
+    /// Guests who handed their tickets over, after the account that got them.
+    heirs: BTreeSet<(UserId, UserId)>,
+    /// Accounts with an erasure in progress.
+    erasing: BTreeSet<UserId>,
+    erased: CowMap<UserId, ()>,
     identity: ClusterIdentity,
     audit: Audit,
     /// The audit trail of denied requests.
@@ -103,12 +111,12 @@ pub struct AccountLedger {
     asked_from: String,
     holdings: CowMap<UserId, Arc<Holdings>>,
     /// Tickets with an offer that was neither withdrawn nor accepted, by the time when it expires.
-    offers: BTreeSet<(Timestamp, UserId, TicketId)>,
+    offers: BTreeSet<notices::OfferKey>,
     guesses: GuessLog,
     /// Pending e-mails.
     notices: Notices,
     requests: Requests,
-    /// Covers accounts, pointers, the cluster's identity and purchases. The other fields have their own digests.
+    /// Covers accounts, erased ids, pointers, the cluster's identity and purchases. The other fields have their own digests.
     digest: Accumulator,
 }
 
@@ -235,6 +243,13 @@ impl AccountLedger {
         Ok(AccountOutcome::Registered { user })
     }
 
+    fn rename(&mut self, user: UserId, name: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+        self.change(user, changes, |account| {
+            account.name = name.into();
+            Ok(AccountOutcome::Done)
+        })
+    }
+
     fn set_role(&mut self, user: UserId, role: Role, actor: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
         let old = self.user(user).ok_or_else(|| not_found("user"))?.role;
         if old == role {
@@ -258,6 +273,11 @@ impl AccountLedger {
 impl AccountLedger {
     fn execute(&mut self, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
+            _ if self.is_closed_to(command) => rejected(not_found("user")),
+            AccountCommand::Rename { request, user, name } => {
+                self.run_once(request.changes(user.slot()), check::name(name), |ledger| ledger.rename(*user, name, changes))
+            }
+            AccountCommand::Erasure { user, command } => reply_of(self.erasure(*user, command, changes)),
             AccountCommand::Register { request, user, email, name, password_hash, role } => {
                 let well_formed = check::register(email, name, password_hash).and_then(|()| check::not_guest(*role));
                 self.run_once(request.changes(user.slot()), well_formed, |ledger| {
@@ -379,6 +399,7 @@ impl Machine for AccountLedger {
         let mut writer = FrameWriter::new(sink, &header);
         self.accounts.sorted().into_iter().for_each(|(_, account)| writer.record(ACCOUNT, &**account));
         self.write_purchases(&mut writer);
+        self.erased.sorted().into_iter().for_each(|(user, ())| writer.record(ERASED, user));
         for (email, pointer) in self.pointers.sorted() {
             writer.record(POINTER, &(&**email, *pointer));
         }

@@ -101,6 +101,9 @@ pub enum AuditAction {
     /// A change of an account's e-mail address was undone with the link that was mailed to the old address.
     #[n(30)]
     EmailChangeUndone,
+    /// The owner of an account had it erased.
+    #[n(31)]
+    AccountErased,
 }
 
 /// An entry of the audit trail.

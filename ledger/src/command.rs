@@ -3,6 +3,7 @@
 mod accounts;
 mod catalog;
 mod deliveries;
+mod erasure;
 mod events;
 mod money;
 mod places;
@@ -30,6 +31,7 @@ use strum::{EnumString, IntoStaticStr};
 pub use accounts::*;
 pub use catalog::CatalogCommand;
 pub use deliveries::{Delivery, Incident, IncidentKind, OrderRecord};
+pub use erasure::ErasureCommand;
 pub use queue::QueueCommand;
 pub use roles::{Role, Scope, Scopes};
 pub use seats::SeatCommand;

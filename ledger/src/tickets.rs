@@ -211,6 +211,20 @@ pub enum TicketAction {
         #[n(1)]
         user: UserId,
     },
+    /// Remove an offer to the address of an account that is being erased, even if the offer has expired.
+    #[n(60)]
+    Decline {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        email: String,
+    },
+    /// Remove the reasons that the buyer of an order gave for refunds, because their account is being erased.
+    #[n(61)]
+    EraseReasons {
+        #[n(0)]
+        order: OrderId,
+    },
 }
 
 /// Why a scan is refused, in order of precedence: the ticket's validity is checked before its use.

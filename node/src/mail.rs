@@ -169,6 +169,13 @@ pub mod templates {
         Email { to, subject: "Your code for the queue".into(), text }
     }
 
+    /// The last e-mail to an account.
+    pub fn account_erased(to: String) -> Email {
+        let text = "Your account is erased, with your name and this e-mail address. Organisers keep the amounts of your orders.\n\n\
+                    You can register again with this address at any time.\n";
+        Email { to, subject: "Your account is erased".into(), text: text.into() }
+    }
+
     /// A notice that the offer of a ticket was withdrawn.
     pub fn offer_withdrawn(to: String, event: &str) -> Email {
         let text = format!("The ticket offer was withdrawn. You can no longer accept it.\n\n{event}");

@@ -17,6 +17,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::members::Founder;
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::time::Millis;
 use boxoffice_raft::address_book::is_prepared;
 use boxoffice_raft::blobs::Blobs;
 use boxoffice_raft::data_dir::check_format;
@@ -201,6 +202,7 @@ pub(crate) fn assemble(
         keyring: outside.keyring,
         passwords: outside.passwords,
         credentials: Credentials::new(secret),
+        guests_kept_for: Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60),
         mailer: mail::open(config)?,
         mail_stats: MailStats::default(),
         emails_per_minute: config.mail.emails_per_minute,

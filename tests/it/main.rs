@@ -16,6 +16,7 @@ mod cli;
 mod contract;
 mod create_event;
 mod dev_command;
+mod erasure;
 mod failover;
 mod forwarding;
 mod fuzz;

@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_bench::{load::Buyer, setup};
+use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
@@ -44,6 +45,7 @@ const READY_TIMEOUT: Duration = Duration::from_secs(120);
 pub struct Options {
     pub nodes: u64,
     pub groups: GroupCounts,
+    pub accounts: Accounts,
     /// Rate limits.
     pub limits: Limits,
     /// The timers and sizes of Raft.
@@ -91,6 +93,7 @@ impl Default for Options {
             },
             // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
             raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
+            accounts: Accounts::default(),
             changes: Changes::default(),
             takes_payments: true,
             bank_time_s: None,
@@ -205,6 +208,7 @@ impl Cluster {
                 media: options.media.clone(),
                 backup: options.backup.clone(),
                 tickets: TicketKeys::default(),
+                accounts: options.accounts,
                 changes: options.changes,
                 webhooks: Webhooks { allow_private: true },
                 beacon: Beacon { endpoints: drand::endpoints() },

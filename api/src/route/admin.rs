@@ -137,7 +137,7 @@ struct AuditOut<'a> {
 }
 
 #[derive(Serialize, JsonSchema)]
-struct AuditEntryOut<'a> {
+pub struct AuditEntryOut<'a> {
     #[schemars(extend("const" = "audit_entry"))]
     object: &'static str,
     number: u64,
@@ -165,7 +165,7 @@ impl<'a> AuditOut<'a> {
 }
 
 impl<'a> AuditEntryOut<'a> {
-    fn new(entry: &'a AuditEntry) -> Self {
+    pub fn new(entry: &'a AuditEntry) -> Self {
         Self {
             object: "audit_entry",
             number: entry.number,

@@ -158,7 +158,7 @@ impl OrderOut {
 
 /// An order in the list of its buyer.
 #[derive(Serialize, JsonSchema)]
-struct OrderRecordOut {
+pub struct OrderRecordOut {
     #[schemars(extend("const" = "order"))]
     object: &'static str,
     id: Text<OrderId>,
@@ -175,7 +175,7 @@ struct OrderRecordOut {
 
 impl OrderRecordOut {
     /// An order as the buyer's group stores it.
-    fn new(order: &OrderRecord) -> Self {
+    pub fn new(order: &OrderRecord) -> Self {
         Self {
             object: "order",
             id: Text(order.id),

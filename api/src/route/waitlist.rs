@@ -107,7 +107,7 @@ struct WaitlistBody {
 
 /// An entry in the waiting list of an event.
 #[derive(Serialize, JsonSchema)]
-struct WaitlistEntryOut<'a> {
+pub struct WaitlistEntryOut<'a> {
     #[schemars(extend("const" = "waitlist_entry"))]
     object: &'static str,
     event: Text<EventId>,
@@ -124,7 +124,7 @@ struct WaitlistEntryOut<'a> {
 
 impl<'a> WaitlistEntryOut<'a> {
     /// An entry with the names of the seats that are held.
-    fn new(event: EventId, entry: &WaitlistView, names: Option<&'a PriceList>) -> Self {
+    pub fn new(event: EventId, entry: &WaitlistView, names: Option<&'a PriceList>) -> Self {
         let WaitlistView { quantity, max_price, position, offer } = entry;
         let offer = offer.as_ref().map(|hold| HoldOut::new(hold, names, Some(event)));
         Self { object: "waitlist_entry", event: Text(event), quantity: *quantity, max_price: *max_price, position: *position, offer }

@@ -10,6 +10,7 @@ mod import;
 mod inspection;
 mod media;
 pub mod nodes;
+mod personal_data;
 pub mod price;
 mod promo;
 mod queue;

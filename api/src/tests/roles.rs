@@ -52,7 +52,9 @@ fn expected(route: &Route) -> Option<Role> {
         // Guests can see what they bought and request refunds.
         (Verb::Get, "/user" | "/user/ticket" | "/user/ticket/{id}" | "/user/order" | "/order/{id}" | "/session") => Some(Role::Guest),
         (Verb::Post, "/user/ticket/{id}/refund" | "/user/ticket/{id}/reissue" | "/order/{id}/refund" | "/user/email") => Some(Role::Guest),
-        (Verb::Delete, "/session/{id}") => Some(Role::Guest),
+        (Verb::Delete, "/session/{id}") | (Verb::Patch, "/user") | (Verb::Get, "/user/export") => Some(Role::Guest),
+        // It needs a password. Guests are erased automatically.
+        (Verb::Delete, "/user") => Some(Role::Customer),
         (
             Verb::Get,
             "/" | "/healthz" | "/metrics" | "/readyz" | "/problem/{code}" | "/layout/{hash}" | "/.well-known/jwks.json" | "/admin/claim",

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use boxoffice_api::client::{Client, ClientError};
+use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
@@ -136,6 +137,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -
             raft: RaftTuning::default(),
             threads: share_of_machine(),
             payment: provider.payment(format!("{}/", members[0].http)),
+            accounts: Accounts::default(),
             mail: Mail { dir: Some(data.join("mail")), ..Mail::default() },
             allowed_origins: Vec::new(),
             media: Media::default(),

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::Erasure;
 use crate::command::{Role, Scopes};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, SessionId, UserId};
@@ -67,6 +68,9 @@ pub struct Account {
     /// Addresses that the account has left, oldest first. No other account can get them. See [`Account::undoable_changes`].
     #[n(18)]
     pub former_addresses: Vec<FormerAddress>,
+    /// Set while the account is being erased.
+    #[n(19)]
+    pub erasure: Option<Erasure>,
 }
 
 /// An address that an account has left. It got a link that undoes the change.

@@ -29,9 +29,7 @@ pub fn malformed(pointer: &str, detail: &str) -> Rejection {
 
 pub fn register(email_given: &str, name: &str, hash: &str) -> Check {
     email(email_given)?;
-    if name.len() > PERSON_NAME_BYTES_MAX {
-        return Err(malformed("/name", &format!("at most {PERSON_NAME_BYTES_MAX} bytes")));
-    }
+    self::name(name)?;
     password_hash(hash)
 }
 
@@ -42,6 +40,10 @@ pub fn not_guest(role: Role) -> Check {
 
 pub fn guest(email_given: &str, name: &str) -> Check {
     email(email_given)?;
+    self::name(name)
+}
+
+pub fn name(name: &str) -> Check {
     if name.len() > PERSON_NAME_BYTES_MAX { Err(malformed("/name", &format!("at most {PERSON_NAME_BYTES_MAX} bytes"))) } else { Ok(()) }
 }
 

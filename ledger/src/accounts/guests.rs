@@ -1,17 +1,19 @@
 //! Guests: buyers with an e-mail address and no password. They access their tickets with their session and with links that are mailed to
 //! the address. With such a link, the guest becomes a customer, or the tickets move to the account that has the address.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{Account, AccountLedger, RESETS_MAX, Reset, hash_account, not_found};
+use super::purchase::Packed;
+use super::{Account, AccountLedger, RESETS_MAX, Reset, not_found};
 use crate::audit::AuditAction;
 use crate::change::Change;
 use crate::command::{GuestCommand, Role};
 use crate::ids::SecretHash;
-use crate::ids::{SessionId, UserId, text};
+use crate::ids::{EventId, SessionId, UserId, text};
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 
@@ -176,12 +178,7 @@ impl AccountLedger {
         let ttl = if self.guests.len() > IDLE_GUESTS_MAX { CROWDED_GUEST_TTL } else { GUEST_TTL };
         let Some(before) = self.now.at.0.checked_sub(ttl.0.saturating_mul(1000)) else { return };
         let due: Vec<UserId> = self.guests.iter().take_while(|(at, _)| at.0 <= before).take(FORGET_STEPS).map(|&(_, user)| user).collect();
-        for user in due {
-            if let Some(old) = self.accounts.remove(&user) {
-                self.digest.remove(hash_account(&old));
-                self.guests.remove(&(old.opened_at, user));
-            }
-        }
+        due.into_iter().for_each(|user| self.remove_account(user));
     }
 
     /// Updates the indexes of guests after an account or its orders and tickets changed.
@@ -205,6 +202,23 @@ impl AccountLedger {
     /// Guests with this normalised e-mail who have orders or tickets, newest first.
     pub fn guests_at(&self, email: &str) -> impl Iterator<Item = &Account> {
         self.buyers.get(email).into_iter().flat_map(|users| users.iter().rev()).filter_map(|user| self.user(*user))
+    }
+
+    /// The guests who handed their tickets over to an account, and all guests with an address.
+    pub fn guests_of(&self, heir: UserId, email: Option<&str>) -> BTreeSet<UserId> {
+        let mut found: BTreeSet<UserId> = self.heirs.range((heir, UserId(0))..=(heir, UserId(u128::MAX))).map(|pair| pair.1).collect();
+        if let Some(email) = email {
+            let idle = self.guests.iter().filter_map(|(_, user)| self.user(*user)).filter(|guest| *guest.email == *email);
+            found.extend(idle.chain(self.guests_at(email)).map(|guest| guest.id));
+        }
+        found
+    }
+
+    /// The guests with orders or tickets, each with the events of these. Reads all accounts.
+    pub fn buying_guests(&self) -> impl Iterator<Item = (UserId, Vec<EventId>)> {
+        let guests = self.accounts.sorted_where(|account| account.role == Role::Guest).into_iter();
+        let with_events = guests.map(|(user, _)| (*user, self.purchases(*user).iter().map(Packed::event).collect::<Vec<_>>()));
+        with_events.filter(|(_, events)| !events.is_empty())
     }
 
     /// Whether this is a guest with orders or tickets that were not moved to another account.
@@ -242,8 +256,11 @@ impl AccountLedger {
         let guests = accounts.iter().filter(|(_, account)| account.role == Role::Guest);
         let idle = guests.clone().filter(|(user, _)| !self.holdings.contains(*user)).map(|(user, account)| (account.opened_at, **user));
         let waiting = guests.clone().filter(|(_, account)| self.has_unmailed_orders(account)).map(|(user, _)| **user);
-        if !idle.collect::<alloc::collections::BTreeSet<_>>().eq(&self.guests) || !waiting.eq(self.uninvited.iter().copied()) {
+        if !idle.collect::<BTreeSet<_>>().eq(&self.guests) || !waiting.eq(self.uninvited.iter().copied()) {
             return Err(String::from("an index of the guests does not match the accounts"));
+        }
+        if guests.clone().filter_map(|(user, account)| Some((account.heir?, **user))).collect::<BTreeSet<_>>() != self.heirs {
+            return Err(String::from("the index of hand-overs does not match the accounts"));
         }
         let buyers = guests.clone().filter(|(user, _)| self.is_buyer(**user)).count();
         let listed = self.buyers.sorted().into_iter().map(|(_, users)| users.len()).sum::<usize>();

@@ -75,7 +75,7 @@ impl AccountLedger {
     }
 
     /// Empty if the user has nothing of this order.
-    fn purchase(&self, user: UserId, order: OrderId) -> Purchase {
+    pub(super) fn purchase(&self, user: UserId, order: OrderId) -> Purchase {
         let all = self.purchases(user);
         all.binary_search_by_key(&order, Packed::id).map(|place| all[place].unpack(user)).unwrap_or_default()
     }
@@ -91,6 +91,10 @@ impl AccountLedger {
         let mut touched = BTreeSet::new();
         for run in records.chunk_by(|left, right| purchase_of(left) == purchase_of(right)) {
             let (user, order) = purchase_of(&run[0]);
+            // Such as a late refund. The event's group has the order, and nobody is left to notify.
+            if self.is_erased(user) {
+                continue;
+            }
             let mut purchase = order.map(|order| self.purchase(user, order)).unwrap_or_default();
             let mut has_changed = false;
             for record in run {
@@ -146,6 +150,15 @@ impl AccountLedger {
             self.index_guest(user);
         }
         place.is_err()
+    }
+
+    pub(super) fn remove_purchases(&mut self, user: UserId) {
+        for packed in self.holdings.remove(&user).unwrap_or_default().iter() {
+            self.digest.remove(hash_purchase(user, packed));
+            for key in packed.unpack(user).tickets.iter().filter_map(offer_key) {
+                self.offers.remove(&key);
+            }
+        }
     }
 
     pub(super) fn write_purchases(&self, writer: &mut FrameWriter<'_>) {

@@ -3,6 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use super::{NOTICE, NOTICES, Notice, hash_record};
 use crate::command::Mail;
@@ -52,6 +53,13 @@ impl Notices {
             if let Some(queued) = self.queues[mail as usize].remove(number) {
                 self.digest.remove(hash_record(NOTICE, &*queued));
             }
+        }
+    }
+
+    pub(super) fn remove_where(&mut self, fits: impl Fn(&Notice) -> bool) {
+        for mail in [Mail::Transactional, Mail::Bulk] {
+            let numbers: Vec<u64> = self.waiting(mail).filter(|queued| fits(&queued.notice)).map(|queued| queued.number).collect();
+            self.remove(mail, &numbers);
         }
     }
 

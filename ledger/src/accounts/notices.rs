@@ -10,6 +10,7 @@ use core::ops::Bound::{Excluded, Included, Unbounded};
 use super::purchase::Purchase;
 use super::{Account, AccountLedger, NOTICE, Notices, hash_record};
 use crate::command::{Delivery, Incident, Mail, OrderRecord, Role};
+use crate::cow::CowKey;
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
 use crate::outcome::AccountOutcome;
 use crate::states::OrderState;
@@ -134,6 +135,9 @@ pub enum News {
     /// These seats are no longer held, because staff took them or cancelled the event.
     #[n(16)]
     SeatsRevoked(#[n(0)] HoldId),
+    /// The offer of the user's ticket ended, because the account of its recipient is erased.
+    #[n(17)]
+    OfferDeclined(#[n(0)] TicketId),
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -244,7 +248,7 @@ impl AccountLedger {
             return;
         }
         let expired = self.offers.range((Excluded(last_offer_key(before)), Included(last_offer_key(self.now.at))));
-        let expired: Vec<(UserId, TicketId)> = expired.map(|&(_, user, ticket)| (user, ticket)).collect();
+        let expired: Vec<(UserId, TicketId)> = expired.map(|&(_, user, ticket, _)| (user, ticket)).collect();
         for (user, id) in expired {
             let Some(ticket) = self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX) else { continue };
             let event = Some(ticket.event);
@@ -291,15 +295,18 @@ impl AccountLedger {
     }
 }
 
+/// When an offer expires, its sender, its ticket, and a hash of its address.
+pub(super) type OfferKey = (Timestamp, UserId, TicketId, u64);
+
 /// The place of a ticket in the index of offers; `None` if it is not offered.
-pub(super) fn offer_key(ticket: &TicketRecord) -> Option<(Timestamp, UserId, TicketId)> {
+pub(super) fn offer_key(ticket: &TicketRecord) -> Option<OfferKey> {
     let offer = ticket.offer.as_ref().filter(|_| !ticket.void && !ticket.moved)?;
-    Some((offer.until, ticket.user, ticket.id))
+    Some((offer.until, ticket.user, ticket.id, offer.to.hash64()))
 }
 
 /// The last possible place in the index of an offer that expires at this time.
-const fn last_offer_key(until: Timestamp) -> (Timestamp, UserId, TicketId) {
-    (until, UserId(u128::MAX), TicketId(u128::MAX))
+const fn last_offer_key(until: Timestamp) -> OfferKey {
+    (until, UserId(u128::MAX), TicketId(u128::MAX), u64::MAX)
 }
 
 fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<News> {

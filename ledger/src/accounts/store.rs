@@ -6,9 +6,10 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::erasure::hash_erased;
 use super::notices::offer_key;
 use super::{
-    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, EmailStep,
+    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, ERASED, EmailStep,
     FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE, Pointer, RESETS_MAX, SESSIONS_MAX, hash_account,
     hash_identity, hash_pointer, not_found,
 };
@@ -46,6 +47,7 @@ impl Account {
             invited: 0,
             address_since: opened_at,
             former_addresses: Vec::new(),
+            erasure: None,
         }
     }
 
@@ -107,9 +109,32 @@ impl AccountLedger {
         } else {
             self.moving.remove(&account.id);
         }
+        if account.erasure.is_some() {
+            self.erasing.insert(account.id);
+        } else {
+            self.erasing.remove(&account.id);
+        }
         let user = account.id;
+        self.heirs.extend(account.heir.map(|heir| (heir, user)));
         self.accounts.insert(user, Arc::new(account));
         self.index_guest(user);
+    }
+
+    /// Removes an account from the map, all indexes and the digest.
+    pub(super) fn remove_account(&mut self, user: UserId) {
+        let Some(old) = self.accounts.remove(&user) else { return };
+        self.digest.remove(hash_account(&old));
+        if old.has_first_address() {
+            self.emails.remove(&*old.email);
+        }
+        if let Some(heir) = old.heir {
+            self.heirs.remove(&(heir, user));
+        }
+        self.index_buyer(&old.email, user, false);
+        self.guests.remove(&(old.opened_at, user));
+        for index in [&mut self.moving, &mut self.erasing, &mut self.uninvited] {
+            index.remove(&user);
+        }
     }
 
     pub(super) fn put_pointer(&mut self, email: Arc<str>, pointer: Pointer) {
@@ -150,6 +175,7 @@ impl AccountLedger {
                 new
             }
             PURCHASE => self.read_purchase(bytes)?,
+            ERASED => self.mark_erased(codec::read_record(bytes)?),
             GUESSES => self.guesses.restore(codec::read_record(bytes)?),
             NOTICES => {
                 self.notices.begin_at(codec::read_record(bytes)?);
@@ -195,6 +221,8 @@ impl AccountLedger {
             return Err(format!("{} e-mail addresses for {first_addresses} accounts", self.emails.len()));
         }
         self.check_guests()?;
+        self.check_erasures()?;
+        self.erased.sorted().into_iter().for_each(|(user, ())| digest.add(hash_erased(*user)));
         if self.tickets().filter_map(|ticket| offer_key(&ticket)).collect::<BTreeSet<_>>() != self.offers {
             return Err(String::from("the index of offers does not match the tickets"));
         }

@@ -1,6 +1,7 @@
 //! Tests of the accounts.
 
 mod audited;
+mod erasure;
 mod guests;
 mod identity;
 mod notices;

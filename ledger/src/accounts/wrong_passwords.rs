@@ -62,6 +62,10 @@ impl GuessLog {
         self.put(address, Guesses { count: old.map_or(0, |old| old.count).saturating_add(1), last: now });
     }
 
+    pub(super) fn forget(&mut self, email: &str) {
+        self.take(email.hash64());
+    }
+
     fn put(&mut self, address: u64, guesses: Guesses) {
         self.digest.add(hash_record(GUESSES, &(address, guesses)));
         self.by_age.insert((guesses.last, address));

@@ -5,7 +5,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Audited, Delivery, Role, Scopes};
+use super::{Audited, Delivery, ErasureCommand, Role, Scopes};
 use crate::ids::{EventId, KeyId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
 use crate::time::{Millis, Timestamp};
@@ -166,6 +166,23 @@ pub enum AccountCommand {
         user: UserId,
         #[n(2)]
         webhook: WebhookId,
+    },
+    /// Change an account's name, to at most 120 bytes.
+    #[n(18)]
+    Rename {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        user: UserId,
+        #[n(2)]
+        name: String,
+    },
+    #[n(19)]
+    Erasure {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        command: ErasureCommand,
     },
 }
 

@@ -112,13 +112,24 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         Some(entry.1)
     }
 
-    /// All entries in key order. This is the only way to iterate. It sorts, so it is meant for snapshots and checks.
+    /// All entries in key order. There is no way to iterate in another order. It sorts, so it is meant for snapshots and checks.
     pub fn sorted(&self) -> Vec<(&K, &V)>
     where
         K: Ord,
     {
         let mut entries = Vec::with_capacity(self.len());
         entries.extend(self.chunks.iter().flat_map(|chunk| chunk.iter()).map(|(key, value)| (key, value)));
+        entries.sort_unstable_by(|left, right| left.0.cmp(right.0));
+        entries
+    }
+
+    /// The entries whose value fits, in key order. It reads all entries, but sorts only these.
+    pub fn sorted_where(&self, fits: impl Fn(&V) -> bool) -> Vec<(&K, &V)>
+    where
+        K: Ord,
+    {
+        let all = self.chunks.iter().flat_map(|chunk| chunk.iter());
+        let mut entries: Vec<_> = all.filter(|(_, value)| fits(value)).map(|(key, value)| (key, value)).collect();
         entries.sort_unstable_by(|left, right| left.0.cmp(right.0));
         entries
     }

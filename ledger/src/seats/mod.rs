@@ -12,7 +12,7 @@
 //! ```
 //! Seats: `seating_index` (a plan's index), `free_seats` (bits), `best_available` and `rules` (which seats go together).
 //! Commands: `hold` with `sale_round`, `lifecycle`, `pay`, `refund`, `provider_reports`, `undo`, `scan`, `transfer`, `promo_codes`,
-//! `allocation`, `reprice`, `queue_commands`, `waitlist`, `audited`.
+//! `allocation`, `reprice`, `queue_commands`, `waitlist`, `erasure`, `audited`.
 //! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
 //! change the other records.
 
@@ -23,6 +23,7 @@ mod audited;
 mod best_available;
 mod card_limits;
 mod deadlines;
+mod erasure;
 mod event;
 mod free_seats;
 mod hashes;

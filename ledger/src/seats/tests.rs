@@ -32,6 +32,7 @@ use crate::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction};
 use crate::time::{Millis, Now, Steady, Timestamp};
 
 mod audited;
+mod erasure;
 mod full;
 
 const SLOT: Slot = Slot::new(77);

@@ -31,6 +31,8 @@ impl Transaction<'_> {
             TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),
             TicketAction::Claim { ticket, user, email } => self.claim(*ticket, *user, email),
             TicketAction::HandOver { ticket, user, to } => self.hand_over(*ticket, *user, *to),
+            TicketAction::Decline { ticket, email } => self.decline(*ticket, email),
+            TicketAction::EraseReasons { order } => Ok(self.erase_reasons(*order)),
         };
         moved.map(|outcome| (outcome, false))
     }
@@ -111,7 +113,7 @@ impl Transaction<'_> {
     }
 
     /// Raises a ticket's epoch, sets its owner and offer, and delivers the new records to the owners' groups.
-    fn move_ticket(&mut self, ticket: TicketId, user: UserId, offer: Option<TicketOffer>) -> Result<SeatOutcome, Rejection> {
+    pub(super) fn move_ticket(&mut self, ticket: TicketId, user: UserId, offer: Option<TicketOffer>) -> Result<SeatOutcome, Rejection> {
         let (id, ordinal) = order_of(ticket);
         let before = self.sale.orders.get(&id).map(|order| self.sale.holder_of(order, ticket)).ok_or_else(|| not_found("ticket"))?;
         let until = offer.as_ref().map(|offer| offer.until);
@@ -146,7 +148,7 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Ticket(TicketOutcome::Moved { ticket, epoch, user, until }))
     }
 
-    fn change_holder(&mut self, ticket: TicketId, user: UserId, change: impl FnOnce(&mut Holder)) {
+    pub(super) fn change_holder(&mut self, ticket: TicketId, user: UserId, change: impl FnOnce(&mut Holder)) {
         if let Some(holder) = self.sale.book.holders.get(&ticket) {
             self.digest.remove(hash_holder(ticket, holder));
         }

@@ -169,12 +169,15 @@ fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> 
             // The code of another event names a ticket that does not exist here. The scan itself reports that.
             return check_gate(&scan.gate);
         }
-        TicketAction::Offer { ticket, to: email, .. } | TicketAction::Claim { ticket, email, .. } => {
+        TicketAction::Offer { ticket, to: email, .. }
+        | TicketAction::Claim { ticket, email, .. }
+        | TicketAction::Decline { ticket, email } => {
             if !is_valid_email(email) {
                 return Err(malformed("/to", "an e-mail address of at most 254 bytes"));
             }
             ticket
         }
+        TicketAction::EraseReasons { order } => return check_order_slot(event, *order),
         TicketAction::SetGate { gate, users, .. } => {
             check_gate(gate)?;
             if users.len() > GATE_USERS_MAX {

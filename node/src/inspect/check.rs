@@ -65,6 +65,8 @@ pub fn money(ledger: &SeatLedger) -> Finding {
 pub fn check_delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Option<&'a AccountLedger>) -> Finding {
     let mut finding = Finding::new("delivery", "every ticket and order is visible to its owner or waiting for delivery");
     let waiting = OutboxRecords::of(ledger);
+    // An erased account has no records.
+    let accounts = |user| accounts(user).filter(|ledger| !ledger.is_erased(user));
     for sale in ledger.events() {
         for ticket in issued(sale) {
             let Some(ledger) = accounts(ticket.user) else { continue };

@@ -166,6 +166,8 @@ fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pa
         | TicketAction::Claim { ticket, user, .. } => {
             about.extend([("ticket", ticket.to_string()), ("user", user.to_string())]);
         }
+        TicketAction::Decline { ticket, .. } => about.push(("ticket", ticket.to_string())),
+        TicketAction::EraseReasons { order } => about.push(("order", order.to_string())),
         TicketAction::HandOver { ticket, user, to } => {
             about.extend([("ticket", ticket.to_string()), ("user", user.to_string()), ("to", to.to_string())]);
         }
@@ -190,6 +192,8 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
         AccountCommand::Email { user, command } => nested("email", command, vec![("user", user.to_string())]),
         AccountCommand::Guest { user, command } => nested("guest", command, vec![("user", user.to_string())]),
         AccountCommand::Key { user, command } => nested("key", command, vec![("user", user.to_string())]),
+        AccountCommand::Erasure { user, command } => nested("erasure", command, vec![("user", user.to_string())]),
+        AccountCommand::Rename { user, .. } => named(command, vec![("user", user.to_string())]),
         AccountCommand::Cluster(command) => nested("cluster", command, Vec::new()),
         AccountCommand::Denied { actor, what, times, .. } => {
             named(command, vec![("user", actor.to_string()), ("what", what.clone()), ("times", times.to_string())])

@@ -52,6 +52,11 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
             let text = "The ticket that you offered was accepted. Your QR code for it is no longer valid.";
             (format!("Your ticket for {name} was transferred"), format!("{text}\n\n{}{place}\n", facts(event)))
         }
+        News::OfferDeclined(id) => {
+            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
+            let text = "The ticket that you offered will not be accepted, so it stays yours. It has a new QR code.";
+            (format!("Your offer of a ticket for {name} has ended"), format!("{text}\n\n{}{place}\n", facts(event)))
+        }
         News::Lost(id) => {
             let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
             let (subject, text) = if is_cancelled {

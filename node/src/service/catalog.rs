@@ -92,10 +92,11 @@ impl Catalog for Service {
 
     async fn propose_correction(&self, cx: Context, caller: Caller, id: VenueId, text: String) -> BackendResult<()> {
         let venue = self.venue(cx, id).await?.value;
-        let Some(owner) = venue.owner else {
-            return Err(Failure::Forbidden("only operators can change this venue: ask them"));
+        let owner = match venue.owner {
+            Some(owner) => self.account_now(cx, owner).await?,
+            None => None,
         };
-        let owner = self.account_now(cx, owner).await?.ok_or(Failure::NotFound("user"))?;
+        let owner = owner.ok_or(Failure::Forbidden("only operators can change this venue: ask them"))?;
         let from = self.account_now(cx, caller.user).await?;
         let from = from.as_ref().map_or("The cluster's staff", |account| &account.email);
         let message = templates::correction(owner.email.to_string(), &venue.name, from, &text);

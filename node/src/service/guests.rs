@@ -99,6 +99,8 @@ impl Guests for Service {
         }
         let command = GuestCommand::HandOver { token: self.credentials.hash(token), heir: own.id };
         done_by_link(self.write_account(cx, guest.id, &AccountCommand::Guest { user: guest.id, command }).await?)?;
+        // An erasure of the account that begins from here on sees the hand-over. No tickets must move to one that began before.
+        self.check_access_remains(cx).await?;
         let mut moved = 0;
         for (event, ticket) in self.tickets_of_guest(cx, guest.id).await? {
             moved += u32::from(self.hand_over(cx, event, ticket, guest.id, own.id).await?);

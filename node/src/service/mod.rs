@@ -7,6 +7,7 @@ mod booking;
 mod catalog;
 mod changes;
 mod delivery_measures;
+mod erasure;
 mod events;
 mod gates;
 mod guests;
@@ -25,6 +26,7 @@ mod paying;
 mod payment_check;
 mod payment_events;
 mod payment_measures;
+mod personal_data;
 mod prices;
 mod promos;
 mod queue;
@@ -58,7 +60,7 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::members::Founder;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::{Steady, Timestamp};
+use boxoffice_ledger::time::{Millis, Steady, Timestamp};
 use boxoffice_raft::error::{ProposeError, ReadError};
 use boxoffice_raft::group::{Committed, Group};
 use bytes::Bytes;
@@ -83,6 +85,7 @@ use crate::webhooks::{Secrets, WebhookSender};
 pub use backups::BackupJobs;
 pub use booking::SOLD_OUT_HOLDS_MAX;
 pub use catalog::chunks;
+pub use erasure::closes_at;
 pub use import::{Names, is_imported};
 pub use links::LinkRequest;
 pub use payable::CARDS_MAX;
@@ -143,6 +146,8 @@ pub struct Service {
     pub turns: identity::AddressLocks,
     /// Refresh tokens, API keys and links.
     pub credentials: Credentials,
+    /// How long guests are kept after their last event.
+    pub guests_kept_for: Millis,
     /// Sends e-mails.
     pub mailer: Arc<dyn Mailer>,
     pub mail_stats: MailStats,

@@ -5,6 +5,7 @@ mod backups;
 mod beacons;
 mod catalog_news;
 mod emails;
+mod erasures;
 mod first_admin;
 mod guests;
 mod indexer;
@@ -61,6 +62,8 @@ pub fn start(service: &Arc<Service>, links: tokio::sync::mpsc::Receiver<LinkRequ
     }
     for group in service.counts.user_groups() {
         workers.spawn(emails::run(Arc::clone(service), group));
+        workers.spawn(erasures::resume(Arc::clone(service), group));
+        workers.spawn(erasures::erase_guests(Arc::clone(service), group));
     }
     tokio::spawn(vital::task(pass_on_panics(workers)));
 }

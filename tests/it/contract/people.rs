@@ -66,6 +66,10 @@ impl Script<'_, '_> {
         self.call(&visitor, "undoEmailChange", &[], json!({"token": mailed, "password": OTHER_PASSWORD})).await;
         let admin = self.cluster.client(1, Role::Admin);
         self.call(&admin, "setRole", &[("id", &id(&account))], json!({"role": "gate"})).await;
+        let (_, leaving) = self.account("lea").await;
+        self.call(&leaving, "updateUser", &[], json!({"name": "Lea Ving"})).await;
+        self.call(&leaving, "exportUser", &[], Value::Null).await;
+        self.call(&leaving, "eraseUser", &[], json!({"password": PASSWORD})).await;
     }
 
     async fn sessions(&mut self, email: &str, person: &Client) {

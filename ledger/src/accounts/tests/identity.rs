@@ -73,7 +73,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             let role = if line.text("role") == Some("admin") { Role::Admin } else { Role::Gate };
             AccountCommand::SetRole { request, user, role, actor: UserId(id("actor")) }
         }
-        _ => super::guests::parse(line, step).unwrap_or_else(|| command(line, step)),
+        _ => super::guests::parse(line, step).or_else(|| super::erasure::parse(line, step)).unwrap_or_else(|| command(line, step)),
     }
 }
 
@@ -237,6 +237,7 @@ pub(super) fn with_request(command: &mut AccountCommand, new: Request) {
     match command {
         AccountCommand::Register { request, .. }
         | AccountCommand::SetRole { request, .. }
+        | AccountCommand::Rename { request, .. }
         | AccountCommand::Session { command: SessionCommand::EndAll { request }, .. }
         | AccountCommand::Password { command: PasswordCommand::Set { request, .. } | PasswordCommand::Reset { request, .. }, .. }
         | AccountCommand::Email { command: EmailCommand::Undo { request, .. }, .. }

@@ -65,7 +65,7 @@ impl Service {
         let group = self.user_group(user);
         let accounts = self.accounts(group)?;
         let look = |ledger: &AccountLedger| {
-            let account = ledger.user(user)?;
+            let account = ledger.user(user).filter(|account| account.erasure.is_none())?;
             let key = account.key(secret, now.max(ledger.now().clock))?;
             Some((Caller { user, role: account.role }, key.scopes))
         };

@@ -28,8 +28,10 @@ impl Service {
         let applied = self.write_account(cx, account.id, &AccountCommand::Session { user: account.id, command }).await?;
         match applied.outcome {
             AccountOutcome::Done => {}
-            // The password was changed at the same time.
-            AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => return Err(Failure::BadCredentials),
+            // The password was changed at the same time, or the account is being erased.
+            AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => {
+                return Err(Failure::BadCredentials);
+            }
             AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
             _ => return Err(Failure::Unknown),
         }
@@ -131,7 +133,10 @@ impl Service {
         let Some(version) = grant.version else { return TokenStatus::Good };
         let Some(replica) = self.users.get(&self.user_group(grant.caller.user)) else { return TokenStatus::Unsure };
         let ledger = replica.read();
-        let Some(account) = ledger.user(grant.caller.user) else { return TokenStatus::Unsure };
+        // An account that is being erased may have been reopened since.
+        let Some(account) = ledger.user(grant.caller.user).filter(|account| account.erasure.is_none()) else {
+            return if ledger.is_erased(grant.caller.user) { TokenStatus::Over } else { TokenStatus::Unsure };
+        };
         if account.version > version {
             return TokenStatus::Over;
         }

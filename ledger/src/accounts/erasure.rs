@@ -1,0 +1,209 @@
+//! Erasure of accounts. Other groups know whether an account is still needed, and have some of its data:
+//!
+//! ```text
+//!  account's group         other groups
+//!  Close ----------------> offers to the address end
+//!                          are there tickets for a coming event, holds or open refunds?
+//!  Reopen <--- yes --------|
+//!  Decide <--- no ---------'
+//!     '------------------> pointers, waiting lists, reasons of refunds and webhooks are removed
+//!  Finish <----------------'
+//! ```
+//!
+//! A closed account can start nothing, so the answer stays true. The account stores the current step, so a worker completes an erasure
+//! that a crash interrupted. Only the id remains, so that late records for it are dropped. Orders stay in their events' groups.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use minicbor::{CborLen, Decode, Encode};
+
+use super::{Account, AccountLedger, ERASED, News, Notice, check, not_found};
+use crate::audit::AuditAction;
+use crate::change::Change;
+use crate::command::{AccountCommand, ErasureCommand, Role};
+use crate::cow::CowKey;
+use crate::digest::hash_record;
+use crate::ids::{UserId, text};
+use crate::orders::order_of;
+use crate::outcome::{AccountOutcome, Rejection};
+use crate::time::Timestamp;
+
+/// How far the erasure of an account is. Nobody has access to the account meanwhile.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum Erasure {
+    /// This attempt checks whether the account is still needed.
+    #[n(0)]
+    Closed(#[n(0)] u64),
+    /// Final. The account's data in other groups is being removed.
+    #[n(1)]
+    Decided,
+}
+
+impl Account {
+    fn check_erasable(&self, at: Timestamp) -> Result<(), Rejection> {
+        let detail = match () {
+            // So the last admin cannot leave by mistake.
+            () if self.role == Role::Admin => "an admin's account cannot be erased: ask another admin to change your role first",
+            // A thief who has changed the address must not destroy what the owner can still recover.
+            () if self.is_changing_email() || self.undoable_changes(at).next().is_some() => {
+                "the change of your e-mail address can still be undone: try again a week after it"
+            }
+            () => return Ok(()),
+        };
+        Err(Rejection::WrongState { detail: detail.into() })
+    }
+}
+
+/// Read access.
+impl AccountLedger {
+    pub fn is_erased(&self, user: UserId) -> bool {
+        self.erased.contains(&user)
+    }
+
+    /// Accounts with an erasure in progress.
+    pub fn pending_erasures(&self) -> impl Iterator<Item = UserId> {
+        self.erasing.iter().copied()
+    }
+
+    /// The addresses of this group that point to an account, each with the number of the change that reserved it. Reads all pointers.
+    pub fn pointers_to(&self, user: UserId) -> Vec<(Arc<str>, u32)> {
+        let found = self.pointers.sorted_where(|pointer| pointer.user == user);
+        found.into_iter().map(|(email, pointer)| (Arc::clone(email), pointer.change)).collect()
+    }
+
+    /// Whether a command would use an account that is being erased, or create one that was erased.
+    pub(super) fn is_closed_to(&self, command: &AccountCommand) -> bool {
+        let user = match command {
+            AccountCommand::Email { user, command } if !command.is_about_an_address() => user,
+            AccountCommand::Register { user, .. }
+            | AccountCommand::Rename { user, .. }
+            | AccountCommand::SetRole { user, .. }
+            | AccountCommand::Session { user, .. }
+            | AccountCommand::Password { user, .. }
+            | AccountCommand::Guest { user, .. }
+            | AccountCommand::Key { user, .. } => user,
+            _ => return false,
+        };
+        self.erasing.contains(user) || self.is_erased(*user)
+    }
+}
+
+impl AccountLedger {
+    pub(super) fn erasure(
+        &mut self,
+        user: UserId,
+        command: &ErasureCommand,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
+        let at = self.now.at;
+        match *command {
+            ErasureCommand::Close { attempt, version } => self.change(user, changes, |account| {
+                account.check_version(version)?;
+                account.check_erasable(at)?;
+                account.erasure.get_or_insert(Erasure::Closed(attempt));
+                Ok(AccountOutcome::Done)
+            }),
+            ErasureCommand::ForgetAddress { ref email, is_confirmed } => {
+                check::email(email)?;
+                self.guesses.forget(email);
+                if is_confirmed {
+                    self.forget_offers_to(email, changes);
+                }
+                Ok(AccountOutcome::Done)
+            }
+            ErasureCommand::Reopen { attempt } => self.end_attempt(user, attempt, None, changes),
+            ErasureCommand::Decide { attempt } => self.end_attempt(user, attempt, Some(Erasure::Decided), changes),
+            ErasureCommand::Finish if self.is_erased(user) => Ok(AccountOutcome::Done),
+            ErasureCommand::Finish => self.finish_erasure(user, changes),
+        }
+    }
+
+    fn end_attempt(
+        &mut self,
+        user: UserId,
+        attempt: u64,
+        next: Option<Erasure>,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
+        self.change(user, changes, |account| {
+            if account.erasure != Some(Erasure::Closed(attempt)) {
+                return Err(wrong_step());
+            }
+            account.erasure = next;
+            Ok(AccountOutcome::Done)
+        })
+    }
+
+    fn finish_erasure(&mut self, user: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+        let account = self.user(user).ok_or_else(|| not_found("user"))?;
+        if account.erasure != Some(Erasure::Decided) {
+            return Err(wrong_step());
+        }
+        // Guests are erased in large numbers, which would displace all other entries.
+        if account.role != Role::Guest {
+            self.add_audit_entry(Some(user), AuditAction::AccountErased, text(user), "");
+        }
+        self.remove_account(user);
+        self.remove_purchases(user);
+        self.notices.remove_where(|notice| notice.user == user);
+        self.mark_erased(user);
+        changes.push(Change::Account { user });
+        Ok(AccountOutcome::Done)
+    }
+
+    /// Returns whether the id is new.
+    pub(super) fn mark_erased(&mut self, user: UserId) -> bool {
+        self.digest.add(hash_erased(user));
+        self.erased.insert(user, ()).is_none()
+    }
+
+    /// Removes the offers to an address from the tickets of their senders, and the e-mails about them. Senders of offers that have not
+    /// expired are notified. The event's group then gives their tickets new codes.
+    fn forget_offers_to(&mut self, email: &str, changes: &mut Vec<Change>) {
+        self.notices.remove_where(|notice| match &notice.news {
+            News::OfferMade { receiver } => receiver == email,
+            News::Offered(_) | News::OfferWithdrawn(_) | News::OfferExpired(_) => notice.to.as_deref() == Some(email),
+            _ => false,
+        });
+        let hash = email.hash64();
+        let keys: Vec<_> = self.offers.iter().filter(|key| key.3 == hash).copied().collect();
+        for key @ (until, user, id, _) in keys {
+            let mut purchase = self.purchase(user, order_of(id).0);
+            let Some(ticket) = purchase.tickets.iter_mut().find(|ticket| ticket.id == id) else { continue };
+            if ticket.offer.take_if(|offer| offer.to == email).is_none() {
+                continue;
+            }
+            if until > self.now.at {
+                self.queue(Notice { user, event: Some(ticket.event), news: News::OfferDeclined(id), to: None });
+            }
+            self.offers.remove(&key);
+            if let Some(packed) = purchase.pack() {
+                self.store_purchase(user, packed);
+                changes.push(Change::Account { user });
+            }
+        }
+    }
+
+    /// Checks the index of erasures in progress, and that nothing is left of erased accounts.
+    pub(super) fn check_erasures(&self) -> Result<(), String> {
+        let erasing = self.accounts.sorted_where(|account| account.erasure.is_some());
+        if !erasing.into_iter().map(|(user, _)| user).eq(&self.erasing) {
+            return Err(String::from("the index of pending erasures does not match the accounts"));
+        }
+        match self.erased.sorted().into_iter().find(|(user, ())| self.accounts.contains(*user) || self.holdings.contains(*user)) {
+            Some((user, ())) => Err(alloc::format!("the erased account {user} has records")),
+            None => Ok(()),
+        }
+    }
+}
+
+pub(super) fn hash_erased(user: UserId) -> u128 {
+    hash_record(ERASED, &user)
+}
+
+fn wrong_step() -> Rejection {
+    Rejection::WrongState { detail: "the erasure of the account is not at this step".into() }
+}
