@@ -5,12 +5,14 @@ mod account;
 mod check;
 mod cluster;
 mod emails;
+mod erasure;
 mod guests;
 mod holdings;
 mod keys;
 mod notice_queues;
 mod notices;
 mod passwords;
+mod purchase;
 mod sessions;
 mod store;
 mod wrong_passwords;
@@ -24,22 +26,22 @@ use alloc::vec::Vec;
 use crate::audit::{Audit, AuditAction};
 use crate::change::Change;
 use crate::codec::{self, CodecError};
-use crate::command::{AccountCommand, OrderRecord, Role};
+use crate::command::{AccountCommand, Role};
 use crate::cow::CowMap;
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
-use crate::ids::{Request, TicketId, UserId, text};
+use crate::ids::{Request, UserId, text};
 use crate::level::Level;
 use crate::machine::Machine;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::requests::{Requests, Write};
 use crate::snapshot::{FrameReader, FrameWriter, Header};
-use crate::tickets::TicketRecord;
 use crate::time::{Now, Steady, Timestamp};
 
 pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Session};
 pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_BYTES_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
 pub use cluster::{ClusterIdentity, KEY_EPOCHS_MAX, KeyEpoch};
 pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
+pub use erasure::Erasure;
 pub use guests::{GUEST_LINK_TTL, GUEST_TTL};
 use holdings::Holdings;
 pub use keys::KEYS_MAX;
@@ -54,8 +56,8 @@ const MACHINE: &str = "accounts";
 
 /// Record kinds in snapshots, also used as digest tags.
 const ACCOUNT: u8 = 16;
-const TICKET: u8 = 17;
-const ORDER: u8 = 18;
+const PURCHASE: u8 = 17;
+const ERASED: u8 = 18;
 const POINTER: u8 = 19;
 const CLUSTER: u8 = 20;
 const AUDIT_ROOT: u8 = 21;
@@ -96,6 +98,11 @@ pub struct AccountLedger {
     uninvited: BTreeSet<UserId>,
     /// Guests who bought something, by e-mail address; ascending.
     buyers: CowMap<Arc<str>, Arc<[UserId]>>,
+    /// Guests who handed their tickets over, after the account that got them.
+    heirs: BTreeSet<(UserId, UserId)>,
+    /// Accounts with an erasure in progress.
+    erasing: BTreeSet<UserId>,
+    erased: CowMap<UserId, ()>,
     identity: ClusterIdentity,
     audit: Audit,
     /// The audit trail of denied requests.
@@ -104,12 +111,12 @@ pub struct AccountLedger {
     asked_from: String,
     holdings: CowMap<UserId, Arc<Holdings>>,
     /// Tickets with an offer that was neither withdrawn nor accepted, by the time when it expires.
-    offers: BTreeSet<(Timestamp, UserId, TicketId)>,
+    offers: BTreeSet<notices::OfferKey>,
     guesses: GuessLog,
     /// Pending e-mails.
     notices: Notices,
     requests: Requests,
-    /// Covers accounts, pointers, the cluster's identity, tickets and orders. The other fields have their own digests.
+    /// Covers accounts, erased ids, pointers, the cluster's identity and purchases. The other fields have their own digests.
     digest: Accumulator,
 }
 
@@ -165,7 +172,7 @@ impl AccountLedger {
     }
 
     fn order_count(&self, user: UserId) -> u32 {
-        self.holdings.get(&user).map_or(0, |holdings| holdings.orders().len() as u32)
+        self.orders_of(user, None).count() as u32
     }
 
     pub fn identity(&self) -> &ClusterIdentity {
@@ -236,6 +243,13 @@ impl AccountLedger {
         Ok(AccountOutcome::Registered { user })
     }
 
+    fn rename(&mut self, user: UserId, name: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+        self.change(user, changes, |account| {
+            account.name = name.into();
+            Ok(AccountOutcome::Done)
+        })
+    }
+
     fn set_role(&mut self, user: UserId, role: Role, actor: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
         let old = self.user(user).ok_or_else(|| not_found("user"))?.role;
         if old == role {
@@ -259,6 +273,11 @@ impl AccountLedger {
 impl AccountLedger {
     fn execute(&mut self, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
+            _ if self.is_closed_to(command) => rejected(not_found("user")),
+            AccountCommand::Rename { request, user, name } => {
+                self.run_once(request.changes(user.slot()), check::name(name), |ledger| ledger.rename(*user, name, changes))
+            }
+            AccountCommand::Erasure { user, command } => reply_of(self.erasure(*user, command, changes)),
             AccountCommand::Register { request, user, email, name, password_hash, role } => {
                 let well_formed = check::register(email, name, password_hash).and_then(|()| check::not_guest(*role));
                 self.run_once(request.changes(user.slot()), well_formed, |ledger| {
@@ -371,7 +390,7 @@ impl Machine for AccountLedger {
         self.guesses.check()?;
         self.notices.check()?;
         let mut digest = self.check_accounts()?;
-        self.holdings.sorted().into_iter().try_for_each(|(user, holdings)| holdings.check(*user, &mut digest))?;
+        self.check_purchases(&mut digest)?;
         if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the accounts does not match")) }
     }
 
@@ -379,13 +398,8 @@ impl Machine for AccountLedger {
         let header = Header { machine: MACHINE, now: self.now, request_limit: self.requests.limit(), level: self.level };
         let mut writer = FrameWriter::new(sink, &header);
         self.accounts.sorted().into_iter().for_each(|(_, account)| writer.record(ACCOUNT, &**account));
-        let holdings = self.holdings.sorted();
-        for (_, holdings) in &holdings {
-            holdings.tickets().iter().for_each(|ticket| writer.record(TICKET, &**ticket));
-        }
-        for (_, holdings) in &holdings {
-            holdings.orders().iter().for_each(|order| writer.record(ORDER, &**order));
-        }
+        self.write_purchases(&mut writer);
+        self.erased.sorted().into_iter().for_each(|(user, ())| writer.record(ERASED, user));
         for (email, pointer) in self.pointers.sorted() {
             writer.record(POINTER, &(&**email, *pointer));
         }
@@ -442,14 +456,6 @@ impl Machine for AccountLedger {
 
 fn hash_account(account: &Account) -> u128 {
     hash_record(ACCOUNT, account)
-}
-
-fn hash_ticket(ticket: &TicketRecord) -> u128 {
-    hash_record(TICKET, ticket)
-}
-
-fn hash_order(order: &OrderRecord) -> u128 {
-    hash_record(ORDER, order)
 }
 
 fn hash_pointer(email: &str, pointer: Pointer) -> u128 {

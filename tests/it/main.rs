@@ -17,6 +17,7 @@ mod cli;
 mod contract;
 mod create_event;
 mod dev_command;
+mod erasure;
 mod failover;
 mod forwarding;
 mod fuzz;

@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_bench::{load::Buyer, setup};
+use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_cluster_config::archive::Archive;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
@@ -45,6 +46,7 @@ const READY_TIMEOUT: Duration = Duration::from_secs(120);
 pub struct Options {
     pub nodes: u64,
     pub groups: GroupCounts,
+    pub accounts: Accounts,
     /// Rate limits.
     pub limits: Limits,
     /// The timers and sizes of Raft.
@@ -95,6 +97,7 @@ impl Default for Options {
             // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
             raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
             archive: Archive::default(),
+            accounts: Accounts::default(),
             changes: Changes::default(),
             takes_payments: true,
             bank_time_s: None,
@@ -210,6 +213,7 @@ impl Cluster {
                 backup: options.backup.clone(),
                 tickets: TicketKeys::default(),
                 archive: options.archive,
+                accounts: options.accounts,
                 changes: options.changes,
                 webhooks: Webhooks { allow_private: true },
                 beacon: Beacon { endpoints: drand::endpoints() },

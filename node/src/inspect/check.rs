@@ -65,6 +65,8 @@ pub fn money(ledger: &SeatLedger) -> Finding {
 pub fn check_delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Option<&'a AccountLedger>) -> Finding {
     let mut finding = Finding::new("delivery", "every ticket and order is visible to its owner or waiting for delivery");
     let waiting = OutboxRecords::of(ledger);
+    // An erased account has no records.
+    let accounts = |user| accounts(user).filter(|ledger| !ledger.is_erased(user));
     for sale in ledger.events() {
         for ticket in issued(sale) {
             let Some(ledger) = accounts(ticket.user) else { continue };
@@ -113,11 +115,11 @@ pub fn check_issued<'a>(ledger: &AccountLedger, seats: impl Fn(EventId) -> Optio
     let in_memory = |event| seats(event).filter(|seats| seats.stubs().archived(event).is_none());
     for ticket in ledger.tickets() {
         let Some(seats) = in_memory(ticket.event) else { continue };
-        finding.record(not_issued(ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
+        finding.record(not_issued(&ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
     }
     for order in ledger.orders() {
         let Some(seats) = in_memory(order.event) else { continue };
-        finding.record(not_sold(order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
+        finding.record(not_sold(&order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
     }
     finding
 }

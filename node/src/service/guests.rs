@@ -99,6 +99,8 @@ impl Guests for Service {
         }
         let command = GuestCommand::HandOver { token: self.credentials.hash(token), heir: own.id };
         done_by_link(self.write_account(cx, guest.id, &AccountCommand::Guest { user: guest.id, command }).await?)?;
+        // An erasure of the account that begins from here on sees the hand-over. No tickets must move to one that began before.
+        self.check_access_remains(cx).await?;
         let mut moved = 0;
         for (event, ticket) in self.tickets_of_guest(cx, guest.id).await? {
             moved += u32::from(self.hand_over(cx, event, ticket, guest.id, own.id).await?);
@@ -156,7 +158,7 @@ impl Service {
         let group = self.user_group(guest.id);
         let orders: Vec<_> = {
             let accounts = self.accounts(group)?.read();
-            newest(accounts.orders_of(guest.id, None, usize::MAX), after as usize).cloned().collect()
+            newest(accounts.orders_of(guest.id, None).collect(), after as usize).collect()
         };
         let mut text = String::new();
         for order in orders {
@@ -215,7 +217,7 @@ impl Service {
         let group = self.user_group(guest);
         self.barrier(cx, group).await?;
         let known = |accounts: &AccountLedger| -> Vec<(EventId, TicketId)> {
-            let tickets = accounts.tickets_of(guest, None, TICKETS_MAX).into_iter();
+            let tickets = accounts.tickets_of(guest, None).take(TICKETS_MAX);
             tickets.filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| (ticket.event, ticket.id)).collect()
         };
         let mut found = known(&self.accounts(group)?.read());

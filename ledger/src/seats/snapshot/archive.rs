@@ -16,7 +16,7 @@ use super::{EVENT, finish_event, read_event, read_part, write_event};
 use crate::codec::{CodecError, read_record};
 use crate::cow::CowMap;
 use crate::digest::Digest;
-use crate::orders::{Actor, Refund};
+use crate::orders::Refund;
 use crate::snapshot::{FrameReader, FrameWriter, Header};
 use crate::time::Now;
 
@@ -96,10 +96,9 @@ fn without_personal_data(sale: &EventSale) -> EventSale {
     for (ticket, _) in offered {
         kept.book.holders.get_mut(ticket).into_iter().for_each(|holder| holder.offer = None);
     }
-    let is_by_buyer = |refund: &Refund| matches!(refund.by, Actor::User(_));
-    for order in sale.orders().filter(|order| order.refunds.iter().any(is_by_buyer)) {
+    for order in sale.orders().filter(|order| order.refunds.iter().any(Refund::has_reason_of_buyer)) {
         let refunds = kept.orders.get_mut(&order.id).into_iter().flat_map(|order| &mut order.refunds);
-        refunds.filter(|refund| is_by_buyer(refund)).for_each(|refund| refund.reason = Arc::default());
+        refunds.filter(|refund| refund.has_reason_of_buyer()).for_each(|refund| refund.reason = Arc::default());
     }
     kept
 }
