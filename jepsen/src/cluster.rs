@@ -343,6 +343,11 @@ impl Cluster {
         }
     }
 
+    /// An operator's access token.
+    pub fn operator(&self) -> &str {
+        &self.operator
+    }
+
     /// The leader of a group, if a running node claims to be it.
     pub async fn leader(&self, group: u64) -> Option<u64> {
         // A partitioned node may still consider itself the leader. The newest term is right.

@@ -16,6 +16,7 @@ use crate::cluster::{Cluster, Options, is_test_build};
 use crate::disk::Disk;
 use crate::draw::Draw;
 use crate::history::{Kind, NEMESIS, Record};
+use crate::nemesis::archive::Archiver;
 use crate::nemesis::money::MoneyFaults;
 use crate::nemesis::{Fault, InjectedFault, Nemesis};
 use crate::net::Net;
@@ -115,7 +116,7 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     let stop = Arc::new(AtomicBool::new(false));
     let begun = recorder.now();
     let clients = clients(plan, &work, &shared, &stop);
-    let (struck, lost, disks) = inject_faults(plan, nemesis, &faults).await?;
+    let (struck, lost, disks) = inject_faults(plan, nemesis, &faults, Archiver::new(&shared, plan, work.past_events())).await?;
     stop.store(true, Relaxed);
     for client in clients {
         client.await.context("a client panicked")?;
@@ -201,17 +202,21 @@ async fn inject_faults(
     plan: &Plan,
     mut nemesis: Nemesis<'_>,
     faults: &[Fault],
+    mut archiver: Archiver,
 ) -> anyhow::Result<(Vec<InjectedFault>, Vec<u64>, Vec<Disk>)> {
     let end = tokio::time::Instant::now() + plan.time;
     tokio::time::sleep(CALM.min(plan.time)).await;
-    let (of_money, others): (Vec<Fault>, Vec<Fault>) = faults.iter().partition(|fault| fault.is_of_money());
+    let (of_money, mut others): (Vec<Fault>, Vec<Fault>) = faults.iter().partition(|fault| fault.is_of_money());
+    others.retain(|fault| *fault != Fault::ArchiveNow);
     let mut money = MoneyFaults::start(nemesis.cluster, nemesis.recorder, of_money, Draw::of(plan.seed, "money", 0)).await?;
     nemesis.provider_settings = money.settings.clone();
     let in_turn = tokio::select! {
         struck = inject_in_turn(plan, &mut nemesis, &others, end) => struck?,
         never = money.act() => match never {},
+        never = archiver.act() => match never {},
     };
-    Ok(([money.stop().await?, in_turn].concat(), nemesis.lost, nemesis.disks))
+    let archived = Vec::from_iter(faults.contains(&Fault::ArchiveNow).then(|| archiver.report()));
+    Ok(([money.stop().await?, archived, in_turn].concat(), nemesis.lost, nemesis.disks))
 }
 
 /// Injects one fault after the other until `end`.

@@ -47,7 +47,7 @@ struct Cell {
 impl Suite {
     fn cells(&self) -> Vec<Cell> {
         let all = || Fault::value_variants().iter().copied().filter(|fault| *fault != Fault::Bridge || self.nodes >= 5);
-        let still = || all().filter(|fault| !fault.changes_members() && !fault.is_of_money());
+        let still = || all().filter(|fault| !fault.changes_members() && !fault.is_of_money() && !fault.is_of_archive());
         let single = |workload: Workload| {
             still().map(move |fault| Cell {
                 name: format!("{}-{}", workload.name(), fault.name()),
@@ -67,6 +67,11 @@ impl Suite {
         }
         let faults = all().filter(|fault| fault.is_of_money() || matches!(fault, Fault::KillLeader | Fault::Halves)).collect();
         cells.push(Cell { name: "sale-money".into(), workload: Workload::Sale, faults, time: self.cell * 2, net });
+        for other in [None, Some(Fault::KillLeader), Some(Fault::Halves), Some(Fault::PowerCut), Some(Fault::ReplaceKilled)] {
+            let name = other.map_or("sale-archive".to_owned(), |other| format!("sale-archive-{}", other.name()));
+            let faults = all().filter(|fault| fault.is_of_archive()).chain(other).collect();
+            cells.push(Cell { name, workload: Workload::Sale, faults, time: self.cell, net });
+        }
         // Nodes that join have no links and no disks, and after a while no founding node is left. So only these faults are combined.
         let moving = [Fault::Kill, Fault::KillLeader, Fault::Pause, Fault::PauseLeader];
         let faults = all().filter(|fault| fault.changes_members() || moving.contains(fault)).collect();

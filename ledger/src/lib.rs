@@ -32,6 +32,8 @@ pub mod orders;
 pub mod outbox;
 pub mod outcome;
 pub mod plan;
+#[cfg(feature = "planted")]
+pub mod planted;
 pub mod pricing;
 pub mod promos;
 pub mod queue;

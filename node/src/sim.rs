@@ -85,7 +85,10 @@ impl Node {
         let machines = replicas.machines(&feed);
         #[cfg(feature = "crash-points")]
         let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
-        let archive_files = Files::new(Arc::clone(&env.disk), &options.data_dir);
+        let disk = Arc::clone(&env.disk);
+        #[cfg(feature = "crash-points")]
+        let disk = boxoffice_raft::planted::wrap_disk(disk);
+        let archive_files = Files::new(disk, &options.data_dir);
         let raft = Arc::new(RaftNode::open(options, env, machines).await?);
         let outside = Dependencies {
             provider,

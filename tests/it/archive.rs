@@ -1,5 +1,7 @@
 //! Past events leave memory. Their orders read as before, a late change brings the event back, and a lost file is repaired.
 
+mod rules;
+
 use std::path::PathBuf;
 
 use boxoffice_cluster_config::archive::Archive;

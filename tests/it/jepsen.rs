@@ -114,6 +114,47 @@ async fn everything_acknowledged_survives_a_power_cut() {
     assert_sale_survives(&[Fault::PowerCut, Fault::PowerCutAll]).await;
 }
 
+/// Sells seats while past events are archived, read and refunded, and each of these faults is injected, unless the machine is slow. A run
+/// is only valid if archived orders were read and refunded, so a slow machine gets a second, longer one.
+async fn assert_archive_survives(faults: &[Fault]) {
+    let _permit = permit();
+    for factor in [1, 3] {
+        let (_folder, plan) = plan(Workload::Sale, &[&[Fault::ArchiveNow], faults].concat(), None);
+        let (fault_lasts, time) = (Duration::from_millis(1500), Duration::from_secs(4 + 4 * faults.len() as u64));
+        let plan = Plan { time: time * factor, fault_lasts, fault_pause: plan.fault_pause * factor, ..plan };
+        let outcome = run(&plan).await.expect("the run comes to its end");
+        let had_effect = outcome.verdict.unknown.is_empty() && !outcome.void.iter().any(|why| why.contains("no visible effect"));
+        if had_effect || !outcome.verdict.anomalies.is_empty() {
+            assert_good(&outcome, &plan);
+            return assert!(outcome.verdict.counts["refunds of archived orders"] > 0, "{outcome:#?}");
+        }
+        assert_eq!(factor, 1, "{outcome:#?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
+async fn archived_orders_survive_lost_and_damaged_files() {
+    assert_archive_survives(&[Fault::LoseArchive, Fault::FlipArchive]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
+async fn archived_orders_survive_failovers_partitions_and_power_cuts() {
+    let mut faults = vec![Fault::LoseArchive, Fault::FlipArchive, Fault::KillLeader, Fault::Halves];
+    match Disk::why_unavailable() {
+        Some(why) => cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed")),
+        None => faults.push(Fault::PowerCut),
+    }
+    assert_archive_survives(&faults).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
+async fn archived_orders_survive_a_replaced_node() {
+    assert_archive_survives(&[Fault::LoseArchive, Fault::ReplaceKilled]).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn tickets_have_one_owner_and_admit_once_during_failovers() {

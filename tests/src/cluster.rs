@@ -74,6 +74,8 @@ pub struct Options {
     pub clocks: Vec<String>,
     /// The nodes' log filter, as in `BOXOFFICE_LOG`; empty = the default.
     pub log: &'static str,
+    /// Planted bugs, as in `BOXOFFICE_PLANTED`; empty = none.
+    pub planted: &'static str,
     /// A folder that is kept. If it has the data of an earlier cluster, that one is continued. `None` = a temporary folder.
     pub folder: Option<PathBuf>,
     /// A file with the secret of another cluster, for a restore. `None` = a new secret.
@@ -108,6 +110,7 @@ impl Default for Options {
             can_be_armed: false,
             clocks: Vec::new(),
             log: "",
+            planted: "",
             folder: None,
             secret: None,
             is_shared: false,
@@ -375,6 +378,7 @@ impl Cluster {
         let mut command = Command::new(binary::boxoffice());
         command.arg("serve").arg("--config").arg(folder.join("config.toml"));
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).env("NO_COLOR", "1");
+        command.env("BOXOFFICE_PLANTED", self.options.planted);
         if !self.options.log.is_empty() {
             command.env("BOXOFFICE_LOG", self.options.log);
         }

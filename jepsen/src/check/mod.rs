@@ -1,5 +1,6 @@
 //! Checkers turn a history into a verdict. Most use only the history, so that a stored run can be checked again.
 
+pub mod archive;
 pub mod catalog;
 pub mod ledger;
 pub mod live;

@@ -1,5 +1,6 @@
 //! Faults: how each one is injected into a running cluster, verified and undone.
 
+pub mod archive;
 mod clock;
 mod crash;
 mod damage;
@@ -102,6 +103,12 @@ pub enum Fault {
     ProviderRefunds,
     /// Payments are disputed, and the disputes are won or lost.
     Disputes,
+    /// Archive past events again and again, while their orders are read and refunded.
+    ArchiveNow,
+    /// Delete the archive files of all nodes but one.
+    LoseArchive,
+    /// Flip a bit in each archive file of all nodes but one.
+    FlipArchive,
     /// Crash a node at a named point: before or after a write, a sync, a rename or a step of a payment.
     CrashPoint,
     /// Separate a node from all clients and from the payment provider, but not from other nodes.
@@ -190,6 +197,16 @@ impl Fault {
         matches!(self, Self::ProviderErrors | Self::ForgottenKeys | Self::FailedRefunds | Self::ProviderRefunds | Self::Disputes)
     }
 
+    /// Whether it is a fault of the [`archive`]: it needs the workload `sale`, and past events are archived during the whole run.
+    pub fn is_of_archive(self) -> bool {
+        self == Self::ArchiveNow || self.damages_archive()
+    }
+
+    /// Whether it takes archive files away.
+    pub fn damages_archive(self) -> bool {
+        matches!(self, Self::LoseArchive | Self::FlipArchive)
+    }
+
     /// Whether it affects the links between the nodes.
     fn is_of_links(self) -> bool {
         matches!(self, Self::Halves | Self::Ring | Self::Bridge | Self::OneWay | Self::IsolateLeader | Self::Flapping | Self::ClientCut)
@@ -256,7 +273,13 @@ impl Nemesis<'_> {
             Fault::RollingRestart => self.rolling_restart().await,
             Fault::Provider => self.stop_provider().await,
             Fault::ProviderFaults => self.inject_provider_faults().await,
-            Fault::ProviderErrors | Fault::ForgottenKeys | Fault::FailedRefunds | Fault::ProviderRefunds | Fault::Disputes => {
+            Fault::LoseArchive | Fault::FlipArchive => self.damage_archive(fault, victim).await,
+            Fault::ProviderErrors
+            | Fault::ForgottenKeys
+            | Fault::FailedRefunds
+            | Fault::ProviderRefunds
+            | Fault::Disputes
+            | Fault::ArchiveNow => {
                 anyhow::bail!("it lasts for the whole run, and does not take turns with other faults")
             }
             Fault::CrashPoint => self.crash(victim).await,

@@ -59,6 +59,11 @@ pub trait Work: Send + Sync {
     /// Runs one client until it is stopped.
     fn client(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) -> BoxFuture<'static, ()>;
 
+    /// The events that are over, for the faults of the archive.
+    fn past_events(&self) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Converts responses that arrive at the end of the run.
     fn value(&self) -> ValueOf {
         seat::value
@@ -90,7 +95,7 @@ impl Workload {
     }
 
     /// Prepares the workload.
-    pub async fn open(self, plan: &Plan, shared: &Shared) -> anyhow::Result<Arc<dyn Work>> {
+    pub async fn open(self, plan: &Plan, shared: &Arc<Shared>) -> anyhow::Result<Arc<dyn Work>> {
         let people = plan.clients.min(8);
         Ok(match self {
             Self::Seat | Self::Idempotency => Arc::new(Hall::open(shared, HOT_SEATS, people, plan.time).await?),
@@ -108,7 +113,7 @@ impl Workload {
         let ops = operations(records);
         let mut verdict = match self {
             Self::Seat | Self::Idempotency => return check::seats(records, HOLD_TTL_NS),
-            Self::Sale => Verdict::default(),
+            Self::Sale => check::archive::check(&ops),
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),
             Self::Live => check::live::check(records),

@@ -1,7 +1,8 @@
 //! Purchases with payments: many clients buy seats of one event with cards that succeed, are declined, need the bank's consent, respond
 //! slowly or lose responses, and refund some of them. At the end, the provider's ledger, the orders, the tickets and the seats are
-//! compared.
+//! compared. With faults of the archive, the clients also read and refund the orders of past events.
 
+mod past;
 mod refunds;
 
 use std::collections::BTreeSet;
@@ -27,6 +28,7 @@ use crate::history::operations;
 use crate::nemesis::Fault;
 use crate::provider::{Intent, Provider};
 use crate::run::Plan;
+use past::PastEvents;
 use refunds::Purchases;
 
 /// Each of these cards pays for one hold in `CARD_DRAWS`. The other holds are paid with a card that works.
@@ -49,6 +51,10 @@ impl Work for Shop {
         Box::pin(self.shop(shared, number, habits))
     }
 
+    fn past_events(&self) -> Vec<String> {
+        self.past.events()
+    }
+
     fn value(&self) -> ValueOf {
         paid_value
     }
@@ -64,6 +70,7 @@ pub struct Shop {
     seats: u64,
     people: Vec<Person>,
     coordinator: String,
+    past: PastEvents,
     /// The holds that buyers tried to pay: the path and the buyer's token.
     tried: Mutex<Vec<(String, String)>>,
     /// The cards that do not simply pay.
@@ -74,7 +81,7 @@ pub struct Shop {
 
 impl Shop {
     /// Puts an event on sale that has enough seats for the run, and lets buyers refund.
-    pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
+    pub async fn open(shared: &Arc<Shared>, plan: &Plan) -> anyhow::Result<Self> {
         let (cluster, http) = (&shared.cluster, &shared.http);
         let coordinator = cluster.token("coordinator", None)?;
         let seats = ((plan.time.as_secs_f64() * plan.rate) as u64).clamp(50, 900);
@@ -88,7 +95,8 @@ impl Shop {
         }
         let with_errors = CARDS_WITH_ERRORS.into_iter().filter(|_| plan.faults.contains(&Fault::ProviderErrors));
         let cards = CARDS.into_iter().chain(with_errors).collect();
-        Ok(Self { event, seats, people, coordinator, tried: Mutex::default(), cards, books_file: plan.store.join("books.json") })
+        let past = PastEvents::open(shared, plan, &coordinator, &people).await?;
+        Ok(Self { event, seats, people, coordinator, past, tried: Mutex::default(), cards, books_file: plan.store.join("books.json") })
     }
 
     /// Runs one client until it is stopped.
@@ -107,6 +115,7 @@ impl Shop {
                 purchases.refund(&mut buyer, &name).await;
             }
             purchases.retry(&mut buyer, &name).await;
+            self.past.act(&mut buyer, number, &name).await;
             habits.wait_for_turn(&mut buyer.draw).await;
         }
     }
@@ -149,16 +158,20 @@ impl Shop {
     }
 
     /// Compares money, orders, tickets and seats, until nothing is in progress at the provider and both sides agree.
-    pub async fn balance(&self, shared: &Shared) -> anyhow::Result<Verdict> {
+    pub async fn balance(&self, shared: &Arc<Shared>) -> anyhow::Result<Verdict> {
         let (since, provider) = (Instant::now(), Provider::of(&shared.cluster)?);
-        let ops = operations(&shared.recorder.records());
+        let (ops, files) = (operations(&shared.recorder.records()), self.past.end(shared).await);
         loop {
             let is_overdue = since.elapsed() > SETTLE;
             let intents = provider.ledger().await?;
             let is_quiet = intents.iter().flat_map(|intent| &intent.refunds).all(|refund| refund.settles_ms.is_none());
             if is_quiet || is_overdue {
-                let books = Books { intents, orders: self.orders(shared).await?, tickets: self.tickets(shared).await? };
+                let mut books = Books { intents, orders: self.orders(shared).await?, tickets: self.tickets(shared, &self.event).await? };
                 let mut verdict = self.compare_seats(shared, &books).await?;
+                verdict.add(self.past.read_orders(shared, &mut books.orders).await?);
+                for event in self.past.events() {
+                    books.tickets.extend(self.tickets(shared, &event).await?);
+                }
                 verdict.add(payments::check_money(&books, &ops));
                 // Orders show wall time, which the cluster corrects by hours after some faults of clocks.
                 if !shared.cluster.can_skew_clocks() {
@@ -167,6 +180,7 @@ impl Shop {
                 if verdict.is_valid() || is_overdue {
                     std::fs::write(&self.books_file, serde_json::to_string_pretty(&books)?)?;
                     verdict.add(check::ledger::check_payments(&shared.cluster).await);
+                    verdict.add(files);
                     return Ok(verdict);
                 }
             }
@@ -174,9 +188,9 @@ impl Shop {
         }
     }
 
-    /// The tickets of all buyers.
-    async fn tickets(&self, shared: &Shared) -> anyhow::Result<Vec<Ticket>> {
-        let gate = read(shared, &format!("/event/{}/gate", self.event), Some(&self.coordinator)).await?.body;
+    /// The tickets of all buyers for an event.
+    async fn tickets(&self, shared: &Shared, event: &str) -> anyhow::Result<Vec<Ticket>> {
+        let gate = read(shared, &format!("/event/{event}/gate"), Some(&self.coordinator)).await?.body;
         let revoked = gate["revoked"].as_array().context("the gates have no list of revoked codes")?;
         let revoked: BTreeSet<&str> = revoked.iter().filter(|code| code[1].is_null()).filter_map(|code| code[0].as_str()).collect();
         let mut tickets = Vec::new();
@@ -184,11 +198,11 @@ impl Shop {
             let mut path = "/user/ticket?limit=100".to_owned();
             loop {
                 let page = read(shared, &path, Some(&person.token)).await?;
-                for ticket in page.body["data"].as_array().into_iter().flatten().filter(|ticket| ticket["event"] == self.event.as_str()) {
+                for ticket in page.body["data"].as_array().into_iter().flatten().filter(|ticket| ticket["event"] == event) {
                     let [id, order] = ["id", "order"].map(|name| ticket[name].as_str().unwrap_or_default().to_owned());
                     let seat = ticket["seat"]["index"].as_u64().context("a ticket has no seat")?;
                     tickets.push(Ticket {
-                        is_valid: ticket["state"] == "issued",
+                        is_valid: ticket["state"] == "issued" || ticket["state"] == "past",
                         is_revoked: revoked.contains(id.as_str()),
                         id,
                         order,

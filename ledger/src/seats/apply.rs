@@ -251,7 +251,10 @@ impl SeatLedger {
     }
 
     fn create_event(&mut self, event: EventId, plan_hash: PlanHash, terms: &SaleTerms, changes: &mut Vec<Change>) -> Result<(), Rejection> {
-        if self.has_event(event) {
+        let exists = self.has_event(event);
+        #[cfg(feature = "planted")]
+        let exists = exists && !(crate::planted::creates_archived_events() && self.stubs.archived(event).is_some());
+        if exists {
             return Ok(());
         }
         let sale = self.new_sale(event, plan_hash, terms)?;

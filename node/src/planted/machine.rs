@@ -105,7 +105,7 @@ fn change_for_seats(seats: &Replica<SeatLedger>, command: &[u8], leads: bool) ->
             *number = 0;
             Some((SeatLedger::encode_command(&command).into(), None))
         }
-        _ => None,
+        _ => super::archive::change(&seats.read(), command).map(|command| (SeatLedger::encode_command(&command).into(), None)),
     }
 }
 

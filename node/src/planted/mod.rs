@@ -1,5 +1,16 @@
 //! The bugs of [`boxoffice_raft::planted`] that concern ledgers and money, in wrappers around the state machines and the payment provider.
+//!
+//! No wrapper can cause the following ones. Each has a switch at the rule that it breaks.
+//!
+//! | bug | what is wrong |
+//! |---|---|
+//! | `archived-created-again` | a late command to create an archived event puts it on sale again |
+//! | `votes-without-archive` | a new node becomes a voter before it has the archive files |
+//! | `backup-log-before-files` | a backup copies archive files after the log that lists them |
+//! | `backup-newest-file-only` | a backup copies only the newest archive file of each event |
+//! | `cache-serves-old-row` | a cached order is used although its event has a newer file |
 
+mod archive;
 mod machine;
 mod provider;
 
@@ -13,5 +24,8 @@ use provider::PlantedProvider;
 
 /// Wraps the state machines of a node and its payment provider.
 pub fn plant(replicas: &Replicas, machines: Machines, provider: Arc<dyn PaymentProvider>) -> (Machines, Arc<dyn PaymentProvider>) {
+    if boxoffice_raft::planted::has("archived-created-again") {
+        boxoffice_ledger::planted::create_archived_events();
+    }
     (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
 }

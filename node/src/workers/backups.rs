@@ -316,12 +316,21 @@ async fn extend(service: &Service, target: &Target, previous: Option<Chain>, fil
 /// other events: the alert about it is raised, and it is copied once it is repaired.
 async fn cut_with_files(service: &Service, target: &Target, stored: &mut StoredFiles) -> anyhow::Result<Cut> {
     let cut = service.cut_for_backup().await?;
+    #[cfg(feature = "crash-points")]
+    if boxoffice_raft::planted::has("backup-log-before-files") {
+        return Ok(cut);
+    }
+    add_archive_files(service, target, stored).await?;
+    Ok(cut)
+}
+
+async fn add_archive_files(service: &Service, target: &Target, stored: &mut StoredFiles) -> anyhow::Result<()> {
     let (stubs, get) = (service.all_stubs(), |listed| async move { service.archive_file(listed).await.ok() }.boxed());
     let missing = stored.add(target, &mut stubs.iter().flat_map(Stubs::files), &get).await?;
     if let Some(first) = missing.iter().find(|listed| listed.is_needed) {
         tracing::warn!(missing = missing.len(), event = %first.event, "archive files missing on this node and in the backup");
     }
-    Ok(cut)
+    Ok(())
 }
 
 /// Shows how far the backup is on this node.
@@ -371,6 +380,10 @@ async fn add_list(service: &Service, target: &Target, backup: BackupId, group: G
 }
 
 async fn add_images(service: &Service, target: &Target, known: &mut HashSet<MediaHash>) -> anyhow::Result<()> {
+    #[cfg(feature = "crash-points")]
+    if boxoffice_raft::planted::has("backup-log-before-files") {
+        add_archive_files(service, target, &mut StoredFiles::default()).await?;
+    }
     let images = service.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
     let get = |image| async move { service.media.stored_file(image).await.ok().flatten() }.boxed();
     let missing = media::add(target, images, known, &get).await?;

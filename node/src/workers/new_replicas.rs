@@ -35,6 +35,8 @@ impl NewReplicas {
             Some(left) => left,
             None => fence(service).await?,
         };
+        #[cfg(feature = "crash-points")]
+        left.retain(|_| !boxoffice_raft::planted::has("votes-without-archive"));
         let mut next = left.split_off(left.len().saturating_sub(FILES_PER_CALL));
         {
             let mut copies = stream::iter(next.clone()).map(|listed| copy(service, node, listed)).buffered(AT_ONCE);

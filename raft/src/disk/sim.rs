@@ -188,6 +188,12 @@ impl SimDisk {
         state.names.get(path).and_then(|id| state.files.get(id)).map(|file| file.live.clone())
     }
 
+    /// The content of a file that survives every power failure; `None` if its name was not synced.
+    pub fn durable_content(&self, path: &Path) -> Option<Vec<u8>> {
+        let state = self.state.lock();
+        state.names_durable.get(path).and_then(|id| state.files.get(id)).map(|file| file.durable.clone())
+    }
+
     fn change<T>(&self, act: impl FnOnce(&mut State) -> io::Result<T>) -> io::Result<T> {
         let mut state = self.state.lock();
         state.check_alive(None)?;

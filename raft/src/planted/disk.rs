@@ -6,6 +6,7 @@
 //! | `ack-before-flush` | the log's writes and votes are acknowledged first, and synced before the next write |
 //! | `snapshot-not-synced` | the contents of snapshots are not synced |
 //! | `snapshot-names-not-synced` | the names of snapshots are not synced |
+//! | `archive-not-synced` | the contents of archive files are not synced |
 
 use std::any::Any;
 use std::io;
@@ -20,7 +21,7 @@ pub struct PlantedDisk(pub Arc<dyn Disk>);
 
 struct PlantedFile {
     file: Box<dyn DiskFile>,
-    is_snapshot: bool,
+    is_never_synced: bool,
     /// Whether a sync was acknowledged but has not happened yet.
     owes_sync: AtomicBool,
 }
@@ -32,7 +33,9 @@ fn has_snapshots(dir: &Path) -> bool {
 
 fn wrap(path: &Path, file: Box<dyn DiskFile>) -> Box<dyn DiskFile> {
     let is_snapshot = path.parent().is_some_and(has_snapshots);
-    Box::new(PlantedFile { file, is_snapshot, owes_sync: AtomicBool::new(false) })
+    let is_archive_file = path.ancestors().nth(2).is_some_and(|dir| dir.ends_with("archive"));
+    let is_never_synced = (has("snapshot-not-synced") && is_snapshot) || (has("archive-not-synced") && is_archive_file);
+    Box::new(PlantedFile { file, is_never_synced, owes_sync: AtomicBool::new(false) })
 }
 
 impl Disk for PlantedDisk {
@@ -117,7 +120,7 @@ impl DiskFile for PlantedFile {
     }
 
     fn sync_all(&self) -> io::Result<()> {
-        if has("skip-fsync") || (has("snapshot-not-synced") && self.is_snapshot) {
+        if has("skip-fsync") || self.is_never_synced {
             return self.pretend_to_sync();
         }
         self.file.sync_all()

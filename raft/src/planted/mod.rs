@@ -1,7 +1,7 @@
 //! Bugs that a test build can be told to have, so that the fault tests themselves can be tested: what finds nothing in a broken server
 //! proves nothing about a good one.
 //!
-//! `BOXOFFICE_PLANTED=skip-fsync,stale-reads` switches them on. Each one is in a wrapper around a trait: here those around the disk and the
+//! `BOXOFFICE_PLANTED=skip-fsync,stale-reads` switches them on. Most are in a wrapper around a trait: here those around the disk and the
 //! transport to the peers, in `node` those around the state machines and the payment provider. All of this exists under the cargo feature
 //! `crash-points` only.
 
@@ -10,6 +10,7 @@ mod peers;
 
 use std::sync::{Arc, LazyLock};
 
+use crate::disk::Disk;
 use crate::env::{Env, Peers};
 use disk::PlantedDisk;
 use peers::PlantedPeers;
@@ -23,7 +24,12 @@ pub fn has(bug: &str) -> bool {
     BUGS.iter().any(|planted| planted == bug)
 }
 
+/// Wraps a disk that is used outside Raft.
+pub fn wrap_disk(disk: Arc<dyn Disk>) -> Arc<dyn Disk> {
+    Arc::new(PlantedDisk(disk))
+}
+
 /// Wraps the disk of a node and its transport to the peers.
 pub(crate) fn plant(env: Env, transport: Arc<dyn Peers>) -> (Env, Arc<dyn Peers>) {
-    (Env { disk: Arc::new(PlantedDisk(env.disk)), ..env }, Arc::new(PlantedPeers(transport)))
+    (Env { disk: wrap_disk(env.disk), ..env }, Arc::new(PlantedPeers(transport)))
 }

@@ -8,6 +8,7 @@
 //! | `unknown-is-refused` | a command counts as refused if the leader does not respond soon, although it may be committed |
 //! | `ping-panics` | the task that pings the peers dies |
 //! | `revert-unnoticed` | a running node that was reverted is not refused, and its entries count as acknowledged |
+//! | `archive-skips-replica` | a replica that does not respond soon counts as having stored an archive file |
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,7 +23,7 @@ use crate::proto::{self, forward_outcome, refused::Reason, reply, request::Body}
 
 /// How long a leader waits for the response to a heartbeat. Less than the interval between two heartbeats.
 const HEARTBEAT_MAX: Duration = Duration::from_millis(50);
-/// How long a node waits for the outcome of commands that it forwarded.
+/// How long a node waits for the outcome of commands that it forwarded, and for a peer to store a file.
 const FORWARD_MAX: Duration = Duration::from_millis(300);
 
 pub struct PlantedPeers(pub Arc<dyn Peers>);
@@ -51,6 +52,10 @@ impl Peers for PlantedPeers {
                     (voted.vote, voted.granted) = (vote, true);
                 }
                 Ok(reply)
+            }
+            Some(Body::KeepBlob(_)) if has("archive-skips-replica") => {
+                let kept = forged_response(&request, reply::Body::BlobKept(proto::BlobKept {}));
+                Ok(self.call_or(kept, FORWARD_MAX, lane, request).await)
             }
             Some(Body::Ping(_)) if has("ping-panics") => panic!("planted in the task that pings"),
             _ if has("revert-unnoticed") => self.call_without_memory(lane, request).await,

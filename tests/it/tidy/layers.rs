@@ -15,7 +15,7 @@ const API: &str = "
 ";
 
 const LEDGER: &str = "
-    codec money time states ids demand limits cow digest merkle queue
+    planted codec money time states ids demand limits cow digest merkle queue
     pricing plan promos tickets level orders change
     snapshot journal audit members backups webhooks outcome command
     requests blobs outbox machine

@@ -1,5 +1,5 @@
-//! Simulated clients. They hold, extend, release and buy contested seats through any node, read seat maps, and repeat requests with the
-//! same key. Some holds are sent through several nodes, and some of these copies are late.
+//! Simulated clients. They hold, extend, release, buy and refund contested seats through any node, read seat maps and orders, and repeat
+//! requests with the same key. Some holds are sent through several nodes, and some of these copies are late.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,19 +7,20 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    Backend, BackendResult, Caller, Context, Failure, Freshness, HoldInput, Payment, Revision, SaleRound, WriteContext,
+    Backend, BackendResult, Caller, Context, Failure, Freshness, HoldInput, Payment, RefundInput, Revision, SaleRound, WriteContext,
 };
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Choice, Role};
-use boxoffice_ledger::ids::{EventId, Request, RequestId, Slot, UserId};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::plan::SeatIndex;
 use tokio::time::sleep;
 
 use super::clock::BEGIN_US;
-use super::history::{Done, History, Intent, Op};
+use super::history::{Done, History, Intent, Op, Refund};
 use super::queue::{People, Queue};
 use super::rng::Rng;
+use super::stage::coordinator;
 use super::world::World;
 
 /// Attempts of a client before the outcome of a write stays open.
@@ -95,7 +96,8 @@ impl Client {
             match self.rng.below(100) {
                 0..40 => self.hold().await,
                 40..60 => self.finish().await,
-                60..85 => self.read().await,
+                60..80 => self.read().await,
+                80..87 => self.refund().await,
                 _ => self.repeat().await,
             }
         }
@@ -150,6 +152,14 @@ impl Client {
         }
     }
 
+    /// Refunds one of the orders, or has staff refund it, and reads it. It may have been refunded already.
+    async fn refund(&mut self) {
+        let Some((hold, order)) = self.rng.pick(&self.history.purchases(self.caller.user)) else { return };
+        let Some(what) = self.rng.pick(&[Refund::AllByBuyer, Refund::AllByStaff, Refund::Goodwill(100)]) else { return };
+        self.write(Op::Refund(hold, order, what)).await;
+        read_order(&self.world, &self.history, &self.rng, hold, order).await;
+    }
+
     async fn write(&mut self, op: Op) {
         let intent = Intent { user: self.caller.user, request: fresh_request(&self.rng), op, invoked_us: self.world.trace.now_us() };
         self.history.record_invoked(&intent);
@@ -197,11 +207,30 @@ impl Client {
     }
 }
 
+/// Reads the order that a hold became, as staff. It must exist, and have every refund that was acknowledged before. Returns whether a node
+/// responded with it.
+pub async fn read_order(world: &World, history: &History, rng: &Rng, hold: HoldId, order: OrderId) -> bool {
+    let Some(node) = rng.pick(&world.up()) else { return false };
+    let (cx, acknowledged) = (context(rng, Freshness::Linearizable), history.refunds(hold));
+    match world.ask(node, |backend| async move { backend.order(cx, coordinator(), order).await }).await {
+        Some(Ok(read)) => {
+            if let Some(lost) = acknowledged.iter().find(|id| read.value.refunds.iter().all(|refund| refund.id.0 != **id)) {
+                world.trace.violation("lost_refund", format!("{lost} was acknowledged, but node {node} shows {order} without it"));
+            }
+            return true;
+        }
+        Some(Err(Failure::NotFound(_))) => world.trace.violation("lost_order", format!("node {node} does not find {order}")),
+        Some(Err(_)) | None => {}
+    }
+    false
+}
+
 /// Whether two responses to the same request are consistent.
 fn agrees(first: &Done, second: &Done) -> bool {
     match (first, second) {
         (Done::Hold(one), Done::Hold(other)) => one.hold == other.hold && one.seats == other.seats,
         (Done::Paid(one), Done::Paid(other)) => one == other,
+        (Done::Refunded(one), Done::Refunded(other)) => one == other,
         (Done::Pending, _) => true,
         _ => false,
     }
@@ -235,6 +264,13 @@ pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Back
             };
             return Ok((done, written.revision));
         }
+        Op::Refund(_, order, what) => {
+            let caller = if what == Refund::AllByBuyer { caller } else { coordinator() };
+            let amount = if let Refund::Goodwill(cents) = what { Some(cents) } else { None };
+            let input = RefundInput { amount, ..RefundInput::default() };
+            let written = backend.refund(WriteContext { cx, caller, request }, order, input).await?;
+            return Ok((Done::Refunded(written.value.id.0), written.revision));
+        }
     };
     Ok((Done::Hold(written.value), written.revision))
 }
@@ -261,6 +297,11 @@ pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent
                         world
                             .trace
                             .violation("key_two_outcomes", format!("{intent:?} was refused as a different request with the same key"));
+                    }
+                    Failure::NotFound(_) | Failure::Rejected(Rejection::NotFound { .. } | Rejection::Archived, _)
+                        if matches!(intent.op, Op::Refund(..)) =>
+                    {
+                        world.trace.violation("lost_order", format!("{intent:?} got {first:?}"));
                     }
                     Failure::Rejected(..) => history.record_refused(intent),
                     _ => {}

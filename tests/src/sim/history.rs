@@ -1,9 +1,9 @@
 //! The responses that clients received, and the checks that are possible immediately.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::SaleRound;
-use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId, UserId};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, RefundId, Request, RequestId, UserId};
 use boxoffice_ledger::orders::Confirmation;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::plan::SeatIndex;
@@ -24,6 +24,17 @@ pub enum Op {
     Extend(EventId, HoldId),
     Release(EventId, HoldId),
     Pay(EventId, HoldId),
+    /// Refunds the order that a hold became.
+    Refund(HoldId, OrderId, Refund),
+}
+
+/// Who refunds what.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refund {
+    AllByBuyer,
+    AllByStaff,
+    /// Staff refund this many cents, and the tickets stay valid.
+    Goodwill(u64),
 }
 
 /// The result of a write.
@@ -34,6 +45,7 @@ pub enum Done {
     Paid(Confirmation),
     /// The payment is in progress.
     Pending,
+    Refunded(RefundId),
 }
 
 /// A write with its key.
@@ -64,6 +76,12 @@ pub struct Held {
     pub pay_us: Option<u64>,
     /// The confirmation of the payment, and when it was acknowledged.
     pub bought: Option<(Confirmation, u64)>,
+    /// Whether a refund of its tickets was requested.
+    pub may_be_returned: bool,
+    /// Whether one was acknowledged.
+    pub is_returned: bool,
+    /// The acknowledged refunds of its order.
+    pub refunds: BTreeSet<RefundId>,
 }
 
 impl Held {
@@ -74,9 +92,9 @@ impl Held {
         self.acknowledged_us < from_us && is_live && untouched(self.release_us) && untouched(self.pay_us)
     }
 
-    /// Whether the seats were certainly sold before `from_us`.
+    /// Whether the seats were certainly sold from `from_us` until now.
     fn surely_bought(&self, from_us: u64) -> bool {
-        self.bought.as_ref().is_some_and(|(_, at_us)| *at_us < from_us)
+        !self.may_be_returned && self.bought.as_ref().is_some_and(|(_, at_us)| *at_us < from_us)
     }
 }
 
@@ -117,6 +135,18 @@ impl History {
         inner.holds.values().filter(open).cloned().collect()
     }
 
+    /// The acknowledged orders of a user, with their holds.
+    pub fn purchases(&self, user: UserId) -> Vec<(HoldId, OrderId)> {
+        let inner = self.inner.lock();
+        let own = inner.holds.values().filter(|held| held.info.user == user);
+        own.filter_map(|held| Some((held.info.hold, held.bought.as_ref()?.0.order))).collect()
+    }
+
+    /// The refunds of a hold's order that were acknowledged so far.
+    pub fn refunds(&self, hold: HoldId) -> BTreeSet<RefundId> {
+        self.inner.lock().holds.get(&hold).map(|held| held.refunds.clone()).unwrap_or_default()
+    }
+
     /// The highest acknowledged index of a group.
     pub fn acknowledged(&self, group: u32) -> u64 {
         self.inner.lock().acknowledged.get(&group).copied().unwrap_or(0)
@@ -129,7 +159,8 @@ impl History {
         match &intent.op {
             Op::Release(_, hold) => drop(inner.holds.get_mut(hold).map(|held| held.release_us.get_or_insert(now))),
             Op::Pay(_, hold) => drop(inner.holds.get_mut(hold).map(|held| held.pay_us.get_or_insert(now))),
-            Op::Hold(..) | Op::Extend(..) => {}
+            Op::Hold(..) | Op::Extend(..) | Op::Refund(.., Refund::Goodwill(_)) => {}
+            Op::Refund(hold, ..) => drop(inner.holds.get_mut(hold).map(|held| held.may_be_returned = true)),
         }
     }
 
@@ -178,6 +209,9 @@ impl History {
                     is_released: false,
                     pay_us: None,
                     bought: None,
+                    may_be_returned: false,
+                    is_returned: false,
+                    refunds: BTreeSet::new(),
                 };
                 self.check_exclusive(&inner, &held);
                 inner.holds.entry(info.hold).or_insert(held);
@@ -186,6 +220,12 @@ impl History {
             (Op::Pay(_, hold), Done::Paid(confirmation)) => {
                 if let Some(held) = inner.holds.get_mut(hold) {
                     held.bought.get_or_insert((confirmation.clone(), now));
+                }
+            }
+            (Op::Refund(hold, _, what), Done::Refunded(refund)) => {
+                if let Some(held) = inner.holds.get_mut(hold) {
+                    held.refunds.insert(*refund);
+                    held.is_returned |= !matches!(what, Refund::Goodwill(_));
                 }
             }
             _ => {}

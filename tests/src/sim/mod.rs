@@ -4,6 +4,8 @@
 //!  run         one seed: a phase with faults, one without, then all checks -> outcome
 //!   |  stage, client, history   events on sale; requests of clients, their responses, and immediate checks
 //!   |  queue                     people who join the queue of an event and enter
+//!   |  past, races              a past event is archived and refunded, at random and then in the worst order; a node joins
+//!   |  archive_files            the archive files on the disks: where they must be, and their loss
 //!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit; a node that loses acknowledged data
 //!   |  revert                   a running node goes back to an earlier state, with its memory
 //!   |  watch, verdict, cuts     checks during the run, at its end, and after a restore to any time
@@ -13,6 +15,7 @@
 //! ```
 //! The binary `simulate` makes the rest of the process deterministic, too.
 
+pub mod archive_files;
 pub mod client;
 pub mod clock;
 pub mod cuts;
@@ -22,8 +25,10 @@ pub mod history;
 pub mod nemesis;
 pub mod network;
 pub mod options;
+pub mod past;
 pub mod provider;
 pub mod queue;
+pub mod races;
 pub mod revert;
 pub mod rng;
 pub mod run;

@@ -10,6 +10,8 @@ use boxoffice_raft::disk::Disk;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
+use super::archive_files;
+use super::past::Past;
 use super::rng::Rng;
 use super::world::{Crash, DATA_DIR, World};
 
@@ -52,6 +54,8 @@ const DISKS: [Fault; 5] = [Fault::PowerInAWrite, Fault::PowerInAWrite, Fault::Sy
 pub struct Nemesis {
     pub(super) world: Arc<World>,
     pub(super) rng: Rng,
+    /// The event that is archived, if the run has one.
+    pub(super) past: Option<Arc<Past>>,
     /// Nodes that are down, with the time of their restart.
     pub(super) down: BTreeMap<u64, Instant>,
     /// When the links and disks are repaired.
@@ -78,6 +82,7 @@ impl Nemesis {
             all_wrong: world.options.all_ahead_h != 0,
             world,
             rng,
+            past: None,
             down: BTreeMap::new(),
             mended_at: None,
             failed,
@@ -110,6 +115,9 @@ impl Nemesis {
             if self.world.options.data_loss && self.refused.is_empty() && self.rng.per_mille(250) {
                 self.count += 1;
                 self.lose_data().await;
+            } else if let Some(past) = self.past.clone().filter(|_| self.rng.per_mille(500)) {
+                self.count += 1;
+                self.interrupt_archiving(past).await;
             } else {
                 self.inject().await;
             }
@@ -118,6 +126,32 @@ impl Nemesis {
             self.count += 1;
             self.revert().await;
         }
+    }
+
+    /// Crashes nodes while the past event is on its way to the archive or back, and takes archive files away. Other faults rarely hit these
+    /// few milliseconds, and they keep nodes down so that nothing is archived.
+    async fn interrupt_archiving(&mut self, past: Arc<Past>) {
+        self.end_current_faults().await;
+        self.wait(2 * self.world.options.timers.2).await;
+        if self.rng.per_mille(400) {
+            archive_files::lose_some(&self.world, &self.rng);
+        }
+        let up = self.world.up();
+        let Some((asked, other)) = self.rng.pick(&up).zip(self.rng.pick(&up)) else { return };
+        tokio::spawn(async move { past.archive_or_recall(asked).await });
+        let victim = if self.rng.per_mille(500) { asked } else { other };
+        self.world.trace.log(|| format!("node {asked} archives or recalls, node {victim} will crash"));
+        if self.rng.per_mille(400) {
+            // Writing a file takes eight operations.
+            return self.world.disks[&victim].crash_at(self.rng.range(1, 10));
+        }
+        self.wait_until(Instant::now() + Duration::from_micros(self.rng.below(15_000 + 2 * self.world.options.delay_us.1))).await;
+        let (victims, how) = match self.rng.below(3) {
+            0 => (vec![victim], Crash::Kill),
+            1 => (vec![victim], Crash::Power(self.rng.next())),
+            _ => (up, Crash::Power(self.rng.next())),
+        };
+        self.world.up().into_iter().filter(|node| victims.contains(node)).for_each(|node| self.bring_down(node, how));
     }
 
     /// Removes the offset that all clocks share.

@@ -31,6 +31,8 @@ struct State {
     resumed: BTreeMap<u64, u64>,
     /// Blocked directions: from, to.
     cut: BTreeSet<(u64, u64)>,
+    /// The directions in which requests for files and snapshots wait: from, to.
+    stalled: BTreeSet<(u64, u64)>,
     loss: u64,
     repeat: u64,
     delay_us: (u64, u64),
@@ -40,7 +42,7 @@ impl Net {
     /// A network without partitions.
     pub fn new(rng: Rng, trace: Trace, loss: u64, repeat: u64, delay_us: (u64, u64)) -> Self {
         let (nodes, boots, cut) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
-        let state = Mutex::new(State { nodes, boots, resumed: BTreeMap::new(), cut, loss, repeat, delay_us });
+        let state = Mutex::new(State { nodes, boots, resumed: BTreeMap::new(), cut, stalled: BTreeSet::new(), loss, repeat, delay_us });
         Self(Arc::new(Inner { rng, trace, state }))
     }
 
@@ -75,10 +77,20 @@ impl Net {
         self.0.state.lock().cut.insert((from, to));
     }
 
+    /// Delays requests for files and snapshots in one direction, until [`Net::heal`].
+    pub fn stall(&self, from: u64, to: u64) {
+        self.0.state.lock().stalled.insert((from, to));
+    }
+
+    fn is_stalled(&self, from: u64, to: u64) -> bool {
+        self.0.state.lock().stalled.contains(&(from, to))
+    }
+
     /// Removes all partitions. With `permanently`, messages are no longer lost or repeated either.
     pub fn heal(&self, permanently: bool) {
         let mut state = self.0.state.lock();
         state.cut.clear();
+        state.stalled.clear();
         if permanently {
             (state.loss, state.repeat) = (0, 0);
         }
@@ -127,6 +139,9 @@ impl Peers for Port {
         let (from, to) = (request.from().0, request.to().0);
         if !net.is_current(self.node, self.boot) {
             std::future::pending::<()>().await;
+        }
+        while lane == Lane::Snapshot && net.is_stalled(from, to) {
+            sleep(Duration::from_millis(20)).await;
         }
         net.travel().await;
         let service = net.0.state.lock().nodes.get(&to).cloned();

@@ -60,6 +60,10 @@ pub struct Options {
     pub declined: u64,
     /// Whether one more event has a queue.
     pub queue: bool,
+    /// Whether one more event is over, and is archived and refunded again and again.
+    pub archive: bool,
+    /// Whether a node joins at the end, while that event is being archived.
+    pub join: bool,
     /// The initial offset of all clocks, in hours; negative = behind. It is corrected during the run.
     pub all_ahead_h: i64,
     /// Whether to print what happens.
@@ -100,6 +104,8 @@ impl Options {
             no_response: of(&[0, 50, 200]),
             declined: of(&[0, 100]),
             queue: false,
+            archive: false,
+            join: false,
             data_loss: false,
             revert: false,
             all_ahead_h: rng.pick(&[0, 0, 0, 0, 0, 0, -8, 8]).unwrap_or_default(),
@@ -111,6 +117,14 @@ impl Options {
         options.queue = options.all_ahead_h == 0 && rng.per_mille(300);
         // Join lists are real files, which are not reverted.
         options.revert = !options.flip && !options.data_loss && !options.queue && rng.per_mille(400);
+        // An event that is over would be running again after a correction of the clocks.
+        options.archive = options.all_ahead_h == 0 && rng.per_mille(450);
+        options.join = options.archive && !options.may_lose_a_node() && rng.per_mille(500);
         options
+    }
+
+    /// Whether a fault can take a node away permanently.
+    pub fn may_lose_a_node(&self) -> bool {
+        self.flip || self.data_loss || self.revert
     }
 }

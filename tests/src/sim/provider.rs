@@ -1,10 +1,12 @@
 //! The simulated payment provider: one for all nodes, never down, with its own ledger and list of events. A call may get no response, with
-//! or without taking effect, and some payments are declined. It sends no webhooks, and it often forgets an idempotency key at once.
+//! or without taking effect, and some payments are declined. It sends no webhooks, and it often forgets the idempotency key of a payment
+//! at once. Refunds succeed immediately.
 
 use std::time::Duration;
 
 use async_trait::async_trait;
 use boxoffice_ledger::orders::RefundReport;
+use boxoffice_ledger::states::RefundState;
 use boxoffice_node::payment::events::{Events, ProviderEvent, Subject};
 use boxoffice_node::payment::signature::Refused;
 use boxoffice_node::payment::{
@@ -36,13 +38,19 @@ pub enum State {
 pub struct Payment {
     pub charge: Charge,
     pub state: State,
+    pub refunds: Vec<RefundReport>,
 }
 
 impl Payment {
+    /// The total of its refunds, in cents.
+    pub fn refunded(&self) -> u64 {
+        self.refunds.iter().map(|refund| refund.amount).sum()
+    }
+
     fn status(&self) -> ProviderStatus {
         match self.state {
             State::Authorized => ProviderStatus::Authorized { amount: self.charge.total.amount },
-            State::Captured => ProviderStatus::Captured { amount: self.charge.total.amount, refunded: 0 },
+            State::Captured => ProviderStatus::Captured { amount: self.charge.total.amount, refunded: self.refunded() },
             State::Declined => ProviderStatus::Declined { code: "card_declined".to_owned() },
             State::Cancelled => ProviderStatus::Cancelled,
         }
@@ -52,14 +60,19 @@ impl Payment {
 pub struct Provider {
     rng: Rng,
     no_response: Mutex<u64>,
-    declined: u64,
+    declined: Mutex<u64>,
     books: Mutex<Vec<Payment>>,
 }
 
 impl Provider {
-    /// A provider with these rates per thousand: calls without a response, and declined payments.
-    pub fn new(rng: Rng, no_response: u64, declined: u64) -> Self {
-        Self { rng, no_response: Mutex::new(no_response), declined, books: Mutex::default() }
+    /// A provider without faults.
+    pub fn new(rng: Rng) -> Self {
+        Self { rng, no_response: Mutex::default(), declined: Mutex::default(), books: Mutex::default() }
+    }
+
+    /// Sets these rates per thousand: calls without a response, and declined payments.
+    pub fn set_faults(&self, no_response: u64, declined: u64) {
+        (*self.no_response.lock(), *self.declined.lock()) = (no_response, declined);
     }
 
     /// From now on, every call gets a response.
@@ -113,14 +126,13 @@ impl Provider {
     }
 }
 
-/// The simulation's clients ask for no refunds.
 #[async_trait]
 impl PaymentProvider for Provider {
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         self.call(|books| {
             self.remembered(books, charge).or_else(|| {
-                let state = if self.rng.per_mille(self.declined) { State::Declined } else { State::Authorized };
-                books.push(Payment { charge: charge.clone(), state });
+                let state = if self.rng.per_mille(*self.declined.lock()) { State::Declined } else { State::Authorized };
+                books.push(Payment { charge: charge.clone(), state, refunds: Vec::new() });
                 Some((books.last()?.status(), (books.len() - 1).to_string()))
             })
         })
@@ -145,12 +157,30 @@ impl PaymentProvider for Provider {
         self.end(reference, State::Captured).await
     }
 
-    async fn refund(&self, _refund: &NewRefund<'_>) -> Result<Refunding, NoResponse> {
-        Err(NoResponse)
+    async fn refund(&self, new: &NewRefund<'_>) -> Result<Refunding, NoResponse> {
+        self.call(|books| {
+            let payment = books.get_mut(new.reference.parse::<usize>().ok()?)?;
+            if let Some(known) = payment.refunds.iter().find(|known| known.refund == Some(new.id)) {
+                return Some(Refunding::Created(known.clone()));
+            }
+            if payment.state != State::Captured || payment.refunded() + new.amount.amount > payment.charge.total.amount {
+                return Some(Refunding::Refused("amount_too_large".to_owned()));
+            }
+            payment.refunds.push(RefundReport {
+                reference: format!("{}-{}", new.reference, payment.refunds.len()),
+                refund: Some(new.id),
+                tickets: new.tickets.to_vec(),
+                amount: new.amount.amount,
+                state: RefundState::Done,
+                code: String::new(),
+            });
+            payment.refunds.last().cloned().map(Refunding::Created)
+        })
+        .await
     }
 
-    async fn refunds(&self, _reference: &str) -> Result<Vec<RefundReport>, NoResponse> {
-        Ok(Vec::new())
+    async fn refunds(&self, reference: &str) -> Result<Vec<RefundReport>, NoResponse> {
+        self.call(|books| Some(books.get(reference.parse::<usize>().ok()?)?.refunds.clone())).await
     }
 
     async fn disputes(&self, _reference: &str) -> Result<Vec<DisputeReport>, NoResponse> {

@@ -14,6 +14,7 @@ use super::client::Client;
 use super::history::History;
 use super::nemesis::Nemesis;
 use super::options::Options;
+use super::past::Past;
 use super::queue::Queue;
 use super::trace::{Trace, Violation};
 use super::watch::Watch;
@@ -71,9 +72,10 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
     let setting = async {
         world.bootstrap().await;
         let events = stage::set(world, "stage").await;
-        (events, if world.options.queue { Queue::open(world).await.map(Arc::new) } else { None })
+        let past = if world.options.archive { Some(Arc::new(Past::open(world, history).await)) } else { None };
+        (events, past, if world.options.queue { Queue::open(world).await.map(Arc::new) } else { None })
     };
-    let Ok((mut events, queue)) = tokio::time::timeout(Duration::from_secs(120), setting).await else {
+    let Ok((mut events, past, queue)) = tokio::time::timeout(Duration::from_secs(120), setting).await else {
         return world.trace.violation("stuck", "no event is on sale".to_owned());
     };
     events.extend(queue.iter().map(|queue| queue.event));
@@ -82,6 +84,13 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         let client = Client::new(Arc::clone(world), Arc::clone(history), events.clone(), queue.clone(), number, Arc::clone(&stop));
         clients.spawn(client.run());
     }
+    if let Some(past) = &past {
+        events.push(past.event);
+        clients.spawn(Arc::clone(past).act_as_operator(Arc::clone(&stop)));
+        clients.spawn(Arc::clone(past).act_as_staff(Arc::clone(&stop)));
+    }
+    nemesis.past.clone_from(&past);
+    world.provider.set_faults(world.options.no_response, world.options.declined);
     nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
     if world.trace.is_broken() {
         return;
@@ -93,7 +102,7 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         sleep(Duration::from_secs(6)).await;
         stop.store(true, Ordering::Relaxed);
         while clients.join_next().await.is_some() {}
-        verdict::check(world, history, &events, queue.as_deref(), &away).await;
+        verdict::check(world, history, &events, queue.as_deref(), past.as_deref(), &away).await;
     };
     tokio::select! {
         biased;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_api::backend::{Backend, BackendResult, Caller, Freshness, NewEvent, VenueInput, WriteContext};
-use boxoffice_ledger::command::{EventStatus, RefundPolicy, Role, SaleTerms};
+use boxoffice_ledger::command::{EventStatus, RefundPolicy, RefundWho, Role, SaleTerms};
 use boxoffice_ledger::ids::{EventId, Slot, UserId, VenueId};
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::money::Currency;
@@ -26,7 +26,7 @@ pub fn coordinator() -> Caller {
 }
 
 /// Repeats a call on one node after the other until it succeeds.
-async fn retry_on_any<T, F>(world: &World, call: impl Fn(Arc<dyn Backend>) -> F) -> T
+pub async fn retry_on_any<T, F>(world: &World, call: impl Fn(Arc<dyn Backend>) -> F) -> T
 where
     T: Send + 'static,
     F: Future<Output = BackendResult<T>> + Send + 'static,
@@ -45,6 +45,11 @@ where
 
 /// Puts the events of a run on sale. Each `purpose` gets different ones.
 pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
+    put_on_sale(world, purpose, world.options.events, world.options.seats, world.options.price).await
+}
+
+/// Puts `count` events on sale, each with this number of seats at this price in cents.
+pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, price: u64) -> Vec<EventId> {
     let rng = Rng::new(world.options.seed, purpose);
     let request = fresh_request(&rng);
     let place = || VenueInput {
@@ -60,15 +65,15 @@ pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
     })
     .await;
     let venue = venue.value.id;
-    let (request, shared, plan) = (fresh_request(&rng), rng.clone(), plan(world.options.seats));
+    let (request, shared, plan) = (fresh_request(&rng), rng.clone(), plan(seats));
     retry_on_any(world, move |backend| {
         let (cx, plan) = (context(&shared, Freshness::Local), plan.clone());
         async move { backend.put_plan(WriteContext { cx, caller: coordinator(), request }, venue, plan).await }
     })
     .await;
     let mut events = Vec::new();
-    for _ in 0..world.options.events {
-        let (request, shared, price) = (fresh_request(&rng), rng.clone(), world.options.price);
+    for _ in 0..count {
+        let (request, shared) = (fresh_request(&rng), rng.clone());
         let created = retry_on_any(world, move |backend| {
             let (cx, event) = (context(&shared, Freshness::Local), event(venue, price));
             async move { backend.create_event(WriteContext { cx, caller: coordinator(), request }, event).await }
@@ -160,8 +165,9 @@ fn event(venue: VenueId, price: u64) -> NewEvent {
             orphan_rule: false,
             opens_at: None,
             opens_by_hand: false,
-            refunds: RefundPolicy::default(),
-            entry: EntryTerms::default(),
+            refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
+            // An event is over as soon as it starts.
+            entry: EntryTerms { doors_after: Millis(0), ..EntryTerms::default() },
             pricing: Vec::new(),
         },
         status: EventStatus::Published,

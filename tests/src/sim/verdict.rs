@@ -4,20 +4,23 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::ids::{EventId, OrderId, Slot, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Slot, UserId};
+use boxoffice_ledger::orders::Order;
 use boxoffice_ledger::plan::SeatIndex;
-use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::{HoldState, OrderState, SeatState};
+use boxoffice_ledger::tickets::TicketRecord;
+use boxoffice_ledger::time::Now;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::client::{fresh_request, settle};
-use super::cuts;
-use super::history::{History, Intent, Op};
+use super::history::{Held, History, Intent, Op};
+use super::past::Past;
 use super::provider::{Payment, State};
 use super::queue::Queue;
 use super::rng::Rng;
-use super::stage;
 use super::world::World;
+use super::{archive_files, cuts, races, stage};
 
 /// The timeout of each step.
 const TIMEOUT: Duration = Duration::from_secs(180);
@@ -25,7 +28,7 @@ const TIMEOUT: Duration = Duration::from_secs(180);
 const LATE: Duration = Duration::from_secs(11);
 
 /// Resolves unknown outcomes, waits until no work is left, and checks all invariants.
-pub async fn check(world: &World, history: &History, events: &[EventId], queue: Option<&Queue>, away: &[u64]) {
+pub async fn check(world: &World, history: &History, events: &[EventId], queue: Option<&Queue>, past: Option<&Past>, away: &[u64]) {
     sleep(LATE).await;
     reset_time(world).await;
     settle_all(world, history).await;
@@ -33,8 +36,17 @@ pub async fn check(world: &World, history: &History, events: &[EventId], queue: 
     if let Some(queue) = queue {
         queue.check(world).await;
     }
+    // Nothing can be archived while a node is missing.
+    if let Some(past) = past.filter(|_| away.is_empty() && !world.trace.is_broken())
+        && timeout(TIMEOUT, races::run(past)).await.is_err()
+    {
+        world.trace.violation("stuck", "the past event is not archived or not refunded, although there are no faults".to_owned());
+    }
     if world.trace.is_broken() || !wait_until_quiet(world, history, events, away).await {
         return;
+    }
+    if past.is_some() {
+        archive_files::check_repair(world).await;
     }
     let Some(node) = world.up().first().copied() else { return };
     for node in world.up() {
@@ -43,10 +55,14 @@ pub async fn check(world: &World, history: &History, events: &[EventId], queue: 
         }
     }
     for event in events {
-        let group = world.event_group(*event);
-        world.inspect(node, |live| live.seats(group, |ledger| check_seats(world, history, *event, ledger)));
-        world.inspect(node, |live| live.seats(group, |ledger| check_money(world, *event, ledger)));
-        check_tickets(world, node, *event);
+        let found = |ledger: &SeatLedger| archive_files::sale(world, node, ledger, *event).map(|sale| (sale, ledger.now()));
+        let Some((sale, now)) = world.inspect(node, |live| live.seats(world.event_group(*event), found)).flatten().flatten() else {
+            world.trace.violation("lost_ack", format!("{event:?} was on sale, but is neither in memory nor in a file"));
+            continue;
+        };
+        check_seats(world, history, &sale, now);
+        check_money(world, &sale);
+        check_tickets(world, node, &sale);
     }
     cuts::check(world, node);
 }
@@ -125,7 +141,7 @@ async fn wait_until_quiet(world: &World, history: &History, events: &[EventId], 
 /// The reason to wait, if there is one.
 fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -> Option<String> {
     let up = world.up();
-    if up.len() + away.len() != world.options.nodes as usize {
+    if up.len() + away.len() < world.options.nodes as usize {
         return Some(format!("only {up:?} are up"));
     }
     for group in world.groups() {
@@ -144,6 +160,9 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
                 format!("{group}: entry {} was acknowledged, but the last one is {applied:?}", history.acknowledged(group.0)),
             );
         }
+    }
+    if let Some(missing) = archive_files::not_fetched(world) {
+        return Some(missing);
     }
     let node = *up.first()?;
     let cursor = world.inspect(node, |live| live.catalog(|catalog| catalog.payment_cursor().to_owned()))?;
@@ -164,27 +183,25 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
 }
 
 /// Checks that every acknowledged write took effect, that no seat is sold twice, and that none is taken without a hold.
-fn check_seats(world: &World, history: &History, event: EventId, ledger: &SeatLedger) {
-    let Some(sale) = ledger.event(event) else {
-        return world.trace.violation("lost_ack", format!("{event:?} was on sale, but is missing"));
-    };
+fn check_seats(world: &World, history: &History, sale: &EventSale, now: Now) {
     let mut sold: BTreeMap<SeatIndex, OrderId> = BTreeMap::new();
     let mut explained: BTreeSet<SeatIndex> = BTreeSet::new();
-    for held in history.holds().iter().filter(|held| held.event == event) {
-        let info = ledger.hold(event, held.info.hold);
-        let state = info.as_ref().map(|info| info.state);
-        if !held.is_released || state != Some(HoldState::Released) {
+    for held in history.holds().iter().filter(|held| held.event == sale.id()) {
+        let state = sale.hold(held.info.hold, now).map(|info| info.state);
+        if !(held.is_returned || (held.is_released && state == Some(HoldState::Released))) {
             explained.extend(&held.info.seats);
         }
         if held.is_released && matches!(state, Some(HoldState::Active | HoldState::Paying | HoldState::Converted)) {
             world.trace.violation("lost_ack", format!("{:?} was released, but is {state:?}", held.info));
         }
         let Some((confirmation, _)) = &held.bought else { continue };
-        let order = ledger.order(event, confirmation.order).map(|view| view.order);
-        if order.as_ref().is_none_or(|order| !matches!(order.state, OrderState::Confirmed)) {
-            world.trace.violation("lost_ack", format!("{confirmation:?} was acknowledged, but the order is {order:?}"));
+        match sale.order(confirmation.order).map(|view| view.order) {
+            Some(order) if order.state == OrderState::Confirmed || (order.is_confirmed() && !order.refunds.is_empty()) => {
+                check_refunds(world, held, &order);
+            }
+            order => world.trace.violation("lost_ack", format!("{confirmation:?} was acknowledged, but the order is {order:?}")),
         }
-        for seat in &held.info.seats {
+        for seat in held.info.seats.iter().filter(|_| !held.is_returned) {
             if let Some(other) = sold.insert(*seat, confirmation.order) {
                 world.trace.violation("double_sale", format!("seat {} by {other:?} and {:?}", seat.0, confirmation.order));
             }
@@ -193,26 +210,33 @@ fn check_seats(world: &World, history: &History, event: EventId, ledger: &SeatLe
             }
         }
     }
-    for seat in (0..world.options.seats).map(SeatIndex) {
-        let taken = !matches!(sale.seat_state(seat), Some(SeatState::Available));
-        if taken && !explained.contains(&seat) {
-            let state = sale.seat_state(seat);
+    for (seat, state) in (0..).map(SeatIndex).map_while(|seat| Some((seat, sale.seat_state(seat)?))) {
+        if state != SeatState::Available && !explained.contains(&seat) {
             world.trace.violation("refused_but_done", format!("seat {} is {state:?}, although no hold was acknowledged", seat.0));
         }
     }
 }
 
-/// Checks that the provider captured exactly what was sold, order by order.
-fn check_money(world: &World, event: EventId, ledger: &SeatLedger) {
+/// Checks that an order has exactly the acknowledged refunds, and that its tickets are void if they were returned.
+fn check_refunds(world: &World, held: &Held, order: &Order) {
+    let found: BTreeSet<RefundId> = order.refunds.iter().map(|refund| refund.id).collect();
+    if found != held.refunds || order.tickets.iter().any(|ticket| ticket.void != held.is_returned) {
+        let name = if found.is_superset(&held.refunds) { "refused_but_done" } else { "lost_refund" };
+        world.trace.violation(name, format!("{held:?} was acknowledged, but the order is {order:?}"));
+    }
+}
+
+/// Checks that the provider has kept exactly what was sold and not refunded, order by order.
+fn check_money(world: &World, sale: &EventSale) {
     let mut books: BTreeMap<OrderId, Vec<Payment>> = BTreeMap::new();
-    for payment in world.provider.books().into_iter().filter(|payment| payment.charge.origin.event == event) {
+    for payment in world.provider.books().into_iter().filter(|payment| payment.charge.origin.event == sale.id()) {
         books.entry(payment.charge.origin.order).or_default().push(payment);
     }
     for (&id, payments) in &books {
-        let order = ledger.order(event, id).map(|view| view.order);
-        let owed = order.as_ref().filter(|order| order.state == OrderState::Confirmed).map_or(0, |order| order.total);
-        let taken: u64 =
-            payments.iter().filter(|payment| payment.state == State::Captured).map(|payment| payment.charge.total.amount).sum();
+        let order = sale.order(id).map(|view| view.order);
+        let owed = order.as_ref().filter(|order| order.is_confirmed()).map_or(0, |order| order.total - order.refunded);
+        let captured = payments.iter().filter(|payment| payment.state == State::Captured);
+        let taken: u64 = captured.map(|payment| payment.charge.total.amount - payment.refunded()).sum();
         let reserved = payments.iter().filter(|payment| payment.state == State::Authorized).count();
         let name = match (owed, taken) {
             _ if taken > owed && owed > 0 => "double_charge",
@@ -223,32 +247,19 @@ fn check_money(world: &World, event: EventId, ledger: &SeatLedger) {
         };
         world.trace.violation(name, format!("{id}: {order:?}, but the provider has {payments:?}"));
     }
-    for ticket in tickets_of(ledger, event) {
-        let order = ledger.ticket(event, ticket).map(|record| (record.order, record.price));
-        if let Some((order, price)) = order
-            && price > 0
-            && !books.contains_key(&order)
-        {
-            world.trace.violation("ticket_without_payment", format!("{ticket:?} of {order:?}"));
-        }
+    for ticket in tickets_of(sale).filter(|ticket| ticket.price > 0 && !books.contains_key(&ticket.order)) {
+        world.trace.violation("ticket_without_payment", format!("{:?} of {:?}", ticket.id, ticket.order));
     }
 }
 
-fn tickets_of(ledger: &SeatLedger, event: EventId) -> Vec<TicketId> {
-    ledger.event(event).map(|sale| sale.tickets_after(None, usize::MAX, |_| true)).unwrap_or_default()
+fn tickets_of(sale: &EventSale) -> impl Iterator<Item = TicketRecord> {
+    sale.tickets_after(None, usize::MAX, |_| true).into_iter().filter_map(|ticket| sale.ticket(ticket))
 }
 
 /// Checks that every issued ticket is in its owner's account, and that no seat has two tickets.
-fn check_tickets(world: &World, node: u64, event: EventId) {
-    let group = world.event_group(event);
-    let issued = world.inspect(node, |live| {
-        live.seats(group, |ledger| {
-            let records = tickets_of(ledger, event).into_iter().filter_map(|ticket| ledger.ticket(event, ticket));
-            records.filter(|record| !record.void).collect::<Vec<_>>()
-        })
-    });
+fn check_tickets(world: &World, node: u64, sale: &EventSale) {
     let mut seats = BTreeSet::new();
-    for record in issued.flatten().unwrap_or_default() {
+    for record in tickets_of(sale).filter(|record| !record.void) {
         if !seats.insert(record.seat) {
             world.trace.violation("double_sale", format!("two tickets for seat {:?}", record.seat));
         }

@@ -1,5 +1,6 @@
-//! Checks that run during the whole simulation: replicas have equal digests at equal indexes, and no state machine has halted. Two
-//! successive leaders in one term are allowed, because a candidate with a higher node number can win in the same term.
+//! Checks that run during the whole simulation: replicas have equal digests at equal indexes, no state machine has halted, and
+//! voters have the archive files. Two successive leaders in one term are allowed, because a candidate with a higher node number can win in
+//! the same term.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,6 +9,7 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::GroupId;
 use tokio::time::sleep;
 
+use super::archive_files;
 use super::world::World;
 
 /// The interval between two checks.
@@ -32,6 +34,7 @@ impl Watch {
 
     /// Checks once.
     pub fn check(&mut self, world: &World) {
+        archive_files::check_voters(world);
         for node in world.up() {
             let Some(groups) = world.inspect(node, |live| live.raft().groups()) else { continue };
             for group in groups {

@@ -1,6 +1,6 @@
 //! The simulated cluster: real nodes on simulated disks, connected by the simulated network.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::path::Path;
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use boxoffice_api::backend::Backend;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_ledger::ids::ArchiveId;
 use boxoffice_node::sim::{Idle, Node};
 use boxoffice_raft::disk::SimDisk;
 use boxoffice_raft::env::Env;
@@ -66,10 +67,13 @@ pub struct World {
     pub disks: BTreeMap<u64, SimDisk>,
     pub clocks: BTreeMap<u64, Arc<Clock>>,
     pub provider: Arc<Provider>,
+    /// The archive files that a fault has taken from a node; `None` = any of them.
+    pub lost_files: Mutex<BTreeSet<(u64, Option<ArchiveId>)>>,
     configs: BTreeMap<u64, Config>,
     idle: Arc<Idle>,
     live: Mutex<BTreeMap<u64, Live>>,
-    kept: Mutex<BTreeMap<(u64, GroupId), Durable>>,
+    /// What each replica reported as durable before its crash, with the index of its newest snapshot.
+    kept: Mutex<BTreeMap<(u64, GroupId), (Durable, u64)>>,
     /// Receives the node and the boot of each failed log. The process of that node must end.
     failed: UnboundedSender<(u64, u64)>,
 }
@@ -81,7 +85,7 @@ impl World {
     /// When the configuration of a node is not valid.
     pub fn new(options: Options, trace: Trace, idle: Arc<Idle>, dir: &Path, failed: UnboundedSender<(u64, u64)>) -> anyhow::Result<Self> {
         let rng = |purpose| Rng::new(options.seed, purpose);
-        let nodes = 1..=options.nodes;
+        let nodes = 1..=options.nodes + u64::from(options.join);
         let net = Net::new(rng("network"), trace.clone(), options.loss, options.repeat, options.delay_us);
         let configs = nodes.clone().map(|node| Ok((node, config(&options, node, dir)?))).collect::<anyhow::Result<_>>()?;
         let origin = Instant::now();
@@ -89,7 +93,8 @@ impl World {
             net,
             disks: nodes.clone().map(|node| (node, SimDisk::new())).collect(),
             clocks: nodes.map(|node| (node, Arc::new(Clock::new(origin, options.all_ahead_h * HOUR_US)))).collect(),
-            provider: Arc::new(Provider::new(rng("provider"), options.no_response, options.declined)),
+            provider: Arc::new(Provider::new(rng("provider"))),
+            lost_files: Mutex::default(),
             configs,
             idle,
             live: Mutex::default(),
@@ -154,6 +159,7 @@ impl World {
     /// that will be lost. The stand-in has a copy of the disk, and the same start and leaderships, so no peer sees a difference.
     pub async fn save(&self, node: u64) -> anyhow::Result<Saved> {
         let live = self.live.lock().remove(&node).context("the node is down")?;
+        self.lost_files.lock().insert((node, None));
         let copy = self.disks[&node].fork();
         copy.kill();
         copy.restart();
@@ -249,6 +255,7 @@ impl World {
     /// Replaces the disk of a stopped node. Its earlier data is no longer expected.
     pub fn replace_disk(&self, node: u64, with: &SimDisk) {
         self.disks[&node].replace(with);
+        self.lost_files.lock().insert((node, None));
         self.kept.lock().retain(|(of, _), _| *of != node);
     }
 
@@ -258,7 +265,7 @@ impl World {
         if let Some(live) = &live {
             let mut kept = self.kept.lock();
             for group in live.node.raft().groups() {
-                kept.insert((node, group.id()), group.durable());
+                kept.insert((node, group.id()), (group.durable(), group.status().snapshot_index));
             }
         }
         self.net.begin_boot(node);
@@ -276,10 +283,15 @@ impl World {
     fn compare(&self, node: u64, opened: &Node) {
         let kept = self.kept.lock();
         for group in opened.raft().groups() {
-            let Some((vote, written)) = kept.get(&(node, group.id())) else { continue };
+            let Some(((vote, written), snapshot)) = kept.get(&(node, group.id())) else { continue };
             let (status, (vote_now, _)) = (group.status(), group.durable());
             if vote_now.map(|vote| vote.0) < vote.map(|vote| vote.0) {
                 self.trace.violation("vote_regressed", format!("node {node} {} had voted {vote:?}, now {vote_now:?}", group.id()));
+            }
+            // The log hides the loss of a snapshot, unless it was purged just before.
+            if status.snapshot_index < *snapshot && !self.options.flip {
+                let now = status.snapshot_index;
+                self.trace.violation("snapshot_lost", format!("node {node} {} had a snapshot at {snapshot}, now {now}", group.id()));
             }
             if written.is_some_and(|written| status.last_index.max(status.snapshot_index) < written) {
                 let last = status.last_index;
@@ -296,6 +308,7 @@ fn config(options: &Options, node: u64, dir: &Path) -> anyhow::Result<Config> {
          peer = \"127.0.0.1:{node}\"\nsecret_file = \"none\"\n"
     );
     text += &format!("groups = {{ events = {}, users = {} }}\n", options.event_groups, options.user_groups);
+    text += "archive = { after_days = 0 }\n";
     for member in 1..=options.nodes {
         text += &format!("[[members]]\nnode = {member}\npeer = \"127.0.0.1:{member}\"\nhttp = \"http://127.0.0.1:{member}\"\n");
     }

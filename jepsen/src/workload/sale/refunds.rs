@@ -83,6 +83,6 @@ impl<'a> Purchases<'a> {
     }
 }
 
-fn write(key: String, token: &str, path: String, body: Value, asked: Value) -> Write {
+pub fn write(key: String, token: &str, path: String, body: Value, asked: Value) -> Write {
     Write { f: "refund", asked, method: Method::POST, path, key, body, token: token.to_owned(), if_match: None, pass: None }
 }

@@ -6,7 +6,7 @@ use super::batch::{self, Job};
 
 /// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes. A change of the code can make it miss:
 /// the search then goes on with other seeds. `raft/src/planted` and `node/src/planted` describe the bugs.
-pub const BUGS: [(&str, u64); 25] = [
+pub const BUGS: [(&str, u64); 34] = [
     ("skip-fsync", 3),
     ("ack-before-flush", 6),
     ("snapshot-not-synced", 48),
@@ -32,6 +32,15 @@ pub const BUGS: [(&str, u64); 25] = [
     ("double-charge", 3),
     ("events-ignored", 19),
     ("capture-forgotten", 3),
+    ("archive-skips-replica", 1),
+    ("archive-not-synced", 1),
+    ("archive-ignores-changes", 1),
+    ("archive-ignores-fence", 1),
+    ("votes-without-archive", 1),
+    ("recall-takes-old-file", 1),
+    ("recall-overwrites", 1),
+    ("late-refund-not-found", 1),
+    ("archived-created-again", 1),
 ];
 
 /// The maximum number of seeds for each bug. Only about one seed in a hundred finds the rarest.
