@@ -17,6 +17,7 @@ use crate::backend::{Backend, Caller};
 use crate::client_address::client;
 use crate::compression::Packed;
 use crate::config::ApiConfig;
+use crate::content_policy::ContentPolicies;
 use crate::cursor::Cursors;
 use crate::endpoint::Class;
 use crate::extract::ClientAddress;
@@ -30,7 +31,7 @@ use crate::page_cache::PageCache;
 use crate::pass::Passes;
 use crate::queue_page::QueuePages;
 use crate::request_log::RequestLog;
-use crate::route::{ROUTES, site};
+use crate::route::ROUTES;
 use crate::state::{App, AppState, RequestIds};
 use crate::{fast_path, router, shedding};
 
@@ -63,7 +64,7 @@ impl Api {
         hub.bind(Arc::clone(&backend));
         let app = Arc::new(AppState {
             tokens: Tokens::new(&config.cluster_id, &config.secret)?,
-            policy: site::policy(&config.media_base),
+            policies: ContentPolicies::new(&config.media_base),
             requests: Requests::new(&config.secret, process),
             limits: Limits::new(&config),
             denials: Denials::default(),

@@ -38,25 +38,25 @@ impl Check {
         if self.problems.is_empty() { Ok(()) } else { Err(self.problems) }
     }
 
-    /// Checks one line of text for display: not empty, no control characters, no characters that change the text direction. Returns it
+    /// Checks one line of text for display: not empty, no control characters, no overrides of the text direction. Returns it
     /// trimmed.
-    pub fn line(&mut self, pointer: &str, text: &str, bytes_max: usize) -> String {
+    pub fn line(&mut self, pointer: &str, text: &str, chars_max: usize) -> String {
         if text.trim().is_empty() {
             self.add_problem(pointer, "empty", "must not be empty");
         }
-        self.optional_line(pointer, text, bytes_max)
+        self.optional_line(pointer, text, chars_max)
     }
 
     /// Like [`Check::line`], but the text may be empty.
-    pub fn optional_line(&mut self, pointer: &str, text: &str, bytes_max: usize) -> String {
+    pub fn optional_line(&mut self, pointer: &str, text: &str, chars_max: usize) -> String {
         self.characters(pointer, text, false);
-        self.length(pointer, text.trim(), bytes_max)
+        self.length(pointer, text.trim(), chars_max)
     }
 
     /// Like [`Check::optional_line`], but with line breaks and tabs.
-    pub fn lines(&mut self, pointer: &str, text: &str, bytes_max: usize) -> String {
+    pub fn lines(&mut self, pointer: &str, text: &str, chars_max: usize) -> String {
         self.characters(pointer, text, true);
-        self.length(pointer, text.trim(), bytes_max)
+        self.length(pointer, text.trim(), chars_max)
     }
 
     fn characters(&mut self, pointer: &str, text: &str, lines: bool) {
@@ -64,14 +64,14 @@ impl Check {
         if text.chars().any(|letter| letter.is_control() && !breaks(letter)) {
             self.add_problem(pointer, "control_character", "must not contain control characters");
         }
-        if text.chars().any(|letter| matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{200e}' | '\u{200f}')) {
-            self.add_problem(pointer, "direction_character", "must not contain characters that change the text direction");
+        if text.contains(['\u{202d}', '\u{202e}']) {
+            self.add_problem(pointer, "direction_character", "must not contain U+202D or U+202E, which override the text direction");
         }
     }
 
-    fn length(&mut self, pointer: &str, text: &str, bytes_max: usize) -> String {
-        if text.len() > bytes_max {
-            self.add_problem(pointer, "too_long", format!("must have at most {bytes_max} bytes"));
+    fn length(&mut self, pointer: &str, text: &str, chars_max: usize) -> String {
+        if text.chars().count() > chars_max {
+            self.add_problem(pointer, "too_long", format!("must have at most {chars_max} characters"));
         }
         text.into()
     }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::payment::ProviderKind;
+use boxoffice_cluster_config::site::Site;
 use boxoffice_tls::clients::Clients;
 
 /// Shortest lifetime of a hold, in seconds, unless the configuration has another one.
@@ -32,6 +33,11 @@ pub struct ApiConfig {
     /// Origins of other sites, such as `https://shop.example`, whose pages may call the API with an access token (never with our cookies).
     pub allowed_origins: Vec<String>,
     pub provider: ProviderKind,
+    /// The key with which checkout pages call the payment provider.
+    pub publishable_key: Option<String>,
+    pub site: Site,
+    /// The public address of the site, without a trailing slash.
+    pub public_url: String,
     /// Base URL of images, such as `https://cdn.example`; empty = every node serves them itself.
     pub media_base: String,
     pub limits: RateLimits,
@@ -77,6 +83,9 @@ impl ApiConfig {
             metrics_readers: Vec::new(),
             allowed_origins: Vec::new(),
             provider: ProviderKind::None,
+            publishable_key: None,
+            site: Site::default(),
+            public_url: String::new(),
             media_base: String::new(),
             limits: RateLimits::default(),
             requests_max: 4096,

@@ -21,6 +21,8 @@ pub const MIN_REVISION: HeaderName = HeaderName::from_static("boxoffice-min-revi
 pub const BEARER: HeaderValue = HeaderValue::from_static("Bearer");
 /// Lets any client or cache reuse a response for a second. The middleware removes it if the client requested a certain freshness.
 pub const CACHE_BRIEFLY: HeaderValue = HeaderValue::from_static("public, max-age=1, stale-while-revalidate=5");
+/// Clients may keep the response, but must ask whether it is current before each use.
+pub const REVALIDATE: HeaderValue = HeaderValue::from_static("no-cache");
 /// For what never changes.
 pub const CACHE_FOREVER: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
 /// The `Vary` of a handler whose path has several representations. [`set_vary`] completes it.

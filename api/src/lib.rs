@@ -23,6 +23,7 @@ pub mod error;
 pub mod fuzz;
 pub mod live;
 pub mod openapi;
+pub mod palette;
 pub mod pass;
 pub mod password;
 pub mod server;
@@ -30,6 +31,7 @@ pub mod state;
 pub mod wire;
 
 mod api_key;
+mod assets;
 mod audit_denials;
 mod authenticate;
 mod calendar;
@@ -37,6 +39,7 @@ mod check;
 mod client_address;
 mod compression;
 mod connections;
+mod content_policy;
 mod cors;
 mod cursor;
 mod endpoint;
@@ -62,6 +65,8 @@ mod response;
 mod route;
 mod router;
 mod shedding;
+mod shop;
+mod text;
 mod wake;
 
 #[cfg(test)]

@@ -27,6 +27,8 @@ pub enum PageKind {
     LinkedData,
     /// iCalendar.
     Calendar,
+    /// The HTML of this view of the shop.
+    Shop(&'static str),
     /// The seat map.
     Map,
 }
@@ -36,6 +38,7 @@ impl PageKind {
         HeaderValue::from_static(match self {
             Self::Event(_) | Self::Map => "application/json",
             Self::LinkedData => "application/ld+json",
+            Self::Shop(_) => "text/html; charset=utf-8",
             Self::Calendar => "text/calendar; charset=utf-8",
         })
     }

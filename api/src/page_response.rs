@@ -69,10 +69,10 @@ fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: ReadPo
     headers.insert(header::CONTENT_TYPE, kind.media());
     headers.extend(variant.coding.header().map(|coding| (header::CONTENT_ENCODING, coding)));
     headers.insert(header::ETAG, variant.tag.clone());
-    if kind != PageKind::Map {
+    if !matches!(kind, PageKind::Map | PageKind::Shop(_)) {
         headers.insert(header::VARY, headers::VARY_ACCEPT);
     }
-    if matches!(kind, PageKind::Event(_)) && page.public {
+    if matches!(kind, PageKind::Event(_) | PageKind::Shop(_)) && page.public {
         page.event.view();
     }
     if page.public {

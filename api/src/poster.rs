@@ -1,155 +1,106 @@
-//! Draws a poster for an event without an image. It depends only on the event's name, category, date and venue, so every node draws the
-//! same one.
+//! Draws a poster for an event without an image: arcs of seats around a stage, in the event's colours. It has no text, so it needs no
+//! font. It depends only on the event's name and palette, so every node draws the same one.
 
+use std::f32::consts::PI;
 use std::fmt::Write;
+use std::sync::OnceLock;
 
-use boxoffice_ledger::command::{Event, Venue};
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::command::{Event, Palette};
+use bytes::Bytes;
+use image::codecs::png::PngEncoder;
+use image::{ExtendedColorType, ImageEncoder};
+use strum::VariantArray;
 
-/// Size of the drawing, in its own units.
-const WIDTH: u32 = 1280;
-const HEIGHT: u32 = 720;
-/// Font sizes for the name, largest first.
-const SIZES: [Size; 3] =
-    [Size { letters: 14, lines: 3, font: 110 }, Size { letters: 20, lines: 4, font: 84 }, Size { letters: 28, lines: 5, font: 64 }];
-/// Most letters in the other lines.
-const SMALL_LETTERS: usize = 60;
+use crate::palette::{self, Color, Colors};
 
-/// The letters that fit in a line, and the lines that fit on the poster, at a font size.
-struct Size {
-    letters: usize,
-    lines: usize,
-    font: u32,
+/// Width and height of the SVG, in its own units.
+const PORTRAIT: (u16, u16) = (800, 1000);
+/// Width and height of the PNG in pixels, as link previews prefer them.
+const PREVIEW: (u16, u16) = (1200, 630);
+/// The possible positions of the stage, as shares of the width.
+const STAGES: [f32; 4] = [0.2, 0.4, 0.6, 0.8];
+const STAGE_RADIUS: f32 = 150.0;
+const SEAT_RADIUS: f32 = 19.0;
+/// The distance between the centres of neighbouring seats, and between rows.
+const SEAT_PITCH: f32 = 54.0;
+const ROW_PITCH: f32 = 66.0;
+const ROWS: u8 = 11;
+
+#[derive(Clone, Copy)]
+pub struct Poster {
+    palette: Palette,
+    /// An index of [`STAGES`].
+    stage: usize,
 }
 
-/// Draws the poster as SVG, without scripts or references.
-pub fn draw(event: &Event, venue: &Venue) -> String {
-    let dice = *blake3::hash(format!("{}\n{}", event.name, event.category).as_bytes()).as_bytes();
-    let hue = u32::from(dice[0]) * 360 / 256;
-    let other = (hue + 40 + u32::from(dice[1]) % 100) % 360;
-    let mut svg = format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {WIDTH} {HEIGHT}\" width=\"{WIDTH}\" height=\"{HEIGHT}\" role=\"img\">\
-         <title>{}</title><defs><linearGradient id=\"g\" x1=\"0\" y1=\"0\" x2=\"1\" y2=\"1\">\
-         <stop offset=\"0\" stop-color=\"hsl({hue} 55% 26%)\"/><stop offset=\"1\" stop-color=\"hsl({other} 60% 42%)\"/>\
-         </linearGradient></defs><rect width=\"{WIDTH}\" height=\"{HEIGHT}\" fill=\"url(#g)\"/>",
-        escaped(&event.name)
-    );
-    rows_of_seats(&mut svg, &dice);
-    let _ = write!(svg, "<g fill=\"#fff\" font-family=\"system-ui,-apple-system,'Segoe UI',Roboto,sans-serif\">");
-    line(&mut svg, 110, 34, 600, 0.8, &shortened(&event.category, SMALL_LETTERS).to_uppercase());
-    let (size, name) = name_lines(&event.name);
-    for (number, text) in (0..).zip(&name) {
-        line(&mut svg, 130 + size + number * (size + size / 8), size, 750, 1.0, text);
+struct Disc {
+    x: f32,
+    y: f32,
+    radius: f32,
+    color: Color,
+}
+
+impl Poster {
+    pub fn of(event: &Event) -> Self {
+        Self { palette: palette::of(event), stage: usize::from(blake3::hash(event.name.as_bytes()).as_bytes()[1]) % STAGES.len() }
     }
-    line(&mut svg, HEIGHT - 110, 40, 600, 0.95, &local_day(event.starts_at, &venue.time_zone));
-    let place = [venue.name.as_str(), venue.city.as_str()].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ");
-    line(&mut svg, HEIGHT - 58, 34, 400, 0.85, &shortened(&place, SMALL_LETTERS));
-    svg.push_str("</g></svg>");
-    svg
-}
 
-/// Draws arcs of dots, like seats around a stage. The hash determines their number and position.
-fn rows_of_seats(svg: &mut String, dice: &[u8; 32]) {
-    let (x, y) = (820 + u32::from(dice[2]), 560 + u32::from(dice[3]) % 160);
-    let gap = 16 + u32::from(dice[4]) % 14;
-    svg.push_str("<g fill=\"none\" stroke=\"#fff\" stroke-linecap=\"round\">");
-    for row in 0..7 + u32::from(dice[5]) % 5 {
-        let radius = 120 + row * 48;
-        let opacity = 10 + u32::from(dice[6 + row as usize]) % 22;
-        let _ = write!(
-            svg,
-            "<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\" stroke-width=\"13\" stroke-dasharray=\"0 {gap}\" opacity=\"0.{opacity}\"/>"
+    /// The poster as SVG, without scripts or references.
+    pub fn svg(self) -> String {
+        let ((width, height), ground) = (PORTRAIT, Colors::of(self.palette).ground.0);
+        let mut svg = format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\
+             <rect width=\"{width}\" height=\"{height}\" fill=\"{ground}\"/>"
         );
-    }
-    svg.push_str("</g>");
-}
-
-fn line(svg: &mut String, y: u32, size: u32, weight: u32, opacity: f32, text: &str) {
-    let text = escaped(text);
-    let _ = write!(svg, "<text x=\"72\" y=\"{y}\" font-size=\"{size}\" font-weight=\"{weight}\" opacity=\"{opacity}\">{text}</text>");
-}
-
-/// The font size and the lines of the name: the largest size that fits. If even the smallest is too large, the name is shortened.
-fn name_lines(name: &str) -> (u32, Vec<String>) {
-    let [.., smallest] = &SIZES;
-    let fitting = SIZES.iter().find(|size| wrapped(name, size.letters).len() <= size.lines);
-    let size = fitting.unwrap_or(smallest);
-    let mut lines = wrapped(name, size.letters);
-    if lines.len() > size.lines {
-        lines.truncate(size.lines);
-        lines.iter_mut().next_back().into_iter().for_each(|last| last.push('\u{2026}'));
-    }
-    (size.font, lines)
-}
-
-/// Breaks a text into lines of at most `letters` letters, between words if possible. Wide letters count twice.
-fn wrapped(text: &str, letters: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    let mut room = 0;
-    for word in text.split_whitespace() {
-        let wide = width(word);
-        if room > wide
-            && let Some(line) = lines.last_mut()
-        {
-            line.push(' ');
-            line.push_str(word);
-            room -= wide + 1;
-            continue;
+        for Disc { x, y, radius, color } in self.discs(PORTRAIT) {
+            let _ = write!(svg, "<circle cx=\"{x:.0}\" cy=\"{y:.0}\" r=\"{radius}\" fill=\"{color}\"/>");
         }
-        let mut line = String::new();
-        room = letters;
-        for letter in word.chars() {
-            let wide = letter_width(letter);
-            if wide > room {
-                lines.push(std::mem::take(&mut line));
-                room = letters;
+        svg + "</svg>"
+    }
+
+    /// The poster as PNG, for link previews. There are few different ones, so each is drawn once. That first call is CPU-bound.
+    pub fn png(self) -> Bytes {
+        const PALETTES: usize = Palette::VARIANTS.len();
+        static DRAWN: [[OnceLock<Bytes>; STAGES.len()]; PALETTES] = [const { [const { OnceLock::new() }; STAGES.len()] }; PALETTES];
+        DRAWN[self.palette as usize][self.stage].get_or_init(|| self.draw_png()).clone()
+    }
+
+    fn draw_png(self) -> Bytes {
+        let (width, height) = (usize::from(PREVIEW.0), usize::from(PREVIEW.1));
+        let ground = Colors::of(self.palette).ground.0.channels();
+        let mut pixels = ground.repeat(width * height);
+        for Disc { x, y, radius, color } in self.discs(PREVIEW) {
+            let span = |centre: f32, end: usize| (centre - radius - 1.0) as usize..((centre + radius + 2.0) as usize).min(end);
+            for (column, row) in span(y, height).flat_map(|row| span(x, width).map(move |column| (column, row))) {
+                // The share of the pixel that the disc covers, for a smooth edge.
+                let cover = (radius + 0.5 - (column as f32 - x).hypot(row as f32 - y)).clamp(0.0, 1.0);
+                for (below, above) in pixels[(row * width + column) * 3..].iter_mut().zip(color.channels()) {
+                    *below = (f32::from(*below) * (1.0 - cover) + f32::from(above) * cover).round() as u8;
+                }
             }
-            line.push(letter);
-            room -= wide;
         }
-        lines.push(line);
+        let mut png = Vec::new();
+        let written = PngEncoder::new(&mut png).write_image(&pixels, PREVIEW.0.into(), PREVIEW.1.into(), ExtendedColorType::Rgb8);
+        written.expect("the pixels have this size, and a Vec accepts every write");
+        png.into()
     }
-    lines
-}
 
-fn width(text: &str) -> usize {
-    text.chars().map(letter_width).sum()
-}
-
-fn letter_width(letter: char) -> usize {
-    if letter >= '\u{1100}' { 2 } else { 1 }
-}
-
-fn shortened(text: &str, letters: usize) -> String {
-    let mut lines = wrapped(text, letters).into_iter();
-    let first = lines.next().unwrap_or_default();
-    if lines.next().is_some() { first + "\u{2026}" } else { first }
-}
-
-/// The date and time at the venue.
-fn local_day(at: Timestamp, zone: &str) -> String {
-    let micros = i64::try_from(at.0).unwrap_or(i64::MAX);
-    let zone = jiff::tz::TimeZone::get(zone).unwrap_or(jiff::tz::TimeZone::UTC);
-    let Ok(at) = jiff::Timestamp::from_microsecond(micros) else { return String::new() };
-    at.to_zoned(zone).strftime("%a, %-d %B %Y, %H:%M").to_string()
-}
-
-/// Escapes text for XML. Control characters become spaces, and other characters that XML forbids are dropped.
-pub fn escaped(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '&' => safe.push_str("&amp;"),
-            '<' => safe.push_str("&lt;"),
-            '>' => safe.push_str("&gt;"),
-            '"' => safe.push_str("&quot;"),
-            '\'' => safe.push_str("&#39;"),
-            '\u{fffe}' | '\u{ffff}' => {}
-            control if control.is_control() => safe.push(' '),
-            plain => safe.push(plain),
+    /// The stage at the bottom edge, and the seats that are visible in a picture of this size.
+    fn discs(self, (width, height): (u16, u16)) -> Vec<Disc> {
+        let (colors, width, bottom) = (Colors::of(self.palette), f32::from(width), f32::from(height));
+        let centre = width * STAGES[self.stage];
+        let mut discs = vec![Disc { x: centre, y: bottom, radius: STAGE_RADIUS, color: colors.text.0 }];
+        for row in 1..=ROWS {
+            let distance = STAGE_RADIUS + ROW_PITCH * f32::from(row);
+            let seats = (PI * distance / SEAT_PITCH).round();
+            discs.extend((0..=seats as u16).map(|seat| {
+                let (sin, cos) = (PI * f32::from(seat) / seats).sin_cos();
+                Disc { x: centre + distance * cos, y: bottom - distance * sin, radius: SEAT_RADIUS, color: colors.shape.0 }
+            }));
         }
+        discs.retain(|disc| disc.x > -disc.radius && disc.x < width + disc.radius && disc.y > -disc.radius);
+        discs
     }
-    safe
 }
 
 #[cfg(test)]
@@ -157,27 +108,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_break_between_words_and_are_written_smaller_when_they_are_long() {
-        assert_eq!(wrapped("Midnight Radio, live", 14), ["Midnight", "Radio, live"]);
-        assert_eq!(wrapped("Donaudampfschiff", 5), ["Donau", "dampf", "schif", "f"]);
-        assert_eq!(wrapped("\u{97f3}\u{697d}\u{4f1a}", 4), ["\u{97f3}\u{697d}", "\u{4f1a}"]);
-        assert_eq!(wrapped("  ", 4), Vec::<String>::new());
-        let sizes = ["Aida", "A concert of the philharmonic orchestra of the city", &"word ".repeat(40)].map(|name| name_lines(name).0);
-        assert!(sizes[0] > sizes[1] && sizes[1] >= sizes[2], "{sizes:?}");
-        assert!(name_lines(&"word ".repeat(40)).1.last().unwrap().ends_with('\u{2026}'));
-    }
-
-    #[test]
-    fn text_stays_text() {
-        assert_eq!(escaped("<script>\"&'\u{1}\u{ffff}"), "&lt;script&gt;&quot;&amp;&#39; ");
-        assert_eq!(shortened("one two three", 7), "one two\u{2026}");
-    }
-
-    #[test]
-    fn the_day_is_that_of_the_venue() {
-        // 2026-07-19T23:30:00Z is the next day in Berlin.
-        let at = Timestamp(1_784_503_800_000_000);
-        assert_eq!(local_day(at, "Europe/Berlin"), "Mon, 20 July 2026, 01:30");
-        assert_eq!(local_day(at, "Nowhere/At-All"), "Sun, 19 July 2026, 23:30");
+    fn the_preview_shows_the_stage_and_seats_on_the_ground() {
+        let Colors { ground, shape, text } = Colors::of(Palette::Petrol);
+        let picture = image::load_from_memory(&Poster { palette: Palette::Petrol, stage: 0 }.png()).unwrap().into_rgb8();
+        assert_eq!(picture.dimensions(), (1200, 630));
+        let seen = [(1199, 0), (240, 600), (456, 629)].map(|(x, y)| picture.get_pixel(x, y).0);
+        assert_eq!(seen, [ground, text, shape].map(|color| color.0.channels()));
     }
 }

@@ -6,6 +6,7 @@ pub mod allocation;
 pub mod backup;
 pub mod change;
 pub mod event;
+pub mod event_details;
 pub mod event_edit;
 pub mod event_list;
 pub mod gate;
@@ -14,6 +15,8 @@ pub mod hold;
 pub mod import;
 pub mod inspection;
 pub mod key;
+pub mod layout;
+pub mod linked_data;
 pub mod media;
 pub mod member;
 pub mod node;
@@ -54,7 +57,16 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
     routes.tag(
         "Events",
         "Events, their sales and their seats, with live updates.",
-        &[event::routes, event_list::routes, event_edit::routes, sale::routes, seat::routes, watch_socket::routes, watch_stream::routes],
+        &[
+            event::routes,
+            event_list::routes,
+            event_edit::routes,
+            sale::routes,
+            seat::routes,
+            layout::routes,
+            watch_socket::routes,
+            watch_stream::routes,
+        ],
     );
     routes.tag("Search", "Full-text search, suggestions, and imports of events.", &[search::routes, import::routes]);
     routes.tag("Booking", "Holds, payments, orders and refunds.", &[hold::routes, payment::routes, order::routes, refund::routes]);

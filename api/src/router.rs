@@ -4,17 +4,18 @@ use std::collections::BTreeMap;
 
 use axum::Router;
 use axum::extract::{Request, State};
-use axum::http::{Method, header};
+use axum::http::{HeaderMap, Method, Uri, header};
 use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
 use axum::routing::MethodRouter;
 
+use crate::assets::Assets;
 use crate::compression::Coding;
-use crate::endpoint::{Route, Verb};
+use crate::endpoint::{Class, Route, Verb};
 use crate::error::{Code, HttpProblem};
-use crate::exchange::set_headers;
+use crate::exchange::{Exchange, set_headers};
 use crate::extract::ClientAddress;
-use crate::route::site;
+use crate::shop::Page;
 use crate::state::App;
 use crate::{cors, middleware};
 
@@ -44,7 +45,27 @@ fn allow_header(routes: &[&Route]) -> String {
 }
 
 async fn not_found(State(app): State<App>, from: ClientAddress, request: Request) -> Response {
+    if let Some(page) = Page::at(request.uri().path()).filter(|_| is_read(&request)) {
+        return shop_page(&app, from, page, request.uri(), request.headers()).await;
+    }
     unrouted(&app, from, &request, HttpProblem::new(Code::NotFound, "This path does not exist."))
+}
+
+/// Responds with a page of the shop. Links can carry parameters of other sites, so the query is ignored.
+async fn shop_page(app: &App, ClientAddress(from): ClientAddress, page: Page<'_>, uri: &Uri, headers: &HeaderMap) -> Response {
+    let exchange = Exchange::begin(app, Verb::Get, Class::Normal, headers);
+    let responding = async {
+        app.limits.address(from)?;
+        let _permit = app.limits.request()?;
+        let response = page.respond(app, exchange.context(app, from), headers).await;
+        Ok(middleware::not_modified(response, headers.get(header::IF_NONE_MATCH)))
+    };
+    let outcome = exchange.catch_panic(responding).await;
+    app.packed.pack(Coding::accepted(headers), uri, exchange.end(app, &uri.path(), outcome))
+}
+
+fn is_read(request: &Request) -> bool {
+    matches!(*request.method(), Method::GET | Method::HEAD)
 }
 
 async fn method_not_allowed(State(app): State<App>, from: ClientAddress, allow: String, request: Request) -> Response {
@@ -52,11 +73,12 @@ async fn method_not_allowed(State(app): State<App>, from: ClientAddress, allow: 
     ([(header::ALLOW, allow)], unrouted(&app, from, &request, problem)).into_response()
 }
 
-/// Responds to a request without a route: as to a CORS preflight, with a file of the web page, or else with `problem`.
+/// Responds to a request without a route: as to a CORS preflight, with a file of the shop, or else with `problem`.
 fn unrouted(app: &App, ClientAddress(from): ClientAddress, request: &Request, problem: HttpProblem) -> Response {
     let (id, path) = (app.ids.take(request.headers()), request.uri().path());
     let file = || {
-        let file = matches!(*request.method(), Method::GET | Method::HEAD).then(|| site::file(app, path))??;
+        let mut file = is_read(request).then(|| Assets::current().response(path))??;
+        file.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());
         Some(middleware::not_modified(file, request.headers().get(header::IF_NONE_MATCH)))
     };
     let found = app.limits.light(from).and_then(|()| cors::preflight(&app.config, request).or_else(file).ok_or(problem));

@@ -11,6 +11,7 @@ use crate::auth::Tokens;
 use crate::backend::{Backend, Grant};
 use crate::compression::Packed;
 use crate::config::ApiConfig;
+use crate::content_policy::ContentPolicies;
 use crate::cursor::Cursors;
 use crate::headers::short_value;
 use crate::idempotency::Requests;
@@ -36,8 +37,7 @@ pub struct AppState {
     pub backend: Arc<dyn Backend>,
     pub config: ApiConfig,
     pub tokens: Tokens,
-    /// The content security policy of the page.
-    pub policy: HeaderValue,
+    pub policies: ContentPolicies,
     /// Derives the ids of writes.
     pub requests: Requests,
     pub limits: Limits,

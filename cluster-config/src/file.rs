@@ -14,6 +14,7 @@ use crate::ids::{ClusterName, NodeId};
 use crate::mail::{Mail, is_site};
 use crate::media::Media;
 use crate::payment::Payment;
+use crate::site::Site;
 use crate::tls::Tls;
 
 /// The configuration of one node. [`Config::parse`] checks it.
@@ -52,6 +53,9 @@ pub struct Config {
     /// Numbers of threads.
     #[serde(default)]
     pub threads: Threads,
+    /// The name and legal pages of the shop.
+    #[serde(default)]
+    pub site: Site,
     /// The payment provider.
     #[serde(default)]
     pub payment: Payment,
@@ -249,6 +253,13 @@ impl Config {
         links.trim_end_matches('/').into()
     }
 
+    /// The address to which banks send buyers back. Unlike [`Config::public_url_base`], it is the same on every node: a node that repeats
+    /// the request for a payment must send the same parameters.
+    pub fn return_url(&self) -> String {
+        let base = self.mail.links.as_deref().or(self.members.iter().min_by_key(|member| member.node).map(|member| &*member.http));
+        self.payment.return_url.clone().unwrap_or_else(|| format!("{}/tickets", base.unwrap_or_default().trim_end_matches('/')))
+    }
+
     fn mistakes(&self) -> Vec<String> {
         let mut found = Vec::new();
         let mut check = |good: bool, mistake: String| {
@@ -295,6 +306,7 @@ impl Config {
             check(count <= 256, format!("threads.{name} = {count}: use at most 256, or 0 to derive it from the number of cores"));
         }
         check(raft.snapshot_entries >= 10, format!("raft.snapshot_entries = {}: use at least 10", raft.snapshot_entries));
+        found.extend(self.site.errors());
         found.extend(self.mail.errors());
         found.extend(self.changes.error());
         found.extend(self.payment.errors());

@@ -12,5 +12,6 @@ pub mod mail;
 pub mod media;
 pub mod payment;
 pub mod request_tag;
+pub mod site;
 pub mod tls;
 pub mod vital;

@@ -30,9 +30,12 @@ pub struct Payment {
     pub base_url: Option<String>,
     /// A file with the secret key.
     pub key_file: Option<PathBuf>,
+    /// The key with which the checkout page calls Stripe, `pk_...`. It is no secret.
+    pub publishable_key: Option<String>,
     /// Files with the secrets that sign the provider's webhooks: one, or several during a rotation.
     pub webhook_secret_files: Vec<PathBuf>,
-    /// The address to which the provider's page sends buyers back. It must be the same on every node. A change delays pending payments.
+    /// The address to which banks send buyers back; `None` = the shop's page `/tickets`. It must be the same on every node. A change delays
+    /// pending payments.
     pub return_url: Option<String>,
     /// Time for buyers to confirm a payment at their bank (3-D Secure), in seconds, 1 to 600. Then the attempt is cancelled. `None` = 600.
     pub bank_time_s: Option<u64>,
@@ -68,12 +71,18 @@ impl Payment {
         if !(1..=SECRETS_MAX).contains(&self.webhook_secret_files.len()) {
             found.push(format!("payment.webhook_secret_files: {}: name 1 to {SECRETS_MAX} files", self.webhook_secret_files.len()));
         }
-        match self.return_url.as_deref() {
-            Some(url) if host(url).is_some() => {}
-            other => found.push(format!(
-                "payment.return_url = {:?}: write the address that buyers return to, such as https://tickets.example.net/",
-                other.unwrap_or_default()
-            )),
+        match self.publishable_key.as_deref() {
+            None if self.provider == ProviderKind::Stripe => {
+                found.push("payment.publishable_key: missing: copy the key that starts with pk_ from Stripe's dashboard".into());
+            }
+            // The value is not printed, because it may be the secret key.
+            Some(key) if !key.starts_with("pk_") => {
+                found.push("payment.publishable_key: write the key that starts with pk_; every visitor can read it".into());
+            }
+            _ => {}
+        }
+        if let Some(url) = self.return_url.as_deref().filter(|url| host(url).is_none()) {
+            found.push(format!("payment.return_url = {url:?}: write the address that buyers return to, or leave it out"));
         }
         if self.bank_time_s.is_some_and(|seconds| !(1..=BANK_TIME_S_MAX).contains(&seconds)) {
             found.push(format!("payment.bank_time_s: write 1 to {BANK_TIME_S_MAX} seconds"));
@@ -121,6 +130,7 @@ mod tests {
             provider: ProviderKind::Stripe,
             base_url: Some(base_url.into()),
             key_file: Some("key".into()),
+            publishable_key: Some("pk_test_1".into()),
             webhook_secret_files: vec!["secret".into()],
             return_url: Some("https://tickets.example.net/back".into()),
             ..Payment::default()
@@ -141,6 +151,8 @@ mod tests {
     fn missing_fields_are_reported_only_with_a_provider() {
         assert_eq!(Payment { provider: ProviderKind::Stripe, ..Payment::default() }.errors().len(), 4);
         assert!(Payment::default().errors().is_empty());
+        let leaked = Payment { publishable_key: Some("sk_live_1".into()), ..stripe("https://api.stripe.com") }.errors();
+        assert!(leaked.len() == 1 && !leaked[0].contains("sk_live"), "{leaked:?}");
         let slow = |bank_time_s| Payment { bank_time_s, ..stripe("https://api.stripe.com") };
         assert_eq!((slow(Some(0)).errors().len(), slow(Some(601)).errors().len()), (1, 1));
         assert_eq!((slow(None).bank_time_ms(), slow(Some(7)).bank_time_ms()), (600_000, 7_000));

@@ -45,7 +45,7 @@ pub struct ClientCertificate {
 }
 
 /// The longest label of a DNS name, in bytes.
-const LABEL_BYTES_MAX: usize = 63;
+const LABEL_CHARS_MAX: usize = 63;
 /// Digits in a label of a hexadecimal cluster id: an even number below the limit.
 const LABEL_DIGITS: usize = 60;
 
@@ -54,7 +54,7 @@ const LABEL_DIGITS: usize = 60;
 /// `hex`. So the names of two clusters always differ.
 pub fn peer_name(cluster: &ClusterName, node: NodeId) -> String {
     let id = cluster.0.as_bytes();
-    let is_label = id.first().is_some_and(u8::is_ascii_lowercase) && id.last() != Some(&b'-') && id.len() <= LABEL_BYTES_MAX;
+    let is_label = id.first().is_some_and(u8::is_ascii_lowercase) && id.last() != Some(&b'-') && id.len() <= LABEL_CHARS_MAX;
     if is_label {
         return format!("node-{}.{cluster}", node.0);
     }

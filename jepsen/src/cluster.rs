@@ -171,8 +171,8 @@ impl Cluster {
         text.push_str("\n[threads]\nhttp = 1\nconsensus = 1\n\n");
         let _ = write!(
             text,
-            "[payment]\nprovider = \"stripe\"\nbase_url = \"http://{}\"\nkey_file = {:?}\nwebhook_secret_files = [{:?}]\nreturn_url = \
-             \"http://127.0.0.1/\"\nbank_time_s = {BANK_TIME_S}\n",
+            "[payment]\nprovider = \"stripe\"\nbase_url = \"http://{}\"\nkey_file = {:?}\nwebhook_secret_files = [{:?}]\n\
+             publishable_key = \"pk_test_sandbox\"\nreturn_url = \"http://127.0.0.1/\"\nbank_time_s = {BANK_TIME_S}\n",
             self.provider_at,
             file("provider-key"),
             file("provider-secret")

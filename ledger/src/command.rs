@@ -14,7 +14,7 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-pub use events::{Event, EventStatus, EventViews, SaleSummary};
+pub use events::{Event, EventStatus, EventViews, Organiser, Palette, SaleSummary};
 pub use money::{MoneyCommand, RefundPolicy, RefundWho};
 pub use places::{Performer, Venue};
 

@@ -3,26 +3,32 @@
 
 use crate::time::Millis;
 
-/// The longest name of an event, a venue or a performer, in bytes.
-pub const NAME_BYTES_MAX: usize = 200;
+/// The longest name of an event, a venue or a performer, in characters.
+pub const NAME_CHARS_MAX: usize = 200;
 
-/// The longest name of a person, in bytes.
-pub const PERSON_NAME_BYTES_MAX: usize = 120;
+/// The longest name of a person, in characters.
+pub const PERSON_NAME_CHARS_MAX: usize = 120;
 
 /// The longest e-mail address, in bytes.
 pub const EMAIL_BYTES_MAX: usize = 254;
 
-/// The longest city, genre or category, in bytes.
-pub const LABEL_BYTES_MAX: usize = 120;
+/// The longest city, genre or category, in characters.
+pub const LABEL_CHARS_MAX: usize = 120;
 
-/// The longest description of an event, in bytes.
-pub const DESCRIPTION_BYTES_MAX: usize = 8_000;
+/// The longest description of an event, in characters.
+pub const DESCRIPTION_CHARS_MAX: usize = 8_000;
+
+/// The longest address of a venue, in characters.
+pub const STREET_ADDRESS_CHARS_MAX: usize = 300;
+
+/// The highest minimum age of an event, in years.
+pub const MIN_AGE_MAX: u8 = 99;
 
 /// The longest name of a time zone, in bytes.
 pub const TIME_ZONE_BYTES_MAX: usize = 64;
 
-/// The longest reason for a change of prices, a blocked seat or a refund, in bytes.
-pub const REASON_BYTES_MAX: usize = 255;
+/// The longest reason for a change of prices, a blocked seat or a refund, in characters.
+pub const REASON_CHARS_MAX: usize = 255;
 
 /// The longest duration of an event.
 pub const EVENT_DURATION_MAX: Millis = Millis::from_mins(366 * 24 * 60);

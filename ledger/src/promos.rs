@@ -15,8 +15,8 @@ use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{IntoStaticStr, VariantNames};
 
-/// The shortest and the longest code, in bytes.
-pub const CODE_BYTES: (usize, usize) = (3, 40);
+/// The shortest and the longest code, in characters.
+pub const CODE_CHARS: (usize, usize) = (3, 40);
 
 /// The most codes of an event.
 pub const CODES_MAX: usize = 1_000;
@@ -24,8 +24,8 @@ pub const CODES_MAX: usize = 1_000;
 /// The most allocations of an event.
 pub const ALLOCATIONS_MAX: usize = 100;
 
-/// The longest name of an allocation, in bytes.
-pub const ALLOCATION_BYTES_MAX: usize = 40;
+/// The longest name of an allocation, in characters.
+pub const ALLOCATION_CHARS_MAX: usize = 40;
 
 /// 100 % in basis points.
 pub const BPS_MAX: u32 = 10_000;
@@ -160,18 +160,18 @@ pub struct Applied {
     pub allocation: Option<AllocationIndex>,
 }
 
-/// Normalises a code: trims white space and converts to upper case. `None` if the result is not valid: codes consist of ASCII letters,
-/// digits, `-` and `_`, and have a limited length.
+/// Normalises a code: trims white space and converts to upper case. `None` if the result is not valid: codes consist of letters of any
+/// script, digits, `-` and `_`, and have a limited length. It uses Unicode's tables, which differ between builds, so apply must not call it.
 pub fn normalize(text: &str) -> Option<String> {
-    let code = text.trim().to_ascii_uppercase();
-    is_normalized(&code).then_some(code)
+    let code = text.trim().to_uppercase();
+    (is_normalized(&code) && !code.contains(char::is_whitespace)).then_some(code)
 }
 
-/// Whether a text is a valid, normalised code.
+/// Whether a text is a valid, normalised code, as far as that can be decided without Unicode's tables.
 pub fn is_normalized(code: &str) -> bool {
-    let (least, most) = CODE_BYTES;
-    let fits = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'-' || byte == b'_';
-    (least..=most).contains(&code.len()) && code.bytes().all(fits)
+    let (least, most) = CODE_CHARS;
+    let fits = |letter: char| matches!(letter, 'A'..='Z' | '0'..='9' | '-' | '_' | '\u{a1}'..);
+    (least..=most).contains(&code.chars().count()) && code.chars().all(fits)
 }
 
 /// Divides a discount among tickets in proportion to their prices, in whole minor units. It rounds the cumulative discount, so each share
@@ -212,7 +212,9 @@ mod tests {
     #[test]
     fn codes_have_one_form() {
         assert_eq!(normalize(" Summer-10_x "), Some("SUMMER-10_X".to_string()));
-        for bad in ["", "ab", "a b", "sch\u{f6}n", "abc!", "a\0bc", &"x".repeat(41)] {
+        assert_eq!(normalize("fr\u{fc}hling"), Some("FR\u{dc}HLING".to_string()));
+        assert_eq!(normalize(&"\u{6625}".repeat(40)), Some("\u{6625}".repeat(40)));
+        for bad in ["", "ab", "a b", "a\u{3000}b", "abc!", "a\0bc", &"x".repeat(41)] {
             assert_eq!(normalize(bad), None, "{bad:?}");
         }
         assert!(!is_normalized("abc"));

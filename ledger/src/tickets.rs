@@ -11,8 +11,8 @@ use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
-/// The longest name of a gate, in bytes.
-pub const GATE_BYTES_MAX: usize = 40;
+/// The longest name of a gate, in characters.
+pub const GATE_CHARS_MAX: usize = 40;
 
 /// The most accounts that may scan at one gate.
 pub const GATE_USERS_MAX: usize = 100;
@@ -117,7 +117,7 @@ pub struct Claim {
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Scan {
-    /// The gate's name, 1 to [`GATE_BYTES_MAX`] bytes.
+    /// The gate's name, 1 to [`GATE_CHARS_MAX`] characters.
     #[n(0)]
     pub gate: String,
     /// A hash of the gate and a random number that the device chose for this scan. A retry has the same value.
@@ -149,7 +149,7 @@ pub enum TicketAction {
     /// Register a gate, or change the accounts that may scan there.
     #[n(1)]
     SetGate {
-        /// The gate's name, 1 to [`GATE_BYTES_MAX`] bytes.
+        /// The gate's name, 1 to [`GATE_CHARS_MAX`] characters.
         #[n(0)]
         gate: String,
         /// The accounts that may scan there, besides the coordinator; at most [`GATE_USERS_MAX`].

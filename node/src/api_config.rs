@@ -24,6 +24,9 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> a
     [api.connections_max, api.sockets_max] = files::for_clients([limits.connections_max, limits.sockets_max]);
     api.allowed_origins.clone_from(&config.allowed_origins);
     api.provider = config.payment.provider;
+    api.publishable_key.clone_from(&config.payment.publishable_key);
+    api.site = config.site.clone();
+    api.public_url = config.public_url_base();
     api.media_base = config.media.base().into();
     api.secure_cookies = config.public_url_base().starts_with("https://");
     // The burst is a fifteenth of the requests per minute, but never less than a page load needs.

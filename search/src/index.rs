@@ -242,7 +242,8 @@ fn find(fields: &Fields, view: &View, query: &Query, limit: usize, after: Option
     let more = hits.len() > limit;
     hits.truncate(limit);
     let next = hits.last().filter(|_| more).map(|last| Cursor { score: last.score, id: last.id, now_us, effort });
-    Ok(Hits { hits, next, position: view.position, facets: counting.counts() })
+    let is_partial = effort == Effort::FewerWords && !hits.is_empty();
+    Ok(Hits { hits, next, position: view.position, facets: counting.counts(), is_partial })
 }
 
 fn of_segment(segments_postings: &[SegmentPostings], at: usize) -> Vec<&PartPostings> {

@@ -117,6 +117,8 @@ pub struct Hits {
     pub position: Option<u64>,
     /// Counts of all hits, in the order of [`Query::facets`].
     pub facets: Vec<FacetCounts>,
+    /// Whether the hits match only some words of the query.
+    pub is_partial: bool,
 }
 
 /// How loosely events match. Each level is tried when the one before finds nothing.

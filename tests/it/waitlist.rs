@@ -31,7 +31,7 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let refund = json!({"reason": "The buyer is ill."});
     let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &refund).await.expect(201);
     let message = cluster().email_with(&email, "Seats for Turandot are held for you").await.expect("an e-mail about the offer");
-    for words in ["One seat is held for you", "Test Hall, Testville", "Total: 25.50 EUR", "/#/tickets"] {
+    for words in ["One seat is held for you", "Test Hall, Testville", "Total: 25.50 EUR", "/tickets"] {
         assert!(message.contains(words), "{words:?} is missing in {message}");
     }
     let _ = shop::hold(&buyer(1), &event, &[0]).await.problem(409, "seat_unavailable");

@@ -202,6 +202,7 @@ impl Cluster {
                 },
                 mail: emails::settings(&folder, options.smtp.clone()),
                 allowed_origins: Vec::new(),
+                site: Default::default(),
                 media: options.media.clone(),
                 backup: options.backup.clone(),
                 tickets: TicketKeys::default(),

@@ -63,7 +63,7 @@ impl Provider {
             base_url: Some(self.url()),
             key_file: Some(self.folder.join("key")),
             webhook_secret_files: vec![self.folder.join("webhook-secret")],
-            return_url: Some("http://127.0.0.1/".into()),
+            publishable_key: Some("pk_test_sandbox".into()),
             ..Payment::default()
         }
     }

@@ -15,7 +15,7 @@ use serde_json::Value;
 use strum::IntoStaticStr;
 
 use super::{ImportError, UPLOAD_BYTES_MAX};
-use boxoffice_ledger::limits::{DESCRIPTION_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS_MAX};
+use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX};
 
 /// The venue of an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -133,8 +133,8 @@ impl Listings {
                 }
             }
         }
-        truncate_text(&mut listing.name, NAME_BYTES_MAX);
-        truncate_text(&mut listing.description, DESCRIPTION_BYTES_MAX);
+        truncate_text(&mut listing.name, NAME_CHARS_MAX);
+        truncate_text(&mut listing.description, DESCRIPTION_CHARS_MAX);
         let mut artists: Vec<Artist> = Vec::new();
         for artist in listing.artists {
             if !artists.iter().any(|known| known.name == artist.name) && artists.len() < PERFORMERS_MAX {
@@ -146,9 +146,9 @@ impl Listings {
 }
 
 /// Cuts a text to at most `bytes_max` bytes, at the end of a character.
-fn truncate_text(text: &mut String, bytes_max: usize) {
-    while text.len() > bytes_max {
-        text.pop();
+fn truncate_text(text: &mut String, chars_max: usize) {
+    if let Some((end, _)) = text.char_indices().nth(chars_max) {
+        text.truncate(end);
     }
 }
 

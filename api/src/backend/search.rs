@@ -97,6 +97,8 @@ pub struct SearchResults {
     pub next: Option<String>,
     /// The requested facets, in the same order, with the most frequent values first.
     pub facets: Vec<FacetCounts>,
+    /// Whether the events match only some words of the query.
+    pub is_partial: bool,
 }
 
 /// The type of object that a suggestion names.

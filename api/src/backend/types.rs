@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_ledger::command::{Event, EventStatus, Performer, Role, SaleTerms, Venue};
+use boxoffice_ledger::command::{Event, EventStatus, Organiser, Palette, Performer, Role, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, HoldId, MediaHash, OrderId, PerformerId, Request, TicketId, UserId, VenueId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::Confirmation;
@@ -270,6 +270,8 @@ pub struct EventFilter {
     pub available: bool,
     /// Only events whose seats can be held now.
     pub on_sale: bool,
+    /// Only events whose sale opens at a published time that is still to come.
+    pub sale_soon: bool,
     pub sort: Sort,
 }
 
@@ -335,8 +337,10 @@ pub struct TicketView {
     /// Whether the ticket is still on its way to the user's group. It was read from the event's group.
     pub pending: bool,
     pub state: TicketState,
-    /// Its code, if a single ticket was requested and the ticket is valid for entry.
+    /// Its code, if the ticket is valid for entry and its owner asked for it.
     pub code: Option<String>,
+    /// Whether it has a code, and the fonts of the PDF have all of its letters.
+    pub has_pdf: bool,
 }
 
 /// A page of a user's tickets.
@@ -397,6 +401,24 @@ pub struct NewEvent {
     pub status: EventStatus,
     /// Images, the main one first.
     pub images: Vec<MediaHash>,
+    pub details: EventDetails,
+}
+
+/// The optional details of an event that are only shown. `None` leaves a field unchanged.
+#[derive(Clone, Debug, Default)]
+pub struct EventDetails {
+    pub organiser: Option<Organiser>,
+    pub palette: Option<Palette>,
+    /// In years; 0 = no limit.
+    pub min_age: Option<u8>,
+}
+
+impl EventDetails {
+    pub fn apply(self, event: &mut Event) {
+        event.organiser = self.organiser.or(event.organiser.take());
+        event.palette = self.palette.or(event.palette);
+        event.min_age = self.min_age.or(event.min_age).filter(|age| *age > 0);
+    }
 }
 
 /// The changes to an event. `None` leaves a field unchanged.
@@ -415,6 +437,7 @@ pub struct EventPatch {
     pub pricing: Option<Vec<Policy>>,
     /// Images, the main one first.
     pub images: Option<Vec<MediaHash>>,
+    pub details: EventDetails,
 }
 
 /// The input for a new venue, or the changes to one. `None` leaves a field unchanged. A new venue needs a name, a city and a time zone.
@@ -426,6 +449,8 @@ pub struct VenueInput {
     pub country: Option<String>,
     /// IANA time zone.
     pub time_zone: Option<String>,
+    /// The postal address; empty = none.
+    pub address: Option<String>,
 }
 
 /// The input for a new performer, or the changes to one.

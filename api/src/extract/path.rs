@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use crate::endpoint::{Describe, Route};
 use crate::error::{Code, HttpProblem};
 use crate::state::App;
+use crate::text;
 use crate::wire::TextForm;
 
 /// The parameter of a path, or a pair of them. Refuses with 404 if one cannot be parsed, because no object can have such an id.
@@ -85,5 +86,5 @@ async fn raw_params(parts: &mut Parts) -> Result<RawPathParams, HttpProblem> {
 }
 
 fn parse<T: PathParam>(params: &RawPathParams, index: usize) -> Result<T, HttpProblem> {
-    params.iter().nth(index).and_then(|(_, text)| T::parse(text)).ok_or_else(|| HttpProblem::not_found(T::OBJECT))
+    params.iter().nth(index).and_then(|(_, value)| T::parse(&text::normalize(value))).ok_or_else(|| HttpProblem::not_found(T::OBJECT))
 }

@@ -16,6 +16,7 @@ use crate::error::HttpProblem;
 use crate::headers::MIN_REVISION;
 use crate::json::Expand;
 use crate::state::App;
+use crate::text;
 
 /// Default number of items in a page.
 const PAGE_DEFAULT: usize = 25;
@@ -49,9 +50,19 @@ impl<T: DeserializeOwned> FromRequestParts<App> for Query<T> {
     type Rejection = HttpProblem;
 
     async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
-        let parsed = serde_path_to_error::deserialize(serde_urlencoded::Deserializer::new(pairs(parts.uri.query())));
+        let query = normalized(parts.uri.query().unwrap_or_default());
+        let parsed = serde_path_to_error::deserialize(serde_urlencoded::Deserializer::new(pairs(Some(&query))));
         parsed.map(Self).map_err(|error| HttpProblem::field(format!("?{}", error.path()), "invalid", error.inner().to_string()))
     }
+}
+
+/// A query whose values are normalised.
+fn normalized(query: &str) -> Cow<'_, str> {
+    if query.is_ascii() && !query.contains('%') {
+        return query.into();
+    }
+    let values = pairs(Some(query)).map(|(name, value)| (name, text::normalize(&value).into_owned()));
+    form_urlencoded::Serializer::new(String::new()).extend_pairs(values).finish().into()
 }
 
 fn pairs(query: Option<&str>) -> form_urlencoded::Parse<'_> {

@@ -10,16 +10,17 @@ use serde::{Deserialize, Deserializer};
 use serde_json::error::Category;
 
 use crate::error::{Code, HttpProblem};
+use crate::text;
 
 /// One line of text that is not blank.
 pub const LINE: &str = r"^[^\x00-\x1f\x7f-\x9f]*\S[^\x00-\x1f\x7f-\x9f]*$";
 
-/// Parses a JSON body. An empty body counts as `{}`.
+/// Parses a JSON body, and normalises its strings. An empty body counts as `{}`.
 ///
 /// # Errors
 /// 400 if it is not JSON or is nested too deeply. 422 with a pointer if a field is unknown, missing or of the wrong type.
 pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, HttpProblem> {
-    let body = if body.is_empty() { b"{}" } else { body };
+    let body = &*text::normalize_json(if body.is_empty() { b"{}" } else { body });
     // Serde would accept an array with the values of the fields in order.
     if body.trim_ascii_start().first() != Some(&b'{') {
         return Err(no_object(body));

@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
 use boxoffice_ledger::ids::UserId;
-use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
+use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -119,7 +119,7 @@ struct ClaimBody {
     token: String,
     #[schemars(email, length(max = 254))]
     email: String,
-    #[schemars(length(max = PERSON_NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = PERSON_NAME_CHARS_MAX), pattern(LINE))]
     name: String,
     #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
     password: String,

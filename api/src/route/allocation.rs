@@ -3,7 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::BLOCK_SEATS_MAX;
-use boxoffice_ledger::promos::ALLOCATION_BYTES_MAX;
+use boxoffice_ledger::promos::ALLOCATION_CHARS_MAX;
 use boxoffice_ledger::seats::AllocationView;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -55,7 +55,7 @@ async fn allocate(
             false
         }
     };
-    let name = check.line("/name", &body.name, ALLOCATION_BYTES_MAX);
+    let name = check.line("/name", &body.name, ALLOCATION_CHARS_MAX);
     let (seats, areas) = (body.seats.as_deref().unwrap_or_default(), body.areas.as_deref().unwrap_or_default());
     if (seats.is_empty() && areas.is_empty()) || seats.len() > BLOCK_SEATS_MAX {
         check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats, unless areas is set"));
@@ -89,7 +89,7 @@ async fn list(
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct AllocationBody {
-    #[schemars(length(min = 1, max = ALLOCATION_BYTES_MAX))]
+    #[schemars(length(min = 1, max = ALLOCATION_CHARS_MAX))]
     name: String,
     #[schemars(extend("enum" = ["add", "remove"]))]
     action: String,

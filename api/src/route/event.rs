@@ -4,9 +4,9 @@ use std::fmt;
 
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
-use boxoffice_ledger::command::{Event, EventStatus, RefundWho, SaleTerms};
+use axum::response::{IntoResponse, Redirect};
+use boxoffice_ledger::command::{Event, EventStatus, Palette, RefundWho, SaleTerms};
 use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, PlanHash, VenueId};
-use boxoffice_ledger::money::{Decimal, Money};
 use boxoffice_ledger::tickets::{EntryTerms, Reentry};
 use boxoffice_ledger::time::Timestamp;
 use jiff::tz::TimeZone;
@@ -15,15 +15,18 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantNames};
 
+use super::event_details::OrganiserJson;
+use super::linked_data;
 use super::performer::PerformerOut;
 use super::venue::VenueOut;
-use crate::backend::{Caller, Context, EventView, Freshness, Revision, SaleRound, SaleStage, SaleView};
+use crate::backend::{Caller, Context, EventView, Freshness, Read, Revision, SaleRound, SaleStage, SaleView};
 use crate::compression::Coding;
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{EVENTS, OPTIONAL, Routes};
 use crate::extract::{Path, PathParam};
 use crate::json::{Expand, MoneyOut, Named, Rfc3339, Text, money};
 use crate::page_cache::{PageKind, Rendered};
+use crate::palette::{self, Colors};
 use crate::response::HttpResult;
 use crate::state::App;
 use crate::wire::TextForm;
@@ -46,7 +49,9 @@ pub fn routes(routes: &mut Routes) {
         .media("text/calendar", calendar)
         .read()
         .compressed()
-        .etag();
+        .etag()
+        .response(303, "The client prefers HTML. `Location` is the event's page in the shop.")
+        .location();
 }
 
 /// The id of an event in a path, with the representation that its extension selects.
@@ -78,30 +83,37 @@ async fn show(
     expand: Expand,
     headers: HeaderMap,
 ) -> HttpResult {
-    let kind = kind.or_else(|| accepted_kind(&headers)).unwrap_or(PageKind::Event(expand));
+    let kind = match (kind, preferred_type(&headers)) {
+        (Some(kind), _) => kind,
+        (None, Some("text/html")) => return Ok(Redirect::to(&format!("/e/{event}")).into_response()),
+        (None, Some("application/ld+json")) => PageKind::LinkedData,
+        (None, Some("text/calendar")) => PageKind::Calendar,
+        (None, _) => PageKind::Event(expand),
+    };
     let render = async || {
         let found = app.backend.event(Context { freshness: Freshness::Local, ..cx }, caller, event).await?;
         let view = &found.value;
         let body = match kind {
             PageKind::Calendar => calendar::entry(view).into_bytes(),
-            PageKind::LinkedData => linked_data(view),
-            PageKind::Event(expand) => serde_json::to_vec(&EventOut::new(view, expand)).unwrap_or_default(),
-            PageKind::Map => Vec::new(),
+            PageKind::LinkedData => linked_data::document(view, &app.config.public_url).to_string().into_bytes(),
+            _ => serde_json::to_vec(&EventOut::new(view, expand)).unwrap_or_default(),
         };
-        let until = view.sale.as_ref().and_then(|sale| sale.until);
-        let shows = [found.revision.index, view.sale.as_ref().map_or(0, |sale| sale.index)];
-        Ok(Rendered { body, version: Some(view.event.version), public: view.event.status != EventStatus::Draft, until, shows })
+        Ok(rendered(&found, body))
     };
     page_response::cached(&app, cx, Coding::accepted(&headers), event, kind, render).await
 }
 
-/// The representation that the `Accept` header selects, if it is not JSON.
-fn accepted_kind(headers: &HeaderMap) -> Option<PageKind> {
-    match headers.get(header::ACCEPT)?.to_str().ok()?.split([',', ';']).next()?.trim() {
-        "application/ld+json" => Some(PageKind::LinkedData),
-        "text/calendar" => Some(PageKind::Calendar),
-        _ => None,
-    }
+/// A representation of this event, for the page cache.
+pub fn rendered(found: &Read<EventView>, body: Vec<u8>) -> Rendered {
+    let EventView { event, sale, .. } = &found.value;
+    let until = sale.as_ref().and_then(|sale| sale.until);
+    let shows = [found.revision.index, sale.as_ref().map_or(0, |sale| sale.index)];
+    Rendered { body, version: Some(event.version), public: event.status != EventStatus::Draft, until, shows }
+}
+
+/// The first media type in the `Accept` header.
+fn preferred_type(headers: &HeaderMap) -> Option<&str> {
+    Some(headers.get(header::ACCEPT)?.to_str().ok()?.split([',', ';']).next()?.trim())
 }
 
 /// An event.
@@ -146,6 +158,14 @@ pub struct EventOut<'a> {
     images: Vec<ImageOut>,
     /// A generated drawing for the event.
     poster: String,
+    /// The organiser's choice, or one that follows from the name.
+    palette: Named<Palette>,
+    colors: Colors,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    organiser: Option<OrganiserJson>,
+    /// The minimum age, in years.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    min_age: Option<u8>,
     #[serde(skip_serializing_if = "Option::is_none")]
     sale: Option<SaleOut>,
     version: u64,
@@ -211,7 +231,7 @@ impl<'a> EventOut<'a> {
     /// An event. `expand` selects the references that are included as whole objects.
     pub fn new(view: &'a EventView, expand: Expand) -> Self {
         let event = &view.event;
-        let currency = event.terms.currency;
+        let (currency, palette) = (event.terms.currency, palette::of(event));
         let performers = if expand.performers && view.performers.len() == event.performers.len() {
             view.performers.iter().map(|performer| Ref::Whole(PerformerOut::new(performer))).collect()
         } else {
@@ -258,6 +278,10 @@ impl<'a> EventOut<'a> {
             entry: EntryOut::new(&event.terms.entry, event.starts_at),
             images: event.images.iter().map(|&image| ImageOut::new(image, &view.media_base)).collect(),
             poster: format!("/event/{}/poster.svg", event.id),
+            palette: Named(palette),
+            colors: Colors::of(palette),
+            organiser: event.organiser.as_ref().map(OrganiserJson::new),
+            min_age: event.min_age,
             sale,
             version: event.version,
             revision: None,
@@ -272,7 +296,7 @@ impl<'a> EventOut<'a> {
 }
 
 /// The present prices of an event, as far as this node knows its sale.
-fn present_prices(view: &EventView) -> &[u64] {
+pub fn present_prices(view: &EventView) -> &[u64] {
     let moving = view.sale.as_ref().map(|sale| &*sale.prices).filter(|prices| !prices.is_empty());
     moving.unwrap_or(&view.event.terms.prices)
 }
@@ -311,104 +335,15 @@ impl EntryOut {
     }
 }
 
-/// The JSON-LD document of an event.
-fn linked_data(view: &EventView) -> Vec<u8> {
-    let (event, venue) = (&view.event, &view.venue);
-    // The page for people. The `@id` is the URL of the data.
-    let path = format!("/#/event/{}", event.id);
-    let performers: Vec<Value> =
-        view.performers.iter().map(|performer| json!({"@type": "PerformingGroup", "name": performer.name})).collect();
-    let mut out = json!({
-        "@context": "https://schema.org",
-        "@type": kind(&event.category),
-        "@id": format!("/event/{}", event.id),
-        "url": path,
-        "identifier": event.id.to_string(),
-        "name": event.name,
-        "startDate": LocalTime::new(event.starts_at, &venue.time_zone).to_string(),
-        "eventAttendanceMode": "https://schema.org/OfflineEventAttendanceMode",
-        "eventStatus": status(view),
-        "location": {
-            "@type": "Place",
-            "name": venue.name,
-            "address": {"@type": "PostalAddress", "addressLocality": venue.city, "addressCountry": venue.country},
-            "maximumAttendeeCapacity": venue.capacity,
-        },
-        "offers": offers(view, &path),
-    });
-    if let Some(end) = event.ends_at() {
-        out["endDate"] = LocalTime::new(end, &venue.time_zone).to_string().into();
-    }
-    if !event.description.is_empty() {
-        out["description"] = event.description.as_str().into();
-    }
-    if !performers.is_empty() {
-        out["performer"] = performers.into();
-    }
-    if let Some(previous) = event.previous_start {
-        out["previousStartDate"] = LocalTime::new(previous, &venue.time_zone).to_string().into();
-    }
-    serde_json::to_vec(&out).unwrap_or_default()
-}
-
-/// The schema.org type for a category.
-fn kind(category: &str) -> &'static str {
-    match category.to_lowercase().as_str() {
-        "concert" | "music" => "MusicEvent",
-        "sport" | "sports" => "SportsEvent",
-        "theatre" | "theater" => "TheaterEvent",
-        "comedy" => "ComedyEvent",
-        "dance" => "DanceEvent",
-        "festival" => "Festival",
-        "conference" | "business" => "BusinessEvent",
-        "exhibition" => "ExhibitionEvent",
-        _ => "Event",
-    }
-}
-
-fn status(view: &EventView) -> &'static str {
-    match view.event.status {
-        EventStatus::Cancelled => "https://schema.org/EventCancelled",
-        _ if view.event.previous_start.is_some() => "https://schema.org/EventRescheduled",
-        _ => "https://schema.org/EventScheduled",
-    }
-}
-
-fn offers(view: &EventView, path: &str) -> Value {
-    let (terms, prices) = (&view.event.terms, present_prices(view));
-    let code = terms.currency.code();
-    let amount = |amount: u64| Decimal(Money { amount, currency: terms.currency }).to_string();
-    let mut offers = json!({"@type": "AggregateOffer", "priceCurrency": code, "url": path});
-    let lowest = view.sale.as_ref().and_then(|sale| sale.from_price).or_else(|| prices.iter().min().copied());
-    if let (Some(lowest), Some(highest)) = (lowest, prices.iter().max()) {
-        offers["lowPrice"] = amount(lowest).into();
-        offers["highPrice"] = amount(*highest).into();
-    }
-    if let Some(opens) = terms.opens_at {
-        offers["validFrom"] = LocalTime::new(opens, &view.venue.time_zone).to_string().into();
-    }
-    if let Some(sale) = &view.sale {
-        offers["availability"] = match sale.stage {
-            _ if sale.available == 0 => "https://schema.org/SoldOut",
-            SaleStage::OnSale => "https://schema.org/InStock",
-            SaleStage::Published | SaleStage::Scheduled => "https://schema.org/PreOrder",
-            SaleStage::Paused | SaleStage::Closed | SaleStage::Cancelled => "https://schema.org/Discontinued",
-        }
-        .into();
-        offers["offerCount"] = sale.available.into();
-    }
-    offers
-}
-
 /// A time in RFC 3339 with the offset of a time zone. In UTC if the zone is unknown.
-struct LocalTime {
+pub struct LocalTime {
     at: Timestamp,
     zone: Option<TimeZone>,
 }
 
 impl LocalTime {
     /// A time in an IANA time zone.
-    fn new(at: Timestamp, zone: &str) -> Self {
+    pub fn new(at: Timestamp, zone: &str) -> Self {
         Self { at, zone: TimeZone::get(zone).ok() }
     }
 }

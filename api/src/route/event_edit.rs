@@ -5,10 +5,10 @@ use std::str::FromStr;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use boxoffice_ledger::command::{EventStatus, RefundPolicy, RefundWho, SaleTerms};
+use boxoffice_ledger::command::{EventStatus, Palette, RefundPolicy, RefundWho, SaleTerms};
 use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, VenueId};
 use boxoffice_ledger::limits::{
-    DESCRIPTION_BYTES_MAX, HOLD_TTL_RANGE, IMAGES_MAX, LABEL_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS_MAX, PRICE_MAX,
+    DESCRIPTION_CHARS_MAX, HOLD_TTL_RANGE, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX,
 };
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::Plan;
@@ -19,6 +19,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::event::{EventFile, EventOut};
+use super::event_details::{OrganiserJson, details};
 use super::price_policy::{PricePolicyBody, policies};
 use crate::backend::{Context, EventPatch, EventView, Failure, Freshness, NewEvent, WriteContext, Written};
 use crate::check::Check;
@@ -107,9 +108,9 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<Ev
     let currency = check.currency("/currency", &body.currency);
     let sales_end = body.sales_end_at.as_deref().map(|text| check.future("/sales_end_at", text, now));
     let mut event = NewEvent {
-        name: check.line("/name", &body.name, NAME_BYTES_MAX),
-        description: check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_BYTES_MAX),
-        category: check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_BYTES_MAX),
+        name: check.line("/name", &body.name, NAME_CHARS_MAX),
+        description: check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_CHARS_MAX),
+        category: check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_CHARS_MAX),
         venue: venue.unwrap_or(VenueId(0)),
         performers,
         starts_at,
@@ -118,6 +119,7 @@ async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<Ev
         terms: terms(&mut check, &body, currency, starts_at, app.config.hold_ttl_min_s),
         status: if body.draft == Some(true) { EventStatus::Draft } else { EventStatus::Published },
         images: images(&mut check, body.images.as_deref().unwrap_or_default()),
+        details: details(&mut check, body.organiser.as_ref(), body.palette, body.min_age),
     };
     if event.terms.opens_at.is_some_and(|opens_at| opens_at >= sales_end.unwrap_or(starts_at)) {
         check.add_problem("/on_sale_at", "too_late", "must be before the end of the sale");
@@ -151,15 +153,16 @@ async fn change(
     let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
     let (mut check, now) = (Check::default(), app.now());
     let mut patch = EventPatch {
-        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_BYTES_MAX)),
-        description: body.description.as_deref().map(|text| check.lines("/description", text, DESCRIPTION_BYTES_MAX)),
-        category: body.category.as_deref().map(|text| check.optional_line("/category", text, LABEL_BYTES_MAX)),
+        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_CHARS_MAX)),
+        description: body.description.as_deref().map(|text| check.lines("/description", text, DESCRIPTION_CHARS_MAX)),
+        category: body.category.as_deref().map(|text| check.optional_line("/category", text, LABEL_CHARS_MAX)),
         starts_at: body.starts_at.as_deref().map(|text| check.future("/starts_at", text, now)),
         ends_at: body.ends_at.as_deref().map(|text| check.timestamp("/ends_at", text)),
         sales_end: body.sales_end_at.as_deref().map(|text| check.timestamp("/sales_end_at", text)),
         performers: body.performers.as_deref().map(|texts| performers(&mut check, texts)),
         pricing: None,
         images: body.images.as_deref().map(|texts| images(&mut check, texts)),
+        details: details(&mut check, body.organiser.as_ref(), body.palette, body.min_age),
     };
     check.done()?;
     if body.pricing.is_some() {
@@ -364,11 +367,11 @@ enum PricesBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct EventBody {
-    #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
     name: String,
-    #[schemars(length(max = DESCRIPTION_BYTES_MAX))]
+    #[schemars(length(max = DESCRIPTION_CHARS_MAX))]
     description: Option<String>,
-    #[schemars(length(max = LABEL_BYTES_MAX))]
+    #[schemars(length(max = LABEL_CHARS_MAX))]
     category: Option<String>,
     #[schemars(with = "Text<VenueId>")]
     venue: String,
@@ -404,6 +407,12 @@ struct EventBody {
     pricing: Option<Vec<PricePolicyBody>>,
     #[schemars(with = "Option<Vec<Text<MediaHash>>>", length(max = IMAGES_MAX))]
     images: Option<Vec<String>>,
+    organiser: Option<OrganiserJson>,
+    /// The colours of its page, poster and tickets. If it was never set, they follow from the name.
+    palette: Option<Named<Palette>>,
+    /// The minimum age in years, which is shown to buyers; 0 = no limit.
+    #[schemars(range(max = MIN_AGE_MAX))]
+    min_age: Option<u8>,
 }
 
 /// An event's refund policy.
@@ -426,11 +435,11 @@ struct PolicyBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct EventPatchBody {
-    #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
     name: Option<String>,
-    #[schemars(length(max = DESCRIPTION_BYTES_MAX))]
+    #[schemars(length(max = DESCRIPTION_CHARS_MAX))]
     description: Option<String>,
-    #[schemars(length(max = LABEL_BYTES_MAX))]
+    #[schemars(length(max = LABEL_CHARS_MAX))]
     category: Option<String>,
     /// A new start also moves the end of the event and of its sale, by the same time.
     #[schemars(extend("format" = "date-time"))]
@@ -445,6 +454,12 @@ struct EventPatchBody {
     pricing: Option<Vec<PricePolicyBody>>,
     #[schemars(with = "Option<Vec<Text<MediaHash>>>", length(max = IMAGES_MAX))]
     images: Option<Vec<String>>,
+    organiser: Option<OrganiserJson>,
+    /// The colours of its page, poster and tickets. If it was never set, they follow from the name.
+    palette: Option<Named<Palette>>,
+    /// The minimum age in years, which is shown to buyers; 0 = no limit.
+    #[schemars(range(max = MIN_AGE_MAX))]
+    min_age: Option<u8>,
 }
 
 /// Body of `POST /event/{id}/publish`.

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
-use boxoffice_ledger::limits::{LABEL_BYTES_MAX, PRICE_MAX};
+use boxoffice_ledger::limits::{LABEL_CHARS_MAX, PRICE_MAX};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -43,21 +43,26 @@ pub fn routes(routes: &mut Routes) {
 }
 
 #[derive(Deserialize, JsonSchema)]
-struct SortQuery {
+struct ListQuery {
     /// Sort by demand (the default), start or name.
     #[schemars(extend("enum" = SORTS.map(|(name, _)| name)))]
     sort: Option<String>,
+    /// `true` only returns events whose sale opens later, at their `on_sale_at`.
+    #[schemars(extend("enum" = ["true"]))]
+    sale_soon: Option<String>,
 }
 
 async fn list(
     State(app): State<App>,
     cx: Context,
     paging: Paging,
-    Query(SortQuery { sort }): Query<SortQuery>,
+    Query(ListQuery { sort, sale_soon }): Query<ListQuery>,
     Query(filter): Query<FilterQuery>,
     expand: Expand,
 ) -> JsonResult<ListOut<EventOut<'static>>> {
-    let filter = filter.parse(sort.as_deref())?;
+    let mut check = Check::default();
+    let filter = EventFilter { sale_soon: check.flag("?sale_soon", sale_soon.as_deref()), ..filter.parse(sort.as_deref())? };
+    check.done()?;
     // A cursor is valid only for the sort order that it was issued for.
     let name = match filter.sort {
         Sort::Popular => "events by demand",
@@ -74,10 +79,10 @@ async fn list(
 #[derive(Deserialize, JsonSchema)]
 pub struct FilterQuery {
     /// Only return events in this city.
-    #[schemars(length(min = 1, max = LABEL_BYTES_MAX))]
+    #[schemars(length(min = 1, max = LABEL_CHARS_MAX))]
     city: Option<String>,
     /// Only return events in this category.
-    #[schemars(length(min = 1, max = LABEL_BYTES_MAX))]
+    #[schemars(length(min = 1, max = LABEL_CHARS_MAX))]
     category: Option<String>,
     /// Only return events at this venue.
     #[schemars(with = "Text<VenueId>")]
@@ -129,10 +134,10 @@ impl FilterQuery {
         for (pointer, text, label) in [("?city", &self.city, &mut filter.city), ("?category", &self.category, &mut filter.category)] {
             let Some(text) = text else { continue };
             // Surrounding spaces count, so that the limit is the `maxLength` in the OpenAPI document.
-            if text.len() > LABEL_BYTES_MAX && text.trim().len() <= LABEL_BYTES_MAX {
-                check.add_problem(pointer, "too_long", format!("must have at most {LABEL_BYTES_MAX} bytes"));
+            if text.chars().count() > LABEL_CHARS_MAX && text.trim().chars().count() <= LABEL_CHARS_MAX {
+                check.add_problem(pointer, "too_long", format!("must have at most {LABEL_CHARS_MAX} characters"));
             }
-            *label = Some(check.line(pointer, text, LABEL_BYTES_MAX));
+            *label = Some(check.line(pointer, text, LABEL_CHARS_MAX));
         }
         filter.venue = self.venue.as_deref().and_then(|text| check.id("?venue", text));
         filter.performer = self.performer.as_deref().and_then(|text| check.id("?performer", text));

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::seats::DeadCode;
-use boxoffice_ledger::tickets::{GATE_BYTES_MAX, GATE_USERS_MAX};
+use boxoffice_ledger::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -61,7 +61,7 @@ async fn set(State(app): State<App>, write: WriteContext, Path(event): Path<Even
     }
     let ids = users.iter().take(GATE_USERS_MAX).enumerate();
     let users = ids.filter_map(|(at, text)| check.id::<UserId>(&format!("/users/{at}"), text)).collect();
-    let gate = GateInput { name: check.line("/name", &body.name, GATE_BYTES_MAX), users, is_closed: false };
+    let gate = GateInput { name: check.line("/name", &body.name, GATE_CHARS_MAX), users, is_closed: false };
     check.done()?;
     Ok(NoContent::written(&app.backend.set_gate(write, event, gate).await?))
 }
@@ -91,7 +91,7 @@ async fn close(State(app): State<App>, write: WriteContext, Path((event, name)):
 #[serde(deny_unknown_fields)]
 struct GateBody {
     /// The gate's name. If the gate exists, its accounts are replaced.
-    #[schemars(length(max = GATE_BYTES_MAX))]
+    #[schemars(length(max = GATE_CHARS_MAX))]
     name: String,
     /// Accounts that may scan there, besides the event's coordinator.
     #[schemars(with = "Option<Vec<Text<UserId>>>", length(max = GATE_USERS_MAX))]

@@ -3,7 +3,7 @@
 
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
-use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
+use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -69,7 +69,7 @@ async fn open(
 ) -> JsonResult<SessionOut<'static>> {
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
-    let name = check.optional_line("/name", body.name.as_deref().unwrap_or_default(), PERSON_NAME_BYTES_MAX);
+    let name = check.optional_line("/name", body.name.as_deref().unwrap_or_default(), PERSON_NAME_CHARS_MAX);
     check.done()?;
     app.limits.guest(from)?;
     // Order e-mails go to this address.

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::{DESCRIPTION_BYTES_MAX, LABEL_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS_MAX, PRICE_MAX};
+use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -22,8 +22,8 @@ use crate::state::App;
 const EVENTS_MAX: usize = 500;
 /// Largest body, in bytes.
 const IMPORT_BYTES_MAX: usize = 2 * 1024 * 1024;
-/// Longest key, in bytes.
-const KEY_BYTES_MAX: usize = 300;
+/// Longest key, in characters.
+const KEY_CHARS_MAX: usize = 300;
 /// Largest capacity of a venue without numbered seats.
 const CAPACITY_MAX: u64 = 1_000_000;
 
@@ -82,13 +82,13 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
     }
     let mut named = Vec::new();
     for (at, performer) in performers.iter().take(PERFORMERS_MAX).enumerate() {
-        let name = check.line(&format!("/performers/{at}/name"), &performer.name, NAME_BYTES_MAX);
+        let name = check.line(&format!("/performers/{at}/name"), &performer.name, NAME_CHARS_MAX);
         let genre = performer.genre.as_deref().unwrap_or_default();
-        named.push((name, check.optional_line(&format!("/performers/{at}/genre"), genre, LABEL_BYTES_MAX)));
+        named.push((name, check.optional_line(&format!("/performers/{at}/genre"), genre, LABEL_CHARS_MAX)));
     }
-    let (key, name) = (check.line("/key", &body.key, KEY_BYTES_MAX), check.line("/name", &body.name, NAME_BYTES_MAX));
-    let description = check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_BYTES_MAX);
-    let category = check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_BYTES_MAX);
+    let (key, name) = (check.line("/key", &body.key, KEY_CHARS_MAX), check.line("/name", &body.name, NAME_CHARS_MAX));
+    let description = check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_CHARS_MAX);
+    let category = check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_CHARS_MAX);
     let (place, starts_at) = (place(&mut check, &body.venue), check.future("/starts_at", &body.starts_at, now));
     check.found()?;
     Ok(ImportItem {
@@ -116,8 +116,8 @@ fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
     }
     check.range("/venue/capacity", venue.capacity.into(), 1, CAPACITY_MAX);
     ImportPlace {
-        name: check.line("/venue/name", &venue.name, NAME_BYTES_MAX),
-        city: check.optional_line("/venue/city", &venue.city, LABEL_BYTES_MAX),
+        name: check.line("/venue/name", &venue.name, NAME_CHARS_MAX),
+        city: check.optional_line("/venue/city", &venue.city, LABEL_CHARS_MAX),
         country,
         time_zone: venue.time_zone.clone(),
         capacity: venue.capacity,
@@ -137,7 +137,7 @@ struct ImportBody {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct ImportEventBody {
-    /// Id of the event at its source, at most 300 bytes. Together with the caller, it identifies the event permanently.
+    /// Id of the event at its source, at most 300 characters. Together with the caller, it identifies the event permanently.
     key: String,
     /// The name that buyers see.
     name: String,

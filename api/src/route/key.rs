@@ -2,7 +2,7 @@
 //! the revocation.
 
 use axum::extract::State;
-use boxoffice_ledger::accounts::KEY_NAME_BYTES_MAX;
+use boxoffice_ledger::accounts::KEY_NAME_CHARS_MAX;
 use boxoffice_ledger::command::{Scope, Scopes};
 use boxoffice_ledger::ids::KeyId;
 use boxoffice_ledger::time::Timestamp;
@@ -46,7 +46,7 @@ pub fn routes(routes: &mut Routes) {
 
 async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<KeyBody>) -> JsonResult<KeyView> {
     let mut check = Check::default();
-    let name = check.line("/name", &body.name, KEY_NAME_BYTES_MAX);
+    let name = check.line("/name", &body.name, KEY_NAME_CHARS_MAX);
     let mut scopes = Vec::new();
     for (place, text) in body.scopes.iter().enumerate() {
         match text.parse::<Scope>() {
@@ -80,7 +80,7 @@ async fn revoke(State(app): State<App>, cx: Context, caller: Caller, Path(key): 
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct KeyBody {
-    #[schemars(length(max = KEY_NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = KEY_NAME_CHARS_MAX), pattern(LINE))]
     name: String,
     #[schemars(with = "Vec<Named<Scope>>", length(min = 1))]
     scopes: Vec<String>,

@@ -6,17 +6,19 @@ use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::Response;
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::{EventId, MediaHash};
+use bytes::Bytes;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::backend::{Caller, Context, WIDTHS};
+use crate::backend::{Caller, Context, EventView, Read, WIDTHS};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
-use crate::error::HttpProblem;
+use crate::error::{Code, HttpProblem};
 use crate::extract::{Path, Query, RawBody, number};
 use crate::headers;
 use crate::json::Text;
+use crate::poster::Poster;
 use crate::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::state::App;
 
@@ -30,9 +32,10 @@ pub fn routes(routes: &mut Routes) {
         .body_kind(BodyKind::Image)
         .summary("uploadMedia", "Upload an image")
         .description(
-            "The body is a JPEG, PNG or WebP file with at most 40 million pixels. The image is rotated upright, scaled down to at most \
-             2,560 pixels in width and height, and stored as JPEG or PNG without metadata. The response is sent when the image is durable \
-             on a majority of nodes. Uploading the same image again returns the same result. To show the image, add its id to the \
+            "The body is a JPEG, PNG or WebP file with at most 110 million pixels. The image is rotated upright, converted to sRGB, \
+             scaled down to at most 2,560 pixels in width and height, and stored as JPEG or PNG without metadata. \
+             The response is sent when the image is durable on a majority of nodes. Uploading the same image again returns the same \
+             result. To show the image, add its id to the \
              `images` of an event.",
         )
         .response(201, "The stored image.")
@@ -49,9 +52,16 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/poster.svg", OPTIONAL, EVENTS, poster)
         .summary("getPoster", "Retrieve the poster of an event")
-        .description("A drawing for events without an image, generated from name, category, date and venue.")
+        .description("A drawing in the event's colours, for events without an image. It has no text, and its sides are 4:5.")
         .response(200, "The poster.")
         .media("image/svg+xml", drawing)
+        .read()
+        .etag();
+    routes
+        .get("/event/{id}/poster.png", OPTIONAL, EVENTS, poster_preview)
+        .summary("getPosterPreview", "Retrieve the poster of an event for link previews")
+        .response(200, "The poster, with 1200 x 630 pixels.")
+        .media("image/png", file)
         .read()
         .etag();
 }
@@ -99,15 +109,25 @@ async fn show(
 
 async fn poster(State(app): State<App>, cx: Context, caller: Option<Caller>, Path(event): Path<EventId>) -> HttpResult {
     let found = app.backend.event(cx, caller, event).await?;
-    let drawing = crate::poster::draw(&found.value.event, &found.value.venue);
-    let version = headers::content_version(drawing.as_bytes());
-    let mut response = embeddable("image/svg+xml", drawing);
+    Ok(poster_response(&found, "image/svg+xml", Poster::of(&found.value.event).svg().into()))
+}
+
+async fn poster_preview(State(app): State<App>, cx: Context, caller: Option<Caller>, Path(event): Path<EventId>) -> HttpResult {
+    let found = app.backend.event(cx, caller, event).await?;
+    let poster = Poster::of(&found.value.event);
+    let drawn = tokio::task::spawn_blocking(move || poster.png()).await;
+    Ok(poster_response(&found, "image/png", drawn.map_err(|_| HttpProblem::new(Code::Internal, "The poster could not be drawn."))?))
+}
+
+fn poster_response(found: &Read<EventView>, media_type: &'static str, drawing: Bytes) -> Response {
+    let version = headers::content_version(&drawing);
+    let mut response = embeddable(media_type, drawing);
     headers::set_etag(response.headers_mut(), version);
     headers::set_read(response.headers_mut(), found.revision, found.age_ms);
     if found.value.event.status != EventStatus::Draft {
         response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_BRIEFLY);
     }
-    Ok(response)
+    response
 }
 
 /// An image that other sites can embed, and that can load and run nothing when it is opened as a page.

@@ -109,7 +109,8 @@ fn not_paid(failure: Failure, offer: Option<&PriceList>) -> HttpProblem {
 }
 
 async fn provider(State(app): State<App>) -> JsonResponse<ProviderOut> {
-    JsonResponse::new(ProviderOut::new(app.config.provider))
+    let (name, publishable_key) = (Named(app.config.provider), app.config.publishable_key.clone());
+    JsonResponse::new(ProviderOut { object: "payment_provider", name, publishable_key })
 }
 
 async fn receive_event(State(app): State<App>, cx: Context, headers: HeaderMap, RawBody(body): RawBody) -> HttpResult<NoContent> {
@@ -126,19 +127,16 @@ struct ProviderOut {
     object: &'static str,
     /// `sandbox` moves no money, and accepts test methods such as `pm_test_ok`. With `none`, only free orders can be paid.
     name: Named<ProviderKind>,
-}
-
-impl ProviderOut {
-    fn new(provider: ProviderKind) -> Self {
-        Self { object: "payment_provider", name: Named(provider) }
-    }
+    /// The key for Stripe.js. Always present with `stripe`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    publishable_key: Option<String>,
 }
 
 /// Body of `POST /event/{id}/hold/{hold}/pay`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PayBody {
-    /// The payment provider's token for the buyer's payment method. Not needed if the total is zero.
+    /// A confirmation token from Stripe.js (`ctoken_...`), or the id of a payment method (`pm_...`). Not needed if the total is zero.
     #[schemars(length(max = PAYMENT_METHOD_BYTES_MAX))]
     pub payment_method: Option<String>,
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::extract::State;
 use boxoffice_ledger::command::Performer;
 use boxoffice_ledger::ids::PerformerId;
-use boxoffice_ledger::limits::{LABEL_BYTES_MAX, NAME_BYTES_MAX};
+use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -87,8 +87,8 @@ fn input(body: &PerformerBody, is_new: bool) -> HttpResult<PerformerInput> {
         check.add_problem("/name", "missing", "is required for a new performer");
     }
     let input = PerformerInput {
-        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_BYTES_MAX)),
-        genre: body.genre.as_deref().map(|text| check.optional_line("/genre", text, LABEL_BYTES_MAX)),
+        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_CHARS_MAX)),
+        genre: body.genre.as_deref().map(|text| check.optional_line("/genre", text, LABEL_CHARS_MAX)),
     };
     check.done()?;
     Ok(input)
@@ -130,8 +130,8 @@ impl<'a> PerformerOut<'a> {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct PerformerBody {
-    #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
     name: Option<String>,
-    #[schemars(length(max = LABEL_BYTES_MAX))]
+    #[schemars(length(max = LABEL_CHARS_MAX))]
     genre: Option<String>,
 }

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::{PRICE_MAX, REASON_BYTES_MAX};
+use boxoffice_ledger::limits::{PRICE_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::pricing::{
@@ -67,7 +67,7 @@ async fn change(
 ) -> JsonResult<PricesOut<'static>> {
     let mut check = Check::default();
     let policy = body.policy.policy(&mut check, "/policy", None);
-    let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
+    let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
     let level = level(&body.level, &app.backend.prices(write.cx, event).await?.value)?;
     let done = app.backend.set_price_policy(write, event, PolicyChange { level, policy, reason }).await?;
@@ -197,7 +197,7 @@ struct CurvePointBody {
 struct PricePatchBody {
     level: AreaRef,
     policy: PricePolicyBody,
-    #[schemars(length(min = 1, max = REASON_BYTES_MAX))]
+    #[schemars(length(min = 1, max = REASON_CHARS_MAX))]
     reason: String,
 }
 

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PRICE_MAX;
-use boxoffice_ledger::promos::{ALLOCATION_BYTES_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize};
+use boxoffice_ledger::promos::{ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -50,6 +50,9 @@ pub fn routes(routes: &mut Routes) {
         .written();
 }
 
+/// The pattern of a code. Letters can be of any script.
+const CODE: &str = r"^([A-Za-z0-9_-]|[^\x00-\xa0\s]){3,40}$";
+
 /// A promo code in a path, in its normal form.
 struct PromoCode(String);
 
@@ -61,7 +64,7 @@ impl PathParam for PromoCode {
     }
 
     fn describe() -> (String, Value) {
-        ("The promo code. Case does not matter.".into(), json!({"type": "string", "pattern": "^[A-Za-z0-9_-]{3,40}$"}))
+        ("The promo code. Case does not matter.".into(), json!({"type": "string", "pattern": CODE}))
     }
 }
 
@@ -80,7 +83,8 @@ async fn create(
     let currency = amounts.contains(&true).then_some(offer.currency);
     let action = PromoAction::Create { code, terms, currency };
     let done = app.backend.put_promo(write, event, action).await?;
-    Ok(JsonResponse::written(&done, PromoOut::new(&done.value)).created(format!("/event/{event}/promo/{}", done.value.code)))
+    let code: String = form_urlencoded::byte_serialize(done.value.code.as_bytes()).collect();
+    Ok(JsonResponse::written(&done, PromoOut::new(&done.value)).created(format!("/event/{event}/promo/{code}")))
 }
 
 async fn list(
@@ -148,7 +152,7 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
     }
     let terms = PromoTerms {
         discount,
-        allocation: body.allocation.as_deref().map(|name| check.line("/allocation", name, ALLOCATION_BYTES_MAX)),
+        allocation: body.allocation.as_deref().map(|name| check.line("/allocation", name, ALLOCATION_CHARS_MAX)),
         uses_max: body.uses_max,
         per_user_max: body.per_user_max,
         budget: body.budget.as_ref().map(|budget| budget.amount),
@@ -176,12 +180,12 @@ fn currency(check: &mut Check, offer: &PriceList, pointer: &str, amount: &Option
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct PromoBody {
-    #[schemars(regex(pattern = "^[A-Za-z0-9_-]{3,40}$"))]
+    #[schemars(pattern(CODE))]
     code: String,
     #[schemars(range(min = 1, max = 10_000))]
     percent_bps: Option<u32>,
     amount: Option<TotalBody>,
-    #[schemars(length(max = ALLOCATION_BYTES_MAX))]
+    #[schemars(length(max = ALLOCATION_CHARS_MAX))]
     allocation: Option<String>,
     #[schemars(range(min = 1))]
     uses_max: Option<u32>,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_BYTES_MAX};
+use boxoffice_ledger::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::queue::{Identity, QueueAction, QueueTerms};
 use boxoffice_ledger::time::Millis;
@@ -136,7 +136,7 @@ async fn control(
     action: QueueAction,
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
-    let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
+    let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
     Ok(NoContent::written(&app.backend.control_queue(write, event, action, reason).await?))
 }
@@ -149,7 +149,7 @@ async fn bypass(
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
-    let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
+    let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
     let action = QueueAction::Bypass(app.passes.person(event, Subject::Email(&email)));
     let done = app.backend.control_queue(write, event, action, reason).await?;
@@ -210,7 +210,7 @@ struct QueueBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct QueueReasonBody {
-    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = REASON_CHARS_MAX), pattern(LINE))]
     reason: String,
 }
 
@@ -220,7 +220,7 @@ struct QueueReasonBody {
 struct BypassBody {
     #[schemars(email, length(max = 254))]
     email: String,
-    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = REASON_CHARS_MAX), pattern(LINE))]
     reason: String,
 }
 

@@ -29,8 +29,8 @@ use crate::state::{App, AppState};
 /// The header with a pass.
 pub const PASS: HeaderName = HeaderName::from_static("boxoffice-pass");
 const HOUR_US: u64 = 3_600_000_000;
-/// The longest name that a partner can use for a person, in bytes.
-const PARTNER_NAME_BYTES_MAX: usize = 200;
+/// The longest name that a partner can use for a person, in characters.
+const PARTNER_NAME_CHARS_MAX: usize = 200;
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -158,7 +158,7 @@ fn prove_by_partner(app: &AppState, event: EventId, draw: &DrawView, body: &Queu
     check_accepted(draw, Identity::Partner, "/partner")?;
     let Some(partner) = &body.partner else { return Err(invalid_pass()) };
     let mut check = Check::default();
-    check.line("/partner/name", &partner.name, PARTNER_NAME_BYTES_MAX);
+    check.line("/partner/name", &partner.name, PARTNER_NAME_CHARS_MAX);
     let is_signed = partner.signature.parse::<Hash>().is_ok_and(|signature| app.passes.is_signed(event, &partner.name, &signature));
     if !is_signed {
         check.add_problem(
@@ -255,7 +255,7 @@ pub struct WorkBody {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "QueuePartnerBody")]
 pub struct PartnerBody {
-    #[schemars(length(max = PARTNER_NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = PARTNER_NAME_CHARS_MAX), pattern(LINE))]
     name: String,
     /// HMAC-SHA-256 of the name with the partner's key.
     #[schemars(with = "Text<Hash>")]

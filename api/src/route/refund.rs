@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_ledger::ids::{OrderId, TicketId};
-use boxoffice_ledger::limits::REASON_BYTES_MAX;
+use boxoffice_ledger::limits::REASON_CHARS_MAX;
 use boxoffice_ledger::orders::order_of;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -78,7 +78,7 @@ async fn refund_order(
     if body.amount == Some(0) {
         check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
     }
-    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_BYTES_MAX);
+    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
     let (block, paid_elsewhere) = (body.block.unwrap_or_default(), body.paid_elsewhere.unwrap_or_default());
     if paid_elsewhere && (block || body.amount.is_some() || !named.is_empty()) {
         check.add_problem("/paid_elsewhere", "conflict", "cannot be combined with tickets, amount or block");
@@ -94,7 +94,7 @@ async fn cancel_order(
     Json(body): Json<CancelBody>,
 ) -> JsonResult<RefundView> {
     let mut check = Check::default();
-    let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
+    let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
     refund(&app, write, order, RefundInput { reason, block: body.block.unwrap_or_default(), staff: true, ..RefundInput::default() }).await
 }
@@ -106,7 +106,7 @@ async fn refund_ticket(
     Json(body): Json<TicketRefundBody>,
 ) -> JsonResult<RefundView> {
     let mut check = Check::default();
-    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_BYTES_MAX);
+    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
     check.done()?;
     refund(&app, write, order_of(ticket).0, RefundInput { tickets: vec![ticket], reason, ..RefundInput::default() }).await
 }
@@ -124,7 +124,7 @@ struct RefundBody {
     tickets: Option<Vec<String>>,
     #[schemars(range(min = 1))]
     amount: Option<u64>,
-    #[schemars(length(max = REASON_BYTES_MAX))]
+    #[schemars(length(max = REASON_CHARS_MAX))]
     reason: Option<String>,
     block: Option<bool>,
     /// For staff who have paid what the order has as `owed` in another way, such as by bank transfer. It is then no longer owed.
@@ -135,7 +135,7 @@ struct RefundBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct TicketRefundBody {
-    #[schemars(length(max = REASON_BYTES_MAX))]
+    #[schemars(length(max = REASON_CHARS_MAX))]
     reason: Option<String>,
 }
 
@@ -143,7 +143,7 @@ struct TicketRefundBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct CancelBody {
-    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = REASON_CHARS_MAX), pattern(LINE))]
     reason: String,
     block: Option<bool>,
 }

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::command::{BlockAction, SaleAction};
 use boxoffice_ledger::ids::{EventId, HoldId};
-use boxoffice_ledger::limits::{BLOCK_SEATS_MAX, REASON_BYTES_MAX};
+use boxoffice_ledger::limits::{BLOCK_SEATS_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::states::SaleState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -85,7 +85,7 @@ async fn block(
         check.add_problem("/action", "invalid", "must be block, unblock or kill");
         BlockAction::Block
     });
-    let reason = check.line("/reason", &body.reason, REASON_BYTES_MAX);
+    let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     if body.seats.is_empty() || body.seats.len() > BLOCK_SEATS_MAX {
         check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats"));
     }
@@ -147,6 +147,6 @@ struct BlockBody {
     #[schemars(extend("enum" = ["block", "unblock", "kill"]))]
     action: String,
     /// The reason, for the audit trail.
-    #[schemars(length(max = REASON_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = REASON_CHARS_MAX), pattern(LINE))]
     reason: String,
 }

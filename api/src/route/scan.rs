@@ -6,7 +6,7 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::seats::Conflict;
-use boxoffice_ledger::tickets::{Direction, GATE_BYTES_MAX, LastScan, ScanReason, TicketState};
+use boxoffice_ledger::tickets::{Direction, GATE_CHARS_MAX, LastScan, ScanReason, TicketState};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -68,7 +68,7 @@ pub fn routes(routes: &mut Routes) {
 async fn scan(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<ScanBody>) -> JsonResult<ScanOut<'static>> {
     let mut check = Check::default();
     let scan = ScanInput {
-        gate: check.line("/gate", &body.gate, GATE_BYTES_MAX),
+        gate: check.line("/gate", &body.gate, GATE_CHARS_MAX),
         nonce: check.line("/nonce", &body.nonce, NONCE_BYTES_MAX),
         direction: direction(&mut check, "/direction", body.direction.as_deref()),
         event: body.event.as_deref().and_then(|text| check.id::<EventId>("/event", text)),
@@ -94,7 +94,7 @@ async fn upload(
     Json(body): Json<OfflineBody>,
 ) -> JsonResult<UploadedOut> {
     let mut check = Check::default();
-    let gate = check.line("/gate", &body.gate, GATE_BYTES_MAX);
+    let gate = check.line("/gate", &body.gate, GATE_CHARS_MAX);
     if body.scans.is_empty() || body.scans.len() > SCANS_MAX {
         check.add_problem("/scans", "out_of_range", format!("must contain 1 to {SCANS_MAX} scans"));
     }
@@ -154,7 +154,7 @@ struct ScanBody {
     /// The code as it was read.
     code: String,
     /// The gate's name.
-    #[schemars(length(max = GATE_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = GATE_CHARS_MAX), pattern(LINE))]
     gate: String,
     /// A random text from the device that identifies this scan. A retry has the same one.
     #[schemars(length(max = NONCE_BYTES_MAX), pattern(LINE))]
@@ -172,7 +172,7 @@ struct ScanBody {
 #[serde(deny_unknown_fields)]
 struct OfflineBody {
     /// The gate's name.
-    #[schemars(length(max = GATE_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = GATE_CHARS_MAX), pattern(LINE))]
     gate: String,
     /// The scans of the gate, in order.
     #[schemars(length(min = 1, max = SCANS_MAX))]

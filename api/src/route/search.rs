@@ -33,8 +33,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("searchEvents", "Search events")
         .description(
             "Searches names, performers, venues, cities, and dates in English such as \"june\" or \"saturday\". The parameter `q` is \
-             required. Works without a quorum. The revision is that of this node's search index. `facets` counts all hits, not only this \
-             page.",
+             required, except with `facets`. Works without a quorum. The revision is that of this node's search index. `facets` counts all \
+             hits, not only this page.",
         )
         .response(200, found)
         .read()
@@ -85,8 +85,10 @@ struct FacetQuery {
 /// The query parameters of both search routes.
 type Options = (Paging, Query<FilterQuery>, Query<FacetQuery>, Expand);
 
-async fn search(app: State<App>, cx: Context, Query(query): Query<TextQuery>, options: Options) -> JsonResult<SearchOut<'static>> {
-    search_by_path(app, cx, Path(SearchText(query.q.unwrap_or_default())), options).await
+async fn search(State(app): State<App>, cx: Context, Query(query): Query<TextQuery>, options: Options) -> JsonResult<SearchOut<'static>> {
+    let (_, _, Query(FacetQuery { facets }), _) = &options;
+    let text = if query.q.is_none() && facets.is_some() { "" } else { check_text(query.q.as_deref().unwrap_or_default())? };
+    find(&app, cx, text.to_owned(), options).await
 }
 
 async fn search_by_path(
@@ -95,9 +97,13 @@ async fn search_by_path(
     Path(text): Path<SearchText>,
     options: Options,
 ) -> JsonResult<SearchOut<'static>> {
+    find(&app, cx, check_text(&text.0)?.to_owned(), options).await
+}
+
+/// An empty text finds all events.
+async fn find(app: &App, cx: Context, text: String, options: Options) -> JsonResult<SearchOut<'static>> {
     let (paging, Query(filter), Query(facets), expand) = options;
-    let text = check_text(&text.0)?.to_owned();
-    let EventFilter { city, category, venue, from, to, performer, currency, min_price, max_price, available, on_sale, sort: _ } =
+    let EventFilter { city, category, venue, from, to, performer, currency, min_price, max_price, available, on_sale, .. } =
         filter.parse(None)?;
     let facets = facets.parse()?;
     let mut query =
@@ -166,6 +172,9 @@ struct SearchOut<'a> {
     object: &'static str,
     data: Vec<FoundOut<'a>>,
     has_more: bool,
+    /// No event has all words of the query. These events have some of them.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    partial: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     next_cursor: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -187,6 +196,7 @@ impl<'a> SearchOut<'a> {
         Self {
             object: "list",
             data: found.items.iter().map(event).collect(),
+            partial: found.is_partial,
             has_more: found.next.is_some(),
             next_cursor: found.next.as_deref(),
             facets: (!found.facets.is_empty()).then_some(&found.facets),

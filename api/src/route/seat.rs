@@ -1,34 +1,29 @@
-//! The seats of an event, and the layouts that say where they are.
+//! The seats of an event. `layout` says where they are.
 
 use axum::extract::State;
-use axum::http::header;
 use axum::response::IntoResponse;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use boxoffice_ledger::ids::{EventId, PlanHash};
-use boxoffice_ledger::plan::{Plan, SeatIndex, SeatKind};
+use boxoffice_ledger::plan::{SeatIndex, SeatKind};
 use boxoffice_ledger::tickets::TicketRecord;
-use schemars::{JsonSchema, Schema, json_schema};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
-use serde_json::{Value, json};
 
 use crate::backend::{Context, Freshness, Revision, SaleRound, SaleStage, SeatMap, SectionCount};
 use crate::compression::Coding;
-use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::error::Code::ChangesGone;
 use crate::error::HttpProblem;
-use crate::extract::{Number, Paging, Path, PathParam, Query, number};
+use crate::extract::{Number, Paging, Path, Query, number};
 use crate::json::{self, ListOut, MoneyOut, Named, PublicSeatState, Text};
 use crate::layout::{Layout, LocatedSeat};
 use crate::page_cache::{PageKind, Rendered};
-use crate::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
+use crate::page_response;
+use crate::response::{HttpResult, JsonResponse, JsonResult};
 use crate::state::{App, AppState};
-use crate::wire::TextForm;
-use crate::{headers, page_response};
 
 pub fn routes(routes: &mut Routes) {
-    let schema: SchemaOf = |schemas| schemas.put("Layout", |_| layout_schema().to_value());
     routes
         .get("/event/{id}/seat", PUBLIC, NO_SCOPE, map)
         .summary("getSeats", "Retrieve the seats of an event")
@@ -42,14 +37,6 @@ pub fn routes(routes: &mut Routes) {
         .read()
         .compressed()
         .paged()
-        .etag();
-    routes
-        .get("/layout/{hash}", PUBLIC, NO_SCOPE, layout)
-        .summary("getLayout", "Retrieve a layout")
-        .description("A layout never changes, so clients can cache it permanently.")
-        .local()
-        .response(200, "The layout.")
-        .media("application/json", schema)
         .etag();
 }
 
@@ -141,26 +128,6 @@ fn state_at(states: &[u8], seat: SeatIndex) -> u8 {
     states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3)
 }
 
-impl PathParam for PlanHash {
-    const OBJECT: &str = "layout";
-
-    fn parse(text: &str) -> Option<Self> {
-        Self::parse(text).ok()
-    }
-
-    fn describe() -> (String, Value) {
-        ("Id of the layout.".into(), json!({"type": "string", "pattern": Self::pattern()}))
-    }
-}
-
-async fn layout(State(app): State<App>, cx: Context, Path(hash): Path<PlanHash>) -> HttpResult {
-    let layout = app.offers.layout(&*app.backend, cx, hash).await?;
-    let mut response = with_media_type("application/json", layout_bytes(hash, layout.plan()));
-    response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
-    headers::set_etag(response.headers_mut(), hash);
-    Ok(response)
-}
-
 /// The seats of an event. `states` has two bits per seat in layout order, lowest bits of each byte first, in Base64: 0 available,
 /// 1 held, 2 sold, 3 not for sale.
 #[derive(Serialize, JsonSchema)]
@@ -217,81 +184,6 @@ fn prices(map: &SeatMap) -> Vec<LevelOut<'_>> {
         LevelOut { level, name, color: format!("#{color:06x}"), price: json::money(amount, map.currency), version }
     };
     map.prices.iter().enumerate().map(line).collect()
-}
-
-/// A complete layout as JSON, from which clients draw a map. Seats are arrays `[name, level, x, y, kind]`, without `kind` for standard
-/// seats. They get dense indexes in order of appearance.
-fn layout_bytes(hash: PlanHash, plan: &Plan) -> Vec<u8> {
-    let sections: Vec<Value> = plan
-        .sections
-        .iter()
-        .map(|section| {
-            let rows: Vec<Value> = section
-                .rows
-                .iter()
-                .map(|row| {
-                    let seats = row.seats.iter().map(|seat| {
-                        let (name, level, x, y) = (&seat.name, seat.level.0, seat.at.x, seat.at.y);
-                        match seat.kind {
-                            SeatKind::Standard => json!([name, level, x, y]),
-                            kind => json!([name, level, x, y, kind.into_str()]),
-                        }
-                    });
-                    json!({"name": row.name, "seats": seats.collect::<Vec<_>>()})
-                })
-                .collect();
-            json!({"name": section.name, "rows": rows})
-        })
-        .collect();
-    let areas: Vec<Value> = plan
-        .areas
-        .iter()
-        .map(|area| json!({"name": area.name, "capacity": area.capacity, "level": area.level.0, "x": area.at.x, "y": area.at.y}))
-        .collect();
-    let levels: Vec<Value> =
-        plan.levels.iter().map(|level| json!({"name": level.name, "color": format!("#{:06x}", level.color & 0x00ff_ffff)})).collect();
-    let layout = json!({
-        "object": "layout", "id": hash.to_string(), "name": plan.name, "levels": levels, "focal": [plan.focal.x, plan.focal.y],
-        "sections": sections, "areas": areas,
-    });
-    serde_json::to_vec(&layout).unwrap_or_default()
-}
-
-/// The schema for the output of [`layout_bytes`].
-fn layout_schema() -> Schema {
-    let number = json_schema!({"type": "integer"});
-    let name = json_schema!({"type": "string"});
-    let seat = json_schema!({
-        "type": "array", "minItems": 4, "maxItems": 5,
-        "description": "`[name, level, x, y, kind]`. Standard seats have no kind.",
-        "prefixItems": [name, number, number, number, {"enum": ["accessible", "companion", "restricted"]}],
-    });
-    let row = json_schema!({
-        "type": "object", "required": ["name", "seats"],
-        "properties": {"name": name, "seats": {"type": "array", "items": seat}},
-    });
-    let section = json_schema!({
-        "type": "object", "required": ["name", "rows"],
-        "properties": {"name": name, "rows": {"type": "array", "items": row}},
-    });
-    let area = json_schema!({
-        "type": "object", "required": ["name", "capacity", "level", "x", "y"],
-        "properties": {"name": name, "capacity": number, "level": number, "x": number, "y": number},
-    });
-    let level = json_schema!({
-        "type": "object", "required": ["name", "color"],
-        "properties": {"name": name, "color": {"type": "string", "pattern": "^#[0-9a-f]{6}$"}},
-    });
-    let list = |items: &Schema| json_schema!({"type": "array", "items": items});
-    json_schema!({
-        "type": "object", "description": "A seating plan. Seats are numbered in order of appearance, from 0.",
-        "required": ["object", "id", "name", "levels", "focal", "sections", "areas"],
-        "properties": {
-            "object": {"const": "layout"}, "id": {"type": "string", "pattern": "^lay_[0-9a-f]{64}$"}, "name": name,
-            "levels": list(&level), "focal": {"type": "array", "items": number, "minItems": 2, "maxItems": 2},
-            "sections": list(&section), "areas": list(&area),
-        },
-    })
 }
 
 /// A seat by index and, if the layout is known, by label.

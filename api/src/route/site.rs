@@ -1,30 +1,22 @@
-//! The web page, the API documentation and the help pages of problems.
+//! The API documentation and the help pages of problems. The pages of the shop are no part of the API: see `shop.rs`.
 
 use axum::extract::State;
-use axum::http::{HeaderValue, header};
+use axum::http::header;
 use axum::response::Response;
-use rust_embed::{EmbeddedFile, RustEmbed};
 use serde_json::{Value, json};
 
+use crate::assets::Assets;
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
-use crate::error::{Code, HttpProblem, help_page};
+use crate::error::{Code, help_page};
 use crate::extract::{Path, PathParam};
 use crate::headers;
-use crate::response::{HttpResult, with_media_type};
+use crate::response::with_media_type;
 use crate::state::{App, AppState};
 
 pub fn routes(routes: &mut Routes) {
     let html: SchemaOf = |_| json!({"type": "string", "contentMediaType": "text/html"});
     let document: SchemaOf = |_| json!({"type": "object", "required": ["openapi", "info", "paths"]});
-    routes
-        .get("/", PUBLIC, NO_SCOPE, page)
-        .ignore_query()
-        .summary("getPage", "Open the web page")
-        .local()
-        .response(200, "The web page.")
-        .media("text/html", html)
-        .etag();
     routes
         .get("/docs", PUBLIC, NO_SCOPE, docs)
         .ignore_query()
@@ -50,58 +42,21 @@ pub fn routes(routes: &mut Routes) {
         .media("text/html", html);
 }
 
-/// The content security policy. Pages can load their own files and sockets, and images from the media host.
-pub fn policy(media_base: &str) -> HeaderValue {
-    let origin = media_base.splitn(4, '/').take(3).collect::<Vec<_>>().join("/");
-    let space = if origin.is_empty() { "" } else { " " };
-    let text = format!(
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:{space}{origin}; font-src 'self'; \
-         connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
-    );
-    // The configuration refuses a media address that is not valid in a header.
-    HeaderValue::try_from(text).unwrap_or(HeaderValue::from_static("default-src 'none'"))
-}
-
-/// The files of the page, embedded in the binary. A debug build reads them from disk at each request. The folder also has the page's
-/// tests, which are not served because of their extension.
-#[derive(RustEmbed)]
-#[folder = "page/"]
-struct Files;
-
-async fn page(State(app): State<App>) -> HttpResult {
-    file(&app, "/").ok_or_else(|| HttpProblem::not_found("page"))
-}
-
-async fn docs(State(app): State<App>) -> HttpResult {
-    file(&app, "/docs.html").ok_or_else(|| HttpProblem::not_found("page"))
+async fn docs(State(app): State<App>) -> Response {
+    // The document refers to its files by a build that does not exist, so that it also works as it is.
+    let html = include_str!("../../page/docs.html").replace("/static/latest/", &Assets::current().url(""));
+    let version = headers::content_version(html.as_bytes());
+    let mut response = with_policy(&app, with_media_type("text/html; charset=utf-8", html));
+    headers::set_etag(response.headers_mut(), version);
+    response
 }
 
 async fn openapi(State(app): State<App>) -> Response {
     let text = (app.openapi)();
     let mut response = with_media_type("application/json", text);
-    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
+    response.headers_mut().insert(header::CACHE_CONTROL, headers::REVALIDATE);
     headers::set_etag(response.headers_mut(), headers::content_version(text.as_bytes()));
     response
-}
-
-/// A file of the page, if there is one at this path.
-pub fn file(app: &AppState, path: &str) -> Option<Response> {
-    let name = if path == "/" { "index.html" } else { path.strip_prefix('/')? };
-    let kind = match name.rsplit_once('.')?.1 {
-        "html" => "text/html; charset=utf-8",
-        "css" => "text/css; charset=utf-8",
-        "js" => "text/javascript; charset=utf-8",
-        "svg" => "image/svg+xml",
-        "png" => "image/png",
-        "webp" => "image/webp",
-        "woff2" => "font/woff2",
-        "webmanifest" => "application/manifest+json",
-        _ => return None,
-    };
-    let EmbeddedFile { data, metadata, .. } = Files::get(name)?;
-    let mut response = with_policy(app, with_media_type(kind, data));
-    headers::set_etag(response.headers_mut(), metadata.sha256_hash()[..16].iter().map(|byte| format!("{byte:02x}")).collect::<String>());
-    Some(response)
 }
 
 impl PathParam for Code {
@@ -121,7 +76,7 @@ async fn problem(State(app): State<App>, Path(code): Path<Code>) -> Response {
 }
 
 fn with_policy(app: &AppState, mut response: Response) -> Response {
-    response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policy.clone());
-    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
+    response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());
+    response.headers_mut().insert(header::CACHE_CONTROL, headers::REVALIDATE);
     response
 }

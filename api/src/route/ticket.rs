@@ -31,7 +31,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/user/ticket", GUEST, TICKETS, list)
         .summary("listTickets", "List the caller's tickets")
-        .response(200, "A page of tickets, newest first. `complete` says whether all groups could be read.")
+        .response(200, "A page of tickets with their codes, newest first. `complete` says whether all groups could be read.")
         .read()
         .paged();
     routes
@@ -182,6 +182,8 @@ pub struct TicketOut<'a> {
     offer: Option<OfferOut<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<&'a str>,
+    /// Whether the ticket is available as a PDF. It is not if it does not admit, or has letters that the PDF's fonts lack.
+    has_pdf: bool,
 }
 
 /// The offer of a ticket to another user.
@@ -205,6 +207,8 @@ struct EventSummary<'a> {
     starts_at: Rfc3339,
     time_zone: &'a str,
     venue: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    address: Option<&'a str>,
     city: &'a str,
 }
 
@@ -217,6 +221,7 @@ impl<'a> TicketOut<'a> {
             starts_at: Rfc3339(found.event.starts_at),
             time_zone: &found.venue.time_zone,
             venue: &found.venue.name,
+            address: found.venue.address.as_deref(),
             city: &found.venue.city,
         });
         let event = match &view.event {
@@ -240,6 +245,7 @@ impl<'a> TicketOut<'a> {
             issued_at: Rfc3339(ticket.issued_at),
             offer: offer.map(|offer: &TicketOffer| OfferOut { to: &offer.to, expires_at: Rfc3339(offer.until) }),
             code: view.code.as_deref(),
+            has_pdf: view.has_pdf,
         }
     }
 }

@@ -5,7 +5,7 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
-use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
+use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -250,7 +250,7 @@ async fn undo_email_change(State(app): State<App>, write: AnonymousWrite, Json(b
 pub fn new_account(email_given: String, name: String, password: String) -> HttpResult<NewAccount> {
     let mut check = Check::default();
     let email = email_field(&mut check, &email_given);
-    let name = check.line("/name", &name, PERSON_NAME_BYTES_MAX);
+    let name = check.line("/name", &name, PERSON_NAME_CHARS_MAX);
     if let Some(problem) = password::problem(&password, &[&name, &email]) {
         check.add_problem(problem.pointer, problem.code, problem.detail);
     }
@@ -277,7 +277,7 @@ pub fn email_field(check: &mut Check, text: &str) -> String {
 struct RegisterBody {
     #[schemars(email, length(max = 254))]
     email: String,
-    #[schemars(length(max = PERSON_NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = PERSON_NAME_CHARS_MAX), pattern(LINE))]
     name: String,
     #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
     password: String,

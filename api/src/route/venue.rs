@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use boxoffice_import::{Fix, ImportError, Problems, UnknownFix};
 use boxoffice_ledger::command::Venue;
 use boxoffice_ledger::ids::{PlanHash, VenueId};
-use boxoffice_ledger::limits::{LABEL_BYTES_MAX, NAME_BYTES_MAX};
+use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX, STREET_ADDRESS_CHARS_MAX};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -22,9 +22,10 @@ use crate::extract::{ClientAddress, IfMatch, Json, Paging, Path, Query, RawBody}
 use crate::json::{LINE, ListOut, Text};
 use crate::response::{HttpResult, JsonResponse, JsonResult};
 use crate::state::App;
+use crate::text;
 
-/// Longest correction that can be proposed to the owner of a venue, in bytes.
-const CORRECTION_BYTES_MAX: usize = 2_000;
+/// Longest correction that can be proposed to the owner of a venue, in characters.
+const CORRECTION_CHARS_MAX: usize = 2_000;
 
 pub fn routes(routes: &mut Routes) {
     let plan: SchemaOf = |_| {
@@ -120,7 +121,7 @@ async fn propose_correction(
     Json(body): Json<CorrectionBody>,
 ) -> HttpResult<StatusCode> {
     let mut check = Check::default();
-    let text = check.lines("/text", &body.text, CORRECTION_BYTES_MAX);
+    let text = check.lines("/text", &body.text, CORRECTION_CHARS_MAX);
     if text.is_empty() {
         check.add_problem("/text", "empty", "must describe the error and the correct value");
     }
@@ -147,7 +148,7 @@ async fn put_plan(
     let fix = query.fix.as_deref().map_or(Ok(Fix::None), str::parse);
     let fix = fix.map_err(|error: UnknownFix| HttpProblem::field("?fix", "invalid", error.to_string()))?;
     // Parsing a seating plan of several megabytes would block a thread that serves other requests.
-    let read = tokio::task::spawn_blocking(move || boxoffice_import::read_plan(&body, fix)).await;
+    let read = tokio::task::spawn_blocking(move || boxoffice_import::read_plan(&text::normalize_json(&body), fix)).await;
     let imported = read.map_err(|_| HttpProblem::new(Code::Internal, "The plan could not be read."))?.map_err(refused)?;
     if let Err(problems) = imported.plan.validate() {
         let problems: Vec<Problem> =
@@ -188,10 +189,11 @@ fn input(body: &VenueBody, new: bool) -> HttpResult<VenueInput> {
         }
     }
     let input = VenueInput {
-        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_BYTES_MAX)),
-        city: body.city.as_deref().map(|text| check.line("/city", text, LABEL_BYTES_MAX)),
+        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_CHARS_MAX)),
+        city: body.city.as_deref().map(|text| check.line("/city", text, LABEL_CHARS_MAX)),
         country: body.country.clone(),
         time_zone: body.time_zone.clone(),
+        address: body.address.as_deref().map(|text| check.optional_line("/address", text, STREET_ADDRESS_CHARS_MAX)),
     };
     if let Some(country) = &input.country
         && !country.is_empty()
@@ -219,6 +221,8 @@ pub struct VenueOut<'a> {
     object: &'static str,
     id: Text<VenueId>,
     name: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    address: Option<&'a str>,
     city: &'a str,
     country: &'a str,
     time_zone: &'a str,
@@ -236,6 +240,7 @@ impl<'a> VenueOut<'a> {
             object: "venue",
             id: Text(venue.id),
             name: &venue.name,
+            address: venue.address.as_deref(),
             city: &venue.city,
             country: &venue.country,
             time_zone: &venue.time_zone,
@@ -288,7 +293,7 @@ impl<'a> WarningOut<'a> {
 #[serde(deny_unknown_fields)]
 struct CorrectionBody {
     /// Describes the error and the correct value.
-    #[schemars(length(max = CORRECTION_BYTES_MAX))]
+    #[schemars(length(max = CORRECTION_CHARS_MAX))]
     text: String,
 }
 
@@ -296,13 +301,16 @@ struct CorrectionBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct VenueBody {
-    #[schemars(length(max = NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
     name: Option<String>,
-    #[schemars(length(max = LABEL_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = LABEL_CHARS_MAX), pattern(LINE))]
     city: Option<String>,
     #[schemars(extend("pattern" = "^([A-Z]{2})?$"))]
     country: Option<String>,
     time_zone: Option<String>,
+    /// The postal address in one line. An empty text removes it.
+    #[schemars(length(max = STREET_ADDRESS_CHARS_MAX))]
+    address: Option<String>,
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 use std::net::IpAddr;
 use std::sync::LazyLock;
 
+use askama::filters::{Html, escape};
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, Uri, header};
@@ -28,9 +29,9 @@ use crate::error::{Code, HttpProblem};
 use crate::extract::{ClientAddress, Path, RawBody, number};
 use crate::page_cache::Variants;
 use crate::pass::Pass;
-use crate::poster::escaped;
 use crate::response::HttpResult;
 use crate::state::{App, AppState};
+use crate::text;
 
 /// After an upgrade, caches serve the previous document for some minutes.
 const CACHED: HeaderValue = HeaderValue::from_static("public, max-age=300, stale-while-revalidate=3600");
@@ -91,6 +92,12 @@ pub fn routes(routes: &mut Routes) {
         .description("The form of the waiting page, with `email` and `code`. Programs should use POST /event/{id}/queue.")
         .response(200, "The web page.")
         .media("text/html", html);
+}
+
+/// Escapes text for HTML.
+fn escaped(text: &str) -> String {
+    let Ok(safe) = escape(text, Html);
+    safe.to_string()
 }
 
 static PAGE: LazyLock<Page> = LazyLock::new(Page::new);
@@ -184,6 +191,7 @@ async fn join(
         return Err(cross_site());
     }
     let Form { email, code } = serde_urlencoded::from_bytes(&body).unwrap_or_default();
+    let email = text::normalize(&email).into_owned();
     let code_form = format!(
         "<p>We are sending you a code. This can take some minutes.</p><form method=\"post\"><input type=\"hidden\" name=\"email\" \
          value=\"{}\"><label>Code from the e-mail<input name=\"code\" required></label><button>Join the queue</button></form>",

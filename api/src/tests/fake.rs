@@ -219,6 +219,7 @@ impl Fake {
             time_zone: "Europe/Berlin".into(),
             plan: Some(plan_hash()),
             capacity: 120,
+            address: Some("Ring 1, 10115 Berlin".into()),
             owner: None,
             version: 2,
         })
@@ -255,6 +256,7 @@ impl Fake {
             status: if draft { EventStatus::Draft } else { EventStatus::Published },
             images: vec![image_id()],
             ends_at: None,
+            details: Default::default(),
         });
         let event = Event {
             id: event_id(),
@@ -277,6 +279,9 @@ impl Fake {
             version: 4,
             images: event.images,
             duration: event.ends_at.map(|end| end.since(event.starts_at)),
+            organiser: event.details.organiser,
+            palette: event.details.palette,
+            min_age: event.details.min_age,
         };
         let sale = SaleView {
             index: 0,
@@ -323,7 +328,14 @@ impl Fake {
             moved: false,
             offer: None,
         };
-        vec![TicketView { ticket: record, event: Some(self.view(None)), pending: true, state: TicketState::Issued, code: None }]
+        vec![TicketView {
+            ticket: record,
+            event: Some(self.view(None)),
+            pending: true,
+            state: TicketState::Issued,
+            code: None,
+            has_pdf: false,
+        }]
     }
 
     fn the_hold(&self, caller: Caller, hold: HoldId) -> BackendResult<HoldInfo> {

@@ -60,6 +60,11 @@ impl ApiError {
         error.with("decline_code", decline_code.into())
     }
 
+    /// The number is not that of a test card.
+    pub fn incorrect_number() -> Self {
+        Self::new(402, "card_error", "incorrect_number", "Your card number is incorrect.")
+    }
+
     /// Adds the name of the wrong parameter.
     pub fn with_param(self, parameter: &str) -> Self {
         self.with("param", parameter.into())

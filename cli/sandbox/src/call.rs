@@ -8,7 +8,7 @@ use super::draft::Draft;
 use super::form::Form;
 use super::record::LateRequest;
 use super::state::ProviderState;
-use super::{intents, lists, methods, objects, refunds};
+use super::{intents, lists, methods, objects, refunds, tokens};
 
 #[derive(Clone, Debug)]
 pub struct Call {
@@ -92,6 +92,7 @@ impl Call {
             ("GET", ["v1", "payment_methods", id]) => {
                 methods::find(id).map(|_| objects::payment_method(id)).ok_or_else(|| ApiError::missing("payment_method", id))
             }
+            ("GET", ["v1", "confirmation_tokens", id]) => tokens::retrieve(id),
             ("POST", ["v1", "refunds"]) => refunds::create(draft, &form),
             ("GET", ["v1", "refunds", id]) => {
                 draft.books.refunds().get(id).map(objects::refund).ok_or_else(|| ApiError::missing("refund", id))

@@ -10,6 +10,7 @@ use super::form::Form;
 use super::methods::{self, ConfirmResult, Quirk};
 use super::objects;
 use super::record::{Intent, Status};
+use super::tokens;
 
 /// The delay of the response for `pm_test_slow`, in milliseconds.
 const SLOW_MS: u64 = 30_000;
@@ -17,9 +18,22 @@ const SLOW_MS: u64 = 30_000;
 /// How long `processing` takes, in milliseconds.
 const PROCESSING_MS: u64 = 2_000;
 
+const CREATE_PARAMETERS: [&str; 10] = [
+    "amount",
+    "currency",
+    "payment_method",
+    "confirmation_token",
+    "payment_method_types[]",
+    "confirm",
+    "capture_method",
+    "return_url",
+    "use_stripe_sdk",
+    "description",
+];
+
 /// `POST /v1/payment_intents`. `key` is the key for drawing faults.
 pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, ApiError> {
-    form.check_names(&["amount", "currency", "payment_method", "confirm", "capture_method", "return_url", "description"])?;
+    form.check_names(&CREATE_PARAMETERS)?;
     if let Some(code) = &draft.books.faults().account_error {
         return Err(ApiError::invalid(code, "Your account cannot currently make charges."));
     }
@@ -32,7 +46,9 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         Some("manual") => true,
         Some(_) => return Err(ApiError::invalid("parameter_unknown", "Invalid capture_method.").with_param("capture_method")),
     };
-    let method = form.get("payment_method").map(known_method).transpose()?;
+    let token = form.get("confirmation_token");
+    let of_token = token.map(|token| tokens::method(draft.books, token)).transpose()?;
+    let method = of_token.or(form.get("payment_method")).map(known_method).transpose()?;
     let mut quirks = draft.books.faults().quirks(key);
     quirks.extend(method.and_then(|method| method.quirk));
     let seq = draft.seq();
@@ -44,6 +60,8 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         currency,
         manual,
         method: method.map(|method| method.token.to_owned()),
+        token: token.map(ToOwned::to_owned),
+        uses_sdk: form.get("use_stripe_sdk").map_or(token.is_some(), |value| value == "true"),
         metadata: form.metadata(),
         return_url: form.get("return_url").map(ToOwned::to_owned),
         status: if method.is_some() { Status::RequiresConfirmation } else { Status::RequiresPaymentMethod },

@@ -32,6 +32,7 @@ mod refunds;
 mod server;
 mod state;
 mod table;
+mod tokens;
 mod webhooks;
 
 #[cfg(test)]
@@ -51,6 +52,9 @@ use state::ProviderState;
 use webhooks::WebhookSender;
 
 use boxoffice_node::new_id;
+
+/// The key with which browsers create confirmation tokens.
+pub const PUBLISHABLE_KEY: &str = "pk_test_sandbox";
 
 /// The options of a sandbox provider.
 pub struct Options {

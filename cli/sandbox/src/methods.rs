@@ -1,4 +1,4 @@
-//! The test payment methods: tokens whose names say what happens to a payment. There are no card numbers.
+//! The test payment methods: tokens whose names say what happens to a payment. `tokens` maps test card numbers to them.
 
 use serde::{Deserialize, Serialize};
 

@@ -13,6 +13,9 @@ pub const API_VERSION: &str = boxoffice_node::payment::stripe::API_VERSION;
 pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge: bool) -> Value {
     let reserved = if intent.status == Status::RequiresCapture { intent.amount } else { 0 };
     let next_action = (intent.status == Status::RequiresAction).then(|| {
+        if intent.uses_sdk {
+            return json!({"type": "use_stripe_sdk", "use_stripe_sdk": {}});
+        }
         let url = format!("{site}/sandbox/action/{}", intent.id);
         json!({"type": "redirect_to_url", "redirect_to_url": {"url": url, "return_url": intent.return_url}})
     });

@@ -16,7 +16,7 @@ use super::journal::Journal;
 use super::methods::{self, Quirk};
 use super::record::{Delivery, Event, Intent, Key, LateRequest, Record};
 use super::state::{ProviderState, Settling};
-use super::{intents, refunds};
+use super::{intents, refunds, tokens};
 use boxoffice_node::new_id;
 
 pub struct Provider {
@@ -128,6 +128,10 @@ impl Provider {
 
     /// Handles a request to `/v1`. `None` closes the connection without a response.
     pub async fn handle(&self, call: &Call) -> Option<Reply> {
+        if call.method == "POST" && call.path == "/v1/confirmation_tokens" {
+            // Pages of any site call this, without the secret key.
+            return Some(Reply { header: Some(("access-control-allow-origin", "*".into())), ..tokens::create(&call.form()).into() });
+        }
         if !self.is_authorized(call) {
             return Some(ApiError::unauthorized().into());
         }

@@ -72,6 +72,11 @@ pub struct Intent {
     pub manual: bool,
     /// The token of the payment method, if there is one.
     pub method: Option<String>,
+    /// The confirmation token that the method came from.
+    pub token: Option<String>,
+    /// Whether its next action is one for Stripe.js, instead of a redirect.
+    #[serde(default)]
+    pub uses_sdk: bool,
     /// Set by the caller.
     pub metadata: BTreeMap<String, String>,
     /// Where the buyer returns to from the sandbox's page.
@@ -224,7 +229,7 @@ impl Row for Intent {
     }
 
     fn group(&self) -> Option<&str> {
-        None
+        self.token.as_deref()
     }
 }
 

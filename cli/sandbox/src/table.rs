@@ -10,7 +10,7 @@ pub trait Row {
     fn seq(&self) -> u64;
     /// When it was created, in milliseconds since the Unix epoch.
     fn created_ms(&self) -> u64;
-    /// The value that lists filter by: the intent of a refund, the type of an event.
+    /// The value that rows are looked up by: the token of an intent, the intent of a refund, the type of an event.
     fn group(&self) -> Option<&str>;
 }
 

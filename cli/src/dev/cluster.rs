@@ -16,6 +16,7 @@ use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::mail::Mail;
 use boxoffice_cluster_config::media::Media;
+use boxoffice_cluster_config::site::Site;
 use boxoffice_cluster_config::tls::Tls;
 use boxoffice_node::stderr;
 
@@ -135,7 +136,8 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -
             },
             raft: RaftTuning::default(),
             threads: share_of_machine(),
-            payment: provider.payment(format!("{}/", members[0].http)),
+            payment: provider.payment(),
+            site: Site::default(),
             mail: Mail { dir: Some(data.join("mail")), ..Mail::default() },
             allowed_origins: Vec::new(),
             media: Media::default(),

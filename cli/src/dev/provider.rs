@@ -32,14 +32,14 @@ impl Provider {
         self.folder.join("key")
     }
 
-    /// The payment settings of the nodes. Buyers return to `return_url`.
-    pub fn payment(&self, return_url: String) -> Payment {
+    /// The payment settings of the nodes.
+    pub fn payment(&self) -> Payment {
         Payment {
             provider: ProviderKind::Sandbox,
             base_url: Some(self.url()),
             key_file: Some(self.key_file()),
             webhook_secret_files: vec![self.folder.join("webhook-secret")],
-            return_url: Some(return_url),
+            publishable_key: Some(boxoffice_sandbox::PUBLISHABLE_KEY.into()),
             ..Payment::default()
         }
     }

@@ -3,7 +3,7 @@
 use alloc::format;
 
 use crate::command::{Delivery, Role, Scopes};
-use crate::limits::{EMAIL_BYTES_MAX, PERSON_NAME_BYTES_MAX};
+use crate::limits::{EMAIL_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 use crate::outcome::Rejection;
 
 /// The longest password hash, in bytes.
@@ -18,8 +18,8 @@ pub const ADDRESS_BYTES_MAX: usize = 64;
 /// The longest user agent of a session, in bytes.
 pub const AGENT_BYTES_MAX: usize = 160;
 
-/// The longest name of an API key, in bytes.
-pub const KEY_NAME_BYTES_MAX: usize = 80;
+/// The longest name of an API key, in characters.
+pub const KEY_NAME_CHARS_MAX: usize = 80;
 
 type Check = Result<(), Rejection>;
 
@@ -29,8 +29,8 @@ pub fn malformed(pointer: &str, detail: &str) -> Rejection {
 
 pub fn register(email_given: &str, name: &str, hash: &str) -> Check {
     email(email_given)?;
-    if name.len() > PERSON_NAME_BYTES_MAX {
-        return Err(malformed("/name", &format!("at most {PERSON_NAME_BYTES_MAX} bytes")));
+    if name.chars().count() > PERSON_NAME_CHARS_MAX {
+        return Err(malformed("/name", &format!("at most {PERSON_NAME_CHARS_MAX} characters")));
     }
     password_hash(hash)
 }
@@ -42,7 +42,11 @@ pub fn not_guest(role: Role) -> Check {
 
 pub fn guest(email_given: &str, name: &str) -> Check {
     email(email_given)?;
-    if name.len() > PERSON_NAME_BYTES_MAX { Err(malformed("/name", &format!("at most {PERSON_NAME_BYTES_MAX} bytes"))) } else { Ok(()) }
+    if name.chars().count() > PERSON_NAME_CHARS_MAX {
+        Err(malformed("/name", &format!("at most {PERSON_NAME_CHARS_MAX} characters")))
+    } else {
+        Ok(())
+    }
 }
 
 pub fn email(email: &str) -> Check {
@@ -74,8 +78,8 @@ pub fn session(address: &str, agent: &str) -> Check {
 }
 
 pub fn key(name: &str, scopes: Scopes) -> Check {
-    if name.is_empty() || name.len() > KEY_NAME_BYTES_MAX {
-        return Err(malformed("/name", &format!("from 1 to {KEY_NAME_BYTES_MAX} bytes")));
+    if name.is_empty() || name.chars().count() > KEY_NAME_CHARS_MAX {
+        return Err(malformed("/name", &format!("from 1 to {KEY_NAME_CHARS_MAX} characters")));
     }
     if scopes.is_empty() { Err(malformed("/scopes", "at least one scope")) } else { Ok(()) }
 }

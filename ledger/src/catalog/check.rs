@@ -5,8 +5,8 @@ use alloc::format;
 
 use crate::command::{Event, EventStatus, EventViews, Performer, SaleSummary, SaleTerms, Venue};
 use crate::limits::{
-    DESCRIPTION_BYTES_MAX, EVENT_DURATION_MAX, HOLD_TTL_RANGE, IMAGES_MAX, LABEL_BYTES_MAX, NAME_BYTES_MAX, PERFORMERS_MAX, PRICE_MAX,
-    TIME_ZONE_BYTES_MAX,
+    DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, HOLD_TTL_RANGE, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX,
+    PERFORMERS_MAX, PRICE_MAX, STREET_ADDRESS_CHARS_MAX, TIME_ZONE_BYTES_MAX,
 };
 use crate::outcome::Rejection;
 use crate::pricing::invalid_policies_field;
@@ -29,7 +29,8 @@ pub fn malformed(pointer: &str, detail: &str) -> Rejection {
 
 pub fn venue(venue: &Venue) -> Check {
     name(&venue.name)?;
-    at_most("/city", &venue.city, LABEL_BYTES_MAX)?;
+    at_most("/city", &venue.city, LABEL_CHARS_MAX)?;
+    at_most("/address", venue.address.as_deref().unwrap_or_default(), STREET_ADDRESS_CHARS_MAX)?;
     let code = venue.country.as_bytes();
     if !(code.is_empty() || (code.len() == 2 && code.iter().all(u8::is_ascii_uppercase))) {
         return Err(malformed("/country", "an ISO 3166 alpha-2 code with two capital letters, or empty"));
@@ -44,13 +45,22 @@ pub fn venue(venue: &Venue) -> Check {
 
 pub fn performer(performer: &Performer) -> Check {
     name(&performer.name)?;
-    at_most("/genre", &performer.genre, LABEL_BYTES_MAX)
+    at_most("/genre", &performer.genre, LABEL_CHARS_MAX)
 }
 
 pub fn event(event: &Event) -> Check {
     name(&event.name)?;
-    at_most("/description", &event.description, DESCRIPTION_BYTES_MAX)?;
-    at_most("/category", &event.category, LABEL_BYTES_MAX)?;
+    at_most("/description", &event.description, DESCRIPTION_CHARS_MAX)?;
+    at_most("/category", &event.category, LABEL_CHARS_MAX)?;
+    if let Some(organiser) = &event.organiser {
+        at_most("/organiser/name", &organiser.name, NAME_CHARS_MAX)?;
+        if organiser.email.len() > EMAIL_BYTES_MAX {
+            return Err(malformed("/organiser/email", "an e-mail address of at most 254 bytes"));
+        }
+    }
+    if event.min_age.is_some_and(|age| !(1..=MIN_AGE_MAX).contains(&age)) {
+        return Err(malformed("/min_age", &format!("1 to {MIN_AGE_MAX} years")));
+    }
     if event.performers.len() > PERFORMERS_MAX {
         return Err(malformed("/performers", "at most 32 performers"));
     }
@@ -114,9 +124,9 @@ fn name(name: &str) -> Check {
     if name.is_empty() {
         return Err(malformed("/name", "must not be empty"));
     }
-    at_most("/name", name, NAME_BYTES_MAX)
+    at_most("/name", name, NAME_CHARS_MAX)
 }
 
 fn at_most(pointer: &str, text: &str, most: usize) -> Check {
-    if text.len() <= most { Ok(()) } else { Err(malformed(pointer, &format!("at most {most} bytes"))) }
+    if text.chars().count() <= most { Ok(()) } else { Err(malformed(pointer, &format!("at most {most} characters"))) }
 }

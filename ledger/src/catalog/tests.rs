@@ -72,7 +72,7 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             let plan = line.text("plan").map(|_| hash("plan", 1));
             let word = |key, default| line.repeated(key, default);
             let (city, country, time_zone) = (word("city", "Berlin"), word("country", "DE"), word("zone", "Europe/Berlin"));
-            let venue = Venue { id: VenueId(id), name, city, country, time_zone, plan, capacity: 99, owner: None, version };
+            let venue = Venue { id: VenueId(id), name, city, country, time_zone, plan, capacity: 99, owner: None, version, address: None };
             CatalogCommand::PutVenue { request, venue }
         }
         "performer" => {
@@ -101,6 +101,9 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
                 version,
                 images: numbers(line, "images", "").into_iter().map(|image| MediaHash([image as u8; 32])).collect(),
                 duration: line.text("lasts").map(|_| Millis(line.number("lasts", 0))),
+                organiser: None,
+                palette: None,
+                min_age: line.text("age").map(|_| line.number("age", 0) as u8),
             };
             CatalogCommand::PutEvent { request, event }
         }

@@ -38,7 +38,7 @@ pub enum AccountCommand {
         /// Normalised (trimmed, lower case), at most 254 bytes.
         #[n(2)]
         email: String,
-        /// For display, at most 120 bytes.
+        /// For display, at most 120 characters.
         #[n(3)]
         name: String,
         /// The password hash in PHC form.
@@ -180,7 +180,7 @@ pub enum GuestCommand {
         /// Normalised. Its slot is that of the account.
         #[n(0)]
         email: String,
-        /// For display, at most 120 bytes; may be empty.
+        /// For display, at most 120 characters; may be empty.
         #[n(1)]
         name: String,
     },
@@ -425,7 +425,7 @@ pub enum KeyCommand {
         request: Request,
         #[n(1)]
         key: KeyId,
-        /// For display, at most 80 bytes.
+        /// For display, at most 80 characters.
         #[n(2)]
         name: String,
         /// Hash of the secret that the program presents.

@@ -7,7 +7,7 @@ use super::{RefundWho, SaleTerms};
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
-use strum::IntoStaticStr;
+use strum::{EnumString, IntoStaticStr, VariantArray, VariantNames};
 
 /// The public state of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr)]
@@ -30,10 +30,10 @@ pub enum EventStatus {
 pub struct Event {
     #[n(0)]
     pub id: EventId,
-    /// For display, at most 200 bytes.
+    /// For display, at most 200 characters.
     #[n(1)]
     pub name: String,
-    /// For display, at most 8,000 bytes.
+    /// For display, at most 8,000 characters.
     #[n(2)]
     pub description: String,
     /// Such as "sport", "concert"; may be empty.
@@ -83,6 +83,49 @@ pub struct Event {
     /// How long the event lasts; `None` = unknown. It stays the same when the event is postponed.
     #[n(19)]
     pub duration: Option<Millis>,
+    /// Whom buyers can ask about the event.
+    #[n(20)]
+    pub organiser: Option<Organiser>,
+    /// `None` = chosen by the name.
+    #[n(21)]
+    pub palette: Option<Palette>,
+    /// The minimum age, in years; `None` = no limit. It is shown to buyers, and not checked.
+    #[n(22)]
+    pub min_age: Option<u8>,
+}
+
+/// The public contact of an event.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Organiser {
+    /// For display, at most 200 characters.
+    #[n(0)]
+    pub name: String,
+    /// Normalised, at most 254 bytes.
+    #[n(1)]
+    pub email: String,
+}
+
+/// The colours of an event's page, poster and tickets, named after their background.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, EnumString, IntoStaticStr, VariantArray, VariantNames)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case")]
+pub enum Palette {
+    #[n(0)]
+    Vermilion,
+    #[n(1)]
+    Petrol,
+    #[n(2)]
+    Indigo,
+    #[n(3)]
+    Forest,
+    #[n(4)]
+    Black,
+    #[n(5)]
+    Wine,
+    #[n(6)]
+    Cobalt,
+    #[n(7)]
+    Rose,
 }
 
 impl Event {

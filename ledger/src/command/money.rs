@@ -127,7 +127,7 @@ pub enum MoneyCommand {
         /// Only staff may refund checked-in tickets or set an amount.
         #[n(6)]
         actor: Actor,
-        /// The reason, at most 255 bytes.
+        /// The reason, at most 255 characters.
         #[n(7)]
         reason: String,
         /// Whether the seats become Blocked instead of Available.
@@ -186,7 +186,7 @@ pub enum MoneyCommand {
         refund: RefundId,
         #[n(4)]
         staff: UserId,
-        /// How it was paid, at most 255 bytes.
+        /// How it was paid, at most 255 characters.
         #[n(5)]
         reason: String,
     },

@@ -10,10 +10,10 @@ use minicbor::{CborLen, Decode, Encode};
 pub struct Venue {
     #[n(0)]
     pub id: VenueId,
-    /// For display, at most 200 bytes.
+    /// For display, at most 200 characters.
     #[n(1)]
     pub name: String,
-    /// At most 120 bytes.
+    /// At most 120 characters.
     #[n(2)]
     pub city: String,
     /// ISO 3166 alpha-2, or empty.
@@ -33,6 +33,9 @@ pub struct Venue {
     /// Incremented by each change, from 1.
     #[n(8)]
     pub version: u64,
+    /// The postal address in one line, at most 300 characters.
+    #[n(9)]
+    pub address: Option<String>,
 }
 
 /// A performer in the catalog.
@@ -40,7 +43,7 @@ pub struct Venue {
 pub struct Performer {
     #[n(0)]
     pub id: PerformerId,
-    /// For display, at most 200 bytes.
+    /// For display, at most 200 characters.
     #[n(1)]
     pub name: String,
     /// Such as "orchestra", "national team"; may be empty.

@@ -92,7 +92,7 @@ pub enum QueueCommand {
         event: EventId,
         #[n(2)]
         action: QueueAction,
-        /// The reason, at most 255 bytes.
+        /// The reason, at most 255 characters.
         #[n(3)]
         reason: String,
     },

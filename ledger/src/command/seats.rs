@@ -174,7 +174,7 @@ pub enum SeatCommand {
         /// Only staff may refund checked-in tickets.
         #[n(3)]
         actor: Actor,
-        /// The reason, at most 255 bytes.
+        /// The reason, at most 255 characters.
         #[n(4)]
         reason: String,
         /// Whether the seats become Blocked instead of Available.
@@ -193,7 +193,7 @@ pub enum SeatCommand {
         seats: Vec<SeatIndex>,
         #[n(3)]
         action: BlockAction,
-        /// The reason, at most 255 bytes.
+        /// The reason, at most 255 characters.
         #[n(4)]
         reason: String,
     },
@@ -243,7 +243,7 @@ pub enum SeatCommand {
         level: LevelIndex,
         #[n(3)]
         policy: Policy,
-        /// The reason, at most 255 bytes.
+        /// The reason, at most 255 characters.
         #[n(4)]
         reason: String,
     },

@@ -14,13 +14,13 @@ use super::transfer::is_valid_email;
 use crate::command::{Choice, SaleTerms, SeatCommand};
 use crate::ids::{EventId, HoldId, OrderId, TicketId};
 use crate::limits::{
-    BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, HOLD_TTL_RANGE, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PRICE_MAX, REASON_BYTES_MAX,
+    BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, HOLD_TTL_RANGE, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PRICE_MAX, REASON_CHARS_MAX,
 };
 use crate::orders::order_of;
 use crate::outcome::Rejection;
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::pricing::invalid_policies_field;
-use crate::tickets::{GATE_BYTES_MAX, GATE_USERS_MAX, TicketAction};
+use crate::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX, TicketAction};
 
 const ACKS_MAX: usize = 4096;
 
@@ -85,11 +85,11 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::Queue(command) => queue::check(command),
         SeatCommand::PayUnknown { event, order, .. } | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
         SeatCommand::Void { tickets, reason, .. } => {
-            at_most("/reason", reason, REASON_BYTES_MAX)?;
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             check_tickets(tickets)
         }
         SeatCommand::Block { seats, reason, .. } => {
-            at_most("/reason", reason, REASON_BYTES_MAX)?;
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             if seats.is_empty() || seats.len() > BLOCK_SEATS_MAX {
                 return Err(malformed("/seats", format!("{} seats: 1 to {BLOCK_SEATS_MAX} are allowed", seats.len())));
             }
@@ -98,7 +98,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action),
         SeatCommand::Promo { action, .. } => promo::check(action, sale),
         SeatCommand::SetPolicy { policy, reason, .. } => {
-            at_most("/reason", reason, REASON_BYTES_MAX)?;
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             policy.invalid_field(None).map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/policy{pointer}"), detail)))
         }
         SeatCommand::OutboxAck { acks } => {
@@ -137,6 +137,11 @@ fn new_order(event: EventId, order: OrderId) -> Result<(), Rejection> {
         return Err(malformed("/order", "the low 16 bits of an order's id must be zero: they number its tickets"));
     }
     Ok(())
+}
+
+fn chars_at_most(pointer: &str, text: &str, most: usize) -> Result<(), Rejection> {
+    let count = text.chars().count();
+    if count <= most { Ok(()) } else { Err(malformed(pointer, format!("{count} characters: at most {most} are allowed"))) }
 }
 
 fn at_most(pointer: &str, text: &str, bytes: usize) -> Result<(), Rejection> {
@@ -191,7 +196,7 @@ fn check_gate(name: &str) -> Result<(), Rejection> {
     if name.trim().is_empty() {
         return Err(malformed("/gate", "the gate needs a name"));
     }
-    at_most("/gate", name, GATE_BYTES_MAX)
+    chars_at_most("/gate", name, GATE_CHARS_MAX)
 }
 
 fn check_choice(choice: &Choice, sale: Option<&EventSale>) -> Result<(), Rejection> {

@@ -226,8 +226,8 @@ pub fn open(config: &Config) -> anyhow::Result<(Arc<dyn PaymentProvider>, Arc<Pa
 
 fn open_with(config: &Config, pacer: Arc<Pacer>) -> anyhow::Result<Arc<dyn PaymentProvider>> {
     let payment = &config.payment;
-    let (Some(base_url), Some(key_file), Some(return_url)) = (&payment.base_url, &payment.key_file, &payment.return_url) else {
-        return Ok(Arc::new(NoProvider)); // A checked configuration with a provider has all three.
+    let (Some(base_url), Some(key_file)) = (&payment.base_url, &payment.key_file) else {
+        return Ok(Arc::new(NoProvider)); // A checked configuration with a provider has both.
     };
     if payment.provider == ProviderKind::None {
         return Ok(Arc::new(NoProvider));
@@ -236,7 +236,7 @@ fn open_with(config: &Config, pacer: Arc<Pacer>) -> anyhow::Result<Arc<dyn Payme
         base_url: base_url.clone(),
         key: secret::read_text(key_file)?,
         webhook_secrets: payment.webhook_secret_files.iter().map(|path| secret::read_text(path)).collect::<anyhow::Result<_>>()?,
-        return_url: return_url.clone(),
+        return_url: config.return_url(),
         cluster: config.cluster.0.clone(),
         pacer,
     };

@@ -38,6 +38,9 @@ const INTENTS: &str = "/v1/payment_intents";
 const REFUNDS: &str = "/v1/refunds";
 const DISPUTES: &str = "/v1/disputes";
 
+/// The start of the id of a confirmation token, which Stripe.js creates from what the buyer entered.
+const CONFIRMATION_TOKEN: &str = "ctoken_";
+
 /// The search for an attempt reads at most this many pages of intents, back to this many seconds before it began. If it misses the intent,
 /// the key still prevents a second one. And if the key is forgotten too, one of the two is cancelled when its event arrives.
 const SEARCH_PAGES_MAX: usize = 5;
@@ -143,6 +146,12 @@ impl StripeProvider {
     }
 }
 
+/// The address to which the bank sends the buyer of this order. It is the same for every retry, as the idempotency key requires.
+fn return_url(base: &str, Origin { order, event, .. }: Origin) -> String {
+    let (page, fragment) = base.split_at(base.find('#').unwrap_or(base.len()));
+    format!("{page}{}order={order}&event={event}{fragment}", if page.contains('?') { '&' } else { '?' })
+}
+
 #[async_trait]
 impl PaymentProvider for StripeProvider {
     fn payable(&self, currency: Currency) -> Option<Payable> {
@@ -154,21 +163,30 @@ impl PaymentProvider for StripeProvider {
             return Ok(None);
         }
         // A payment with an unknown method is refused too, with a reason.
-        let found = self.wire.get(&format!("/v1/payment_methods/{method}"), &[]).await?;
-        Ok(found.and_then(|method| method["card"]["fingerprint"].as_str().map(str::to_owned)))
+        let (objects, fingerprint) = match method.starts_with(CONFIRMATION_TOKEN) {
+            true => ("confirmation_tokens", "/payment_method_preview/card/fingerprint"),
+            false => ("payment_methods", "/card/fingerprint"),
+        };
+        let found = self.wire.get(&format!("/v1/{objects}/{method}"), &[]).await?;
+        Ok(found.and_then(|object| object.pointer(fingerprint)?.as_str().map(str::to_owned)))
     }
 
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         let (key, amount) = (charge.origin.attempt.to_string(), amounts::write(charge.total));
         let currency = charge.total.currency.code().to_ascii_lowercase();
-        let metadata = self.metadata(charge.origin);
+        let (metadata, return_url) = (self.metadata(charge.origin), return_url(&self.return_url, charge.origin));
+        let method = if charge.method.starts_with(CONFIRMATION_TOKEN) { "confirmation_token" } else { "payment_method" };
         let mut form = vec![
             ("amount", amount.as_str()),
             ("currency", &currency),
-            ("payment_method", &charge.method),
+            (method, &charge.method),
+            // Wallets are cards too. The checkout page must give Stripe.js the same types and the same capture method.
+            ("payment_method_types[]", "card"),
             ("confirm", "true"),
             ("capture_method", "manual"),
-            ("return_url", &self.return_url),
+            // Together, these make the next action a redirect. With a token, Stripe may otherwise ask for one that only Stripe.js can run.
+            ("use_stripe_sdk", "false"),
+            ("return_url", &return_url),
             EXPAND,
         ];
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));

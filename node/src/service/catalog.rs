@@ -72,19 +72,21 @@ impl Catalog for Service {
                 time_zone: String::new(),
                 plan: None,
                 capacity: 0,
+                address: None,
                 owner: owner_of_new(caller),
                 version: 0,
             },
         };
-        let shown = [&venue.name, &venue.city, &venue.country, &venue.time_zone].map(String::clone);
+        let before = venue.clone();
         venue.name = input.name.unwrap_or(venue.name);
         venue.city = input.city.unwrap_or(venue.city);
         venue.country = input.country.unwrap_or(venue.country);
         venue.time_zone = input.time_zone.unwrap_or(venue.time_zone);
+        venue.address = input.address.or(venue.address).filter(|address| !address.is_empty());
         if jiff::tz::TimeZone::get(&venue.time_zone).is_err() {
             return Err(invalid("/time_zone", "unknown_time_zone", "use an IANA name such as America/New_York"));
         }
-        if venue.version != 0 && shown != [&venue.name, &venue.city, &venue.country, &venue.time_zone].map(String::clone) {
+        if venue.version != 0 && venue != before {
             self.check_not_shown_elsewhere(caller, |event| event.venue == venue.id)?;
         }
         self.put_venue_entry(write, venue).await

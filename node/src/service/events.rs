@@ -41,7 +41,8 @@ impl Events for Service {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         let after = cursor.map(parse_rank).transpose()?;
         self.popular.update(&self.catalog, || self.feed.take_unranked());
-        let mut ranks = self.popular.page(filter, self.clock(), after, limit, |id| !filter.on_sale || self.can_be_held(id));
+        let passes = |id| (!filter.on_sale || self.can_be_held(id)) && (!filter.sale_soon || self.is_scheduled(id));
+        let mut ranks = self.popular.page(filter, self.clock(), after, limit, passes);
         let more = ranks.len() > limit;
         ranks.truncate(limit);
         let next = if more { ranks.last().map(|(first, second, name, id)| format!("{first}.{second}.{id}.{name}")) } else { None };
@@ -69,7 +70,7 @@ impl Events for Service {
         self.check_images(&new.images).await?;
         let duration = new.ends_at.map(|end| duration(new.starts_at, end)).transpose()?;
         let published = new.status == EventStatus::Published;
-        let event = Event {
+        let mut event = Event {
             id: EventId::new(new_id::now_ms(), new_id::random_slot(), new_id::entropy()),
             name: new.name,
             description: new.description,
@@ -90,7 +91,11 @@ impl Events for Service {
             version: 0,
             images: new.images,
             duration,
+            organiser: None,
+            palette: None,
+            min_age: None,
         };
+        new.details.apply(&mut event);
         check_sale_times(&event, "/sales_end_at")?;
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
@@ -112,6 +117,7 @@ impl Events for Service {
         event.name = patch.name.unwrap_or(event.name);
         event.description = patch.description.unwrap_or(event.description);
         event.category = patch.category.unwrap_or(event.category);
+        patch.details.apply(&mut event);
         if let Some(starts_at) = patch.starts_at {
             move_start(&mut event, starts_at);
         }
@@ -224,6 +230,11 @@ impl Service {
     /// Whether seats of an event can be held now.
     fn can_be_held(&self, id: EventId) -> bool {
         self.sale_view(id).is_some_and(|sale| sale.stage == SaleStage::OnSale && sale.available > 0)
+    }
+
+    /// Whether the sale of an event opens at a published time that is still to come.
+    fn is_scheduled(&self, id: EventId) -> bool {
+        self.sale_view(id).is_some_and(|sale| sale.stage == SaleStage::Scheduled)
     }
 
     /// An event with its venue, performers and sale, as far as this node knows.

@@ -93,6 +93,7 @@ impl Import<'_> {
                     time_zone: place.time_zone.clone(),
                     plan: Some(hashed(&general_admission(place.capacity)).0),
                     capacity: place.capacity,
+                    address: None,
                     owner,
                     version: 0,
                 },
@@ -299,6 +300,9 @@ fn event(
         known_start: None,
         duration: None,
         images: Vec::new(),
+        organiser: None,
+        palette: None,
+        min_age: None,
     }
 }
 

@@ -60,7 +60,7 @@ impl Service {
             }
             News::SeatsHeld(hold) => {
                 let held = self.seats(event.event.id)?.read().hold(event.event.id, hold);
-                let link = format!("{}/#/tickets", self.links);
+                let link = format!("{}/tickets", self.links);
                 Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
             }
             News::Incident(incident) => Ok(Some(incidents::render(to, event, incident))),
@@ -70,7 +70,7 @@ impl Service {
             _ => {
                 let tickets = match account.role {
                     Role::Guest => self.guest_link(cx, account).await?,
-                    _ => format!("{}/#/tickets", self.links),
+                    _ => format!("{}/tickets", self.links),
                 };
                 Ok(notices::render(notice, &accounts.read(), event, &tickets))
             }
@@ -87,7 +87,7 @@ impl Service {
         let epoch = self.seats(id)?.read().ticket(id, ticket).map(|ticket| ticket.epoch);
         let unchanged = known.filter(|known| Some(known.epoch) == epoch && is_to_come);
         let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at) else { return Ok(None) };
-        let (facts, tickets) = (notices::facts(event), format!("{}/#/tickets", self.links));
+        let (facts, tickets) = (notices::facts(event), format!("{}/tickets", self.links));
         Ok(Some(match &notice.to {
             Some(_) => templates::offer_expired(to, &facts),
             None => templates::own_offer_expired(to, &offer.to, &facts, &tickets),
@@ -100,7 +100,7 @@ impl Service {
             // The links in a guest's earlier e-mails no longer work.
             News::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
             News::AccessEnded(ended) => self.access_ended(to, account, ended),
-            News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/#/account", self.links)),
+            News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.links)),
             News::EmailChangeAsked { email } => templates::email_changes(to, email),
             News::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
                 templates::email_changed(to, email, &self.undo_link(account.id, *link))

@@ -39,7 +39,8 @@ impl Search for Service {
         let is_wanted = |found: &FoundEvent| !on_sale || found.view.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::OnSale);
         let items = found.filter(is_wanted).collect();
         let facets = hits.facets.into_iter().map(|counts| self.facet(counts)).collect();
-        Ok(Read { value: SearchResults { items, next: hits.next.map(|cursor| cursor.to_string()), facets }, revision, age_ms })
+        let next = hits.next.map(|cursor| cursor.to_string());
+        Ok(Read { value: SearchResults { items, next, facets, is_partial: hits.is_partial }, revision, age_ms })
     }
 
     async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>> {

@@ -62,17 +62,13 @@ impl Tickets for Service {
         let Page { items, next } = page_of(delivered, limit, |ticket| ticket.id.to_string());
         let newer: std::collections::BTreeSet<TicketId> = waiting.iter().map(|ticket| ticket.id).collect();
         let items = items.into_iter().filter(|ticket| !newer.contains(&ticket.id)).map(|ticket| self.ticket_view(ticket, false));
-        let items = waiting.into_iter().map(|ticket| self.ticket_view(ticket, true)).chain(items).collect();
+        let items = waiting.into_iter().map(|ticket| self.ticket_view(ticket, true)).chain(items);
+        let items = items.map(|view| self.with_code(view)).collect();
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
 
     async fn ticket(&self, cx: Context, caller: Caller, id: TicketId) -> BackendResult<Read<TicketView>> {
-        let mut read = self.find_own_ticket(cx, caller, id).await?;
-        let view = &mut read.value;
-        if let (Some(event), true) = (&view.event, admits(view.state)) {
-            view.code = Some(self.code_of(&view.ticket, event));
-        }
-        Ok(read)
+        Ok(self.find_own_ticket(cx, caller, id).await?.map(|view| self.with_code(view)))
     }
 
     async fn draw_ticket(&self, cx: Context, caller: Caller, id: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>> {
@@ -85,6 +81,10 @@ impl Tickets for Service {
             };
             return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
         };
+        if drawing == Drawing::Pdf && !view.has_pdf {
+            let detail = "the ticket has letters that the fonts of the PDF lack: print it from the web page instead";
+            return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
+        }
         let plan = self.layout(cx, event.event.plan).await?;
         let drawn = tokio::task::spawn_blocking(move || {
             let printed = Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan: &plan, code: &code };
@@ -187,12 +187,16 @@ impl Service {
         {
             state = sale.ticket_state(ticket.id, now).unwrap_or(state);
         }
-        TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
+        TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None, has_pdf: false }
     }
 
-    fn code_of(&self, ticket: &TicketRecord, event: &EventView) -> String {
-        let doors = event.event.terms.entry.doors(event.event.starts_at);
-        self.keyring.sign(&Pass::of(ticket, doors))
+    /// Adds the code, if the ticket admits. Only its owner may see the result.
+    pub(super) fn with_code(&self, mut view: TicketView) -> TicketView {
+        if let Some(EventView { event, venue, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
+            view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.terms.entry.doors(event.starts_at))));
+            view.has_pdf = pdf::can_print(&view.ticket, event, venue);
+        }
+        view
     }
 
     /// A clone of an event's sale, so that iterating over it does not delay apply.

@@ -1,12 +1,14 @@
 //! A ticket as an A4 page for printers. It uses fonts that every PDF reader has, and no images: the code is drawn as shapes, so that it is
 //! sharp at any size.
 
+use boxoffice_ledger::command::{Event, Venue};
 use boxoffice_ledger::money::Money;
+use boxoffice_ledger::tickets::TicketRecord;
 use pdf_writer::{Content, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 
 use super::map::{Excerpt, around};
 use super::qr::Symbol;
-use super::text::{encode, width};
+use super::text::{encode, is_printable, width};
 use super::{Printed, moment};
 
 const PAGE: (f32, f32) = (595.0, 842.0);
@@ -23,9 +25,15 @@ const TERMS: [&str; 5] = [
     "The organiser's terms of sale and the venue's house rules apply.",
 ];
 
-/// The PDF; `None` if the code is too long for a symbol.
+/// Whether the fonts can show all texts of a ticket. Browsers print the others, with their own fonts.
+pub fn can_print(ticket: &TicketRecord, event: &Event, venue: &Venue) -> bool {
+    let texts: [&str; 6] = [&event.name, &venue.name, &venue.city, &ticket.section, &ticket.row, &ticket.seat_name];
+    texts.into_iter().all(is_printable)
+}
+
+/// The PDF; `None` if the code is too long for a symbol, or [`can_print`] is false.
 pub fn draw(printed: &Printed<'_>) -> Option<Vec<u8>> {
-    let symbol = Symbol::of(printed.code)?;
+    let symbol = Symbol::of(printed.code).filter(|_| can_print(printed.ticket, printed.event, printed.venue))?;
     let mut page = Page { content: Content::new(), exact: true };
     page.header(printed);
     page.symbol(&symbol, LEFT, 350.0, 230.0);
@@ -149,7 +157,7 @@ impl Page {
             y -= 14.0;
         }
         if !self.exact {
-            let note = "Some characters are not available in the font. They are replaced by similar ones or by \"?\".";
+            let note = "Some characters are not available in the font. They are replaced by similar ones.";
             self.content.set_fill_gray(0.4);
             self.line(PLAIN, 8.5, LEFT, y - 6.0, note);
         }

@@ -82,6 +82,9 @@ fn event() -> Event {
         provisioned: true,
         version: 1,
         images: vec![],
+        organiser: None,
+        palette: None,
+        min_age: None,
     }
 }
 
@@ -94,6 +97,7 @@ fn venue() -> Venue {
         time_zone: "Europe/Berlin".into(),
         plan: None,
         capacity: 900,
+        address: None,
         owner: None,
         version: 1,
     }
@@ -202,7 +206,7 @@ fn an_independent_reader_reads_the_drawing() {
 }
 
 #[test]
-fn a_page_is_complete_and_names_missing_letters() {
+fn a_page_is_drawn_only_if_no_letter_is_lost() {
     let (mut ticket, event, venue, plan) = (ticket(), event(), venue(), plan());
     let code = keyring(1, 1).sign(&pass());
     let page = |ticket: &TicketRecord, event: &Event| {
@@ -213,7 +217,13 @@ fn a_page_is_complete_and_names_missing_letters() {
         }
         String::from_utf8_lossy(&page).into_owned()
     };
-    let foreign = page(&ticket, &event);
+    let greek_row = TicketRecord { row: "\u{394}".into(), ..ticket.clone() };
+    let czech = Event { name: "Dvo\u{159}\u{e1}k".into(), ..event.clone() };
+    for (ticket, event) in [(&ticket, &event), (&greek_row, &czech)] {
+        assert!(!pdf::can_print(ticket, event, &venue));
+        assert_eq!(pdf::draw(&Printed { ticket, event, venue: &venue, plan: &plan, code: &code }), None);
+    }
+    let foreign = page(&ticket, &czech);
     assert!(foreign.contains("Some characters are not available"), "{foreign}");
     ticket.epoch = 3;
     (ticket.seat, ticket.area, ticket.section) = (None, Some(AreaIndex(0)), "Floor".into());

@@ -1,7 +1,11 @@
-//! Text in the PDF's built-in fonts, which have Windows code page 1252. Other letters are replaced by a similar one or by a question mark,
-//! and the page says so.
+//! Text in the PDF's built-in fonts, which have Windows code page 1252. Other Latin letters lose their accents, and the page says so.
 
-/// Encodes a text in code page 1252. Also returns whether no letter was replaced.
+/// Whether the fonts have every letter of a text, or a similar one.
+pub fn is_printable(text: &str) -> bool {
+    text.chars().all(|letter| of_1252(letter).is_some() || nearest(letter).is_some())
+}
+
+/// Encodes a text that [`is_printable`] in code page 1252. Also returns whether no letter was replaced.
 pub fn encode(text: &str) -> (Vec<u8>, bool) {
     let mut bytes = Vec::with_capacity(text.len());
     let mut exact = true;
@@ -11,7 +15,7 @@ pub fn encode(text: &str) -> (Vec<u8>, bool) {
             continue;
         }
         exact = false;
-        bytes.extend_from_slice(nearest(letter).unwrap_or("?").as_bytes());
+        bytes.extend_from_slice(nearest(letter).unwrap_or_default().as_bytes());
     }
     (bytes, exact)
 }

@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
-    wire backend config changes cache bare_handler cursor audit_denials event_version poster proxy_protocol request_log connections
-    wake api_key calendar client_address compression cors headers layout error
+    wire backend config changes cache bare_handler cursor audit_denials event_version palette poster proxy_protocol request_log
+    connections content_policy text wake api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
     auth change_message live page_cache queue_page state refusal
-    endpoint extract response authenticate page_response route client
+    endpoint extract response assets authenticate page_response route shop client
     exchange middleware fast_path shedding openapi router api server
 ";
 

@@ -52,6 +52,7 @@ pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
         city: Some("Testville".to_owned()),
         country: Some("DE".to_owned()),
         time_zone: Some("Europe/Berlin".to_owned()),
+        address: None,
     };
     let shared = rng.clone();
     let venue = retry_on_any(world, move |backend| {
@@ -150,6 +151,7 @@ fn event(venue: VenueId, price: u64) -> NewEvent {
         performers: Vec::new(),
         starts_at: Timestamp(BEGIN_US + 86_400_000_000 * 300),
         ends_at: None,
+        details: Default::default(),
         sales_end: None,
         terms: SaleTerms {
             currency: Currency::parse("EUR").unwrap_or_else(|| unreachable!("it is one")),

@@ -65,7 +65,7 @@ fn invalid_entries_are_left_out_with_a_reason() {
     ]);
     let found = read(list.to_string().as_bytes()).unwrap();
     assert_eq!(found.listings[0].name, "A conference");
-    assert_eq!((found.listings[1].name.len(), found.listings[1].description.len()), (NAME_BYTES_MAX, DESCRIPTION_BYTES_MAX));
+    assert_eq!((found.listings[1].name.len(), found.listings[1].description.len()), (NAME_CHARS_MAX, DESCRIPTION_CHARS_MAX));
     let expected = [("duplicate", 1), ("no_name", 3), ("no_place", 1), ("no_time", 2), ("unknown_place", 1)];
     assert_eq!(codes(&found), BTreeMap::from(expected));
     assert_eq!(found.skipped[0], Skip { pointer: "/1".into(), code: SkipCode::Duplicate, detail: "the same event as /0".into() });

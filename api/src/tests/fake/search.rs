@@ -12,7 +12,7 @@ impl Search for Fake {
             |facet: Facet| FacetValue { value: format!("{facet:?}"), name: (facet == Facet::Venue).then(|| "Hall".to_owned()), events: 1 };
         let hit = FoundEvent { view: self.view(None), availability: Availability::Few };
         let facets = query.facets.iter().map(|facet| FacetCounts { facet: Named(*facet), values: vec![value(*facet)] }).collect();
-        self.read(cx, SearchResults { items: vec![hit], next: None, facets })
+        self.read(cx, SearchResults { items: vec![hit], next: None, facets, is_partial: false })
     }
 
     async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>> {

@@ -2,10 +2,10 @@
 
 use alloc::format;
 
-use super::{at_most, check_order_slot, check_tickets, malformed};
+use super::{at_most, chars_at_most, check_order_slot, check_tickets, malformed};
 use crate::command::MoneyCommand;
 use crate::ids::{OrderId, TicketId};
-use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_BYTES_MAX, REPORTS_MAX};
+use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_CHARS_MAX, REPORTS_MAX};
 use crate::orders::{RefundReport, order_of};
 use crate::outcome::Rejection;
 
@@ -27,7 +27,7 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
         }
         MoneyCommand::PaidElsewhere { event, order, reason, .. } => {
             check_order_slot(*event, *order)?;
-            at_most("/reason", reason, REASON_BYTES_MAX)
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)
         }
         MoneyCommand::CaptureFailed { event, order, code, .. } | MoneyCommand::RefundRefused { event, order, code, .. } => {
             check_order_slot(*event, *order)?;
@@ -35,7 +35,7 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
         }
         MoneyCommand::Refund { event, order, tickets, amount, reason, .. } => {
             check_order_slot(*event, *order)?;
-            at_most("/reason", reason, REASON_BYTES_MAX)?;
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             check_refund(*order, tickets, *amount)
         }
         MoneyCommand::RefundNext { limit, .. } => match limit {

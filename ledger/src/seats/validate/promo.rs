@@ -5,7 +5,7 @@ use alloc::format;
 use super::{EventSale, check_areas, check_seats, malformed};
 use crate::limits::{BLOCK_SEATS_MAX, PRICE_MAX};
 use crate::outcome::Rejection;
-use crate::promos::{ALLOCATION_BYTES_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, is_normalized};
+use crate::promos::{ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, is_normalized};
 
 /// See `check` in the parent module.
 pub(super) fn check(action: &PromoAction, sale: Option<&EventSale>) -> Result<(), Rejection> {
@@ -35,8 +35,8 @@ pub(super) fn check_code(pointer: &str, code: &str) -> Result<(), Rejection> {
 }
 
 fn check_name(pointer: &str, name: &str) -> Result<(), Rejection> {
-    let fits = !name.trim().is_empty() && name.len() <= ALLOCATION_BYTES_MAX;
-    if fits { Ok(()) } else { Err(malformed(pointer, format!("1 to {ALLOCATION_BYTES_MAX} bytes"))) }
+    let fits = !name.trim().is_empty() && name.chars().count() <= ALLOCATION_CHARS_MAX;
+    if fits { Ok(()) } else { Err(malformed(pointer, format!("1 to {ALLOCATION_CHARS_MAX} characters"))) }
 }
 
 fn check_terms(terms: &PromoTerms) -> Result<(), Rejection> {

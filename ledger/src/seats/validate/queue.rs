@@ -2,9 +2,9 @@
 
 use alloc::format;
 
-use super::{at_most, malformed};
+use super::{at_most, chars_at_most, malformed};
 use crate::command::QueueCommand;
-use crate::limits::{HOLD_ITEMS_MAX, QUEUE_BEACON_BYTES_MAX, QUEUE_JOINS_MAX, REASON_BYTES_MAX};
+use crate::limits::{HOLD_ITEMS_MAX, QUEUE_BEACON_BYTES_MAX, QUEUE_JOINS_MAX, REASON_CHARS_MAX};
 use crate::outcome::Rejection;
 
 pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
@@ -17,7 +17,7 @@ pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
         }
         QueueCommand::Draw { beacon: Some(value), .. } if value.is_empty() => Err(malformed("/beacon", "the beacon needs a value")),
         QueueCommand::Draw { beacon: Some(value), .. } => at_most("/beacon", value, QUEUE_BEACON_BYTES_MAX),
-        QueueCommand::Control { reason, .. } => at_most("/reason", reason, REASON_BYTES_MAX),
+        QueueCommand::Control { reason, .. } => chars_at_most("/reason", reason, REASON_CHARS_MAX),
         QueueCommand::JoinWaitlist { quantity, .. } if !(1..=HOLD_ITEMS_MAX).contains(quantity) => {
             Err(malformed("/quantity", format!("{quantity}: 1 to {HOLD_ITEMS_MAX} are allowed")))
         }

@@ -79,7 +79,7 @@ pub fn failure_code(error: &Value) -> String {
         failure::PROVIDER_ERROR.into()
     } else if error["type"] == "card_error" || error["decline_code"].is_string() || BUYERS_ERRORS.contains(&general) {
         code
-    } else if error["param"] == "payment_method" || general == "resource_missing" {
+    } else if matches!(error["param"].as_str(), Some("payment_method" | "confirmation_token")) || general == "resource_missing" {
         failure::UNKNOWN_METHOD.into()
     } else {
         failure::PROVIDER_ERROR.into()
