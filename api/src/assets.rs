@@ -71,9 +71,9 @@ impl Assets {
         format!("/static/{}/{path}", self.build)
     }
 
-    /// The URLs of all fonts.
+    /// The URLs of the fonts that every page needs. Those that end in `-ext` have rarer letters, and are loaded on demand.
     pub fn fonts(&self) -> Vec<String> {
-        self.files.keys().filter(|path| path.ends_with(".woff2")).map(|path| self.url(path)).collect()
+        self.files.keys().filter(|path| path.ends_with(".woff2") && !path.ends_with("-ext.woff2")).map(|path| self.url(path)).collect()
     }
 
     /// The URLs of these modules, and of all that they import. Without this list, a browser needs a round trip for each level of imports.

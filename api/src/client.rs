@@ -81,14 +81,10 @@ pub struct EventOrder {
     pub performers: Vec<String>,
     /// Start of the event, in microseconds since the Unix epoch.
     pub starts_at_us: u64,
-    /// Start of its sale, in microseconds since the Unix epoch; `None` = at once.
-    pub opens_at_us: Option<u64>,
     /// ISO 4217 code.
     pub currency: String,
     /// One price for each level of the plan, in minor units.
     pub prices: Vec<u64>,
-    /// Price policies of levels, as the API reads them; empty = all prices are fixed.
-    pub pricing: Vec<Value>,
     /// Most tickets per account; 0 = no limit.
     pub per_user_limit: u32,
 }
@@ -221,10 +217,8 @@ impl Client {
             "venue": event.venue,
             "performers": event.performers,
             "starts_at": moment(event.starts_at_us),
-            "on_sale_at": event.opens_at_us.and_then(moment),
             "currency": event.currency,
             "prices": event.prices,
-            "pricing": event.pricing,
             "per_user_limit": event.per_user_limit,
         });
         let response = self.post("/event", &body, key).await?;

@@ -29,6 +29,7 @@ mod queues;
 mod roles;
 mod routes;
 mod searches;
+mod shop;
 mod shutdown;
 mod sockets;
 mod waitlists;

@@ -1,24 +1,25 @@
-//! The demo: a dozen events of all kinds, with sales in different states. They are created once. Later starts read them from the file that
-//! the first one wrote.
+//! The demo: two dozen events of all kinds, with sales in different states. They are created once. Later starts read them from the file
+//! that the first one wrote.
 
 mod crowd;
 mod shows;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::Context;
-use boxoffice_api::client::{Client, EventOrder};
-use serde_json::json;
+use boxoffice_api::client::{Client, VenuePlan};
+use futures::{StreamExt, TryStreamExt, stream};
+use jiff::{Timestamp, ToSpan};
+use serde_json::{Value, json};
 
 pub use crowd::Crowd;
-use shows::{House, Show, State};
+use shows::{Plan, Programme, Show, Venue};
 
 use boxoffice_node::new_id;
 
-/// Printed wherever demo events are shown.
-pub const DATES_NOTE: &str = "The dates in the source data are in the past. The demo moves them forward by whole years.";
-
-const WEEK_US: u64 = 7 * 24 * 3_600 * 1_000_000;
+/// Venues or events that are created at the same time.
+const AT_ONCE: usize = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DemoEvent {
@@ -28,7 +29,8 @@ pub struct DemoEvent {
     pub seats: u64,
 }
 
-/// Creates the demo's events, unless an earlier start did, and buys tickets for some of them.
+/// Creates the demo's events, unless an earlier start did, and buys tickets for some of them. The prices of the first one
+/// follow demand.
 ///
 /// # Errors
 /// When the cluster refuses, or the list cannot be written.
@@ -42,15 +44,17 @@ pub async fn seed(data: &Path, urls: &[String], coordinator: &str, crowd: &Crowd
             .with_context(|| format!("{} is damaged: start with --fresh", list.display()));
     }
     let client = Client::new(urls.to_vec(), Some(coordinator.to_owned()))?;
-    let now_us = first_start_us(data)?;
-    let mut events = Vec::new();
-    for show in shows::all(now_us)? {
-        let event = create(&client, &show, now_us).await.with_context(|| show.listing.name.clone())?;
-        if let State::Sold(share) = show.state {
-            crowd.buy_share(&event, share).await.with_context(|| format!("cannot sell tickets of {}", event.name))?;
+    let now = Timestamp::from_microsecond(first_start_us(data)?.try_into()?)?;
+    let programme = Programme::read()?;
+    let catalog = Catalog::create(&client, &programme).await?;
+    let create = async |show: &Show| {
+        let event = catalog.create_event(show, now).await.with_context(|| format!("cannot create {}", show.name))?;
+        if show.sold_percent > 0 {
+            crowd.buy_share(&event, show.sold_percent).await.with_context(|| format!("cannot sell tickets of {}", event.name))?;
         }
-        events.push(event);
-    }
+        anyhow::Ok(event)
+    };
+    let events: Vec<DemoEvent> = stream::iter(&programme.shows).map(|show| create(show)).buffered(AT_ONCE).try_collect().await?;
     let text: String = events.iter().map(|event| format!("{}\t{}\t{}\n", event.id, event.seats, event.name)).collect();
     std::fs::write(&list, text).with_context(|| format!("cannot write {}", list.display()))?;
     Ok(events)
@@ -75,64 +79,105 @@ fn read_line(line: &str) -> Option<DemoEvent> {
     Some(DemoEvent { id, seats, name: fields.next()?.to_owned() })
 }
 
-async fn create(client: &Client, show: &Show, now_us: u64) -> anyhow::Result<DemoEvent> {
-    let Show { listing, .. } = show;
-    let place = &listing.place;
-    let key = |what: &str, name: &str| format!("demo-{what}-{}", blake3::hash(name.as_bytes()).to_hex());
-    let house = format!("{}, {}", place.name, place.city);
-    let venue = client.create_venue(&place.name, &place.city, &place.country, &place.time_zone, &key("venue", &house)).await?;
-    let plan_key = key("plan", &house);
-    let plan = match show.house {
-        House::Bowl => client.order_plan(&venue, "bowl", &place.name, place.capacity, &plan_key).await?,
-        House::Hall => client.order_plan(&venue, "hall", &place.name, place.capacity, &plan_key).await?,
-        House::Drawn(drawing) => client.upload_plan(&venue, drawing.to_vec(), None, &plan_key).await?,
-    };
-    let mut performers = Vec::new();
-    for artist in &listing.artists {
-        let performer = client.create_performer(&artist.name, &artist.genre, &key("performer", &artist.name)).await?;
-        if !performers.contains(&performer) {
-            performers.push(performer);
+/// The venues and performers of the demo, as the cluster knows them.
+struct Catalog<'a> {
+    client: &'a Client,
+    /// Each with its id and plan, by its key in the programme.
+    venues: BTreeMap<&'a str, (&'a Venue, String, VenuePlan)>,
+    /// Ids by name.
+    performers: BTreeMap<&'a str, String>,
+}
+
+impl<'a> Catalog<'a> {
+    async fn create(client: &'a Client, programme: &'a Programme) -> anyhow::Result<Self> {
+        let venues = stream::iter(&programme.venues).map(|(name, venue)| async move {
+            let (id, plan) = create_venue(client, venue).await.with_context(|| format!("cannot create {}", venue.name))?;
+            anyhow::Ok((name.as_str(), (venue, id, plan)))
+        });
+        let names: BTreeSet<&str> = programme.shows.iter().flat_map(|show| &show.performers).map(String::as_str).collect();
+        let performers = stream::iter(names)
+            .map(|name| async move { anyhow::Ok((name, client.create_performer(name, "", &key("performer", name)).await?)) });
+        let (venues, performers) =
+            futures::try_join!(venues.buffer_unordered(AT_ONCE).try_collect(), performers.buffer_unordered(AT_ONCE).try_collect())?;
+        Ok(Self { client, venues, performers })
+    }
+
+    async fn create_event(&self, show: &Show, now: Timestamp) -> anyhow::Result<DemoEvent> {
+        let (venue, venue_id, plan) = self.venues.get(show.venue.as_str()).context("its venue is not listed")?;
+        let (start, opens) = (show.start(venue, now)?, show.opens_in_s.map(|seconds| now + seconds.seconds()));
+        let prices: Vec<u64> = std::iter::successors(Some(show.price), |price| Some(price * 4 / 5 / 100 * 100)).take(plan.levels).collect();
+        let doors_before_minutes = match show.category.as_str() {
+            "club" => 0,
+            "theatre" | "classical" => 45,
+            _ => 90,
+        };
+        let body = json!({
+            "name": show.name, "description": show.description, "category": show.category, "palette": show.palette,
+            "venue": venue_id, "performers": show.performers.iter().map(|name| self.performers.get(name.as_str())).collect::<Vec<_>>(),
+            "organiser": {"name": venue.name, "email": format!("{}@example.com", show.venue)}, "min_age": show.min_age,
+            "starts_at": start, "ends_at": show.hours.map(|hours| start + hours.hours()), "on_sale_at": opens,
+            "entry": {"doors_before_s": doors_before_minutes * 60}, "refunds": {"who": "buyer"},
+            "orphan_rule": show.category == "theatre" && show.sold_percent == 0,
+            "currency": venue.currency, "pricing": show.follows_demand.then(|| pricing(show, &prices, now, start)), "prices": prices,
+        });
+        let post = async |path: String, what: &str, body: Value| self.client.post(&path, &body, &key(what, &show.name)).await;
+        let id = id_of(&post("/event".into(), "event", body).await?)?;
+        let event = DemoEvent { id, name: show.name.clone(), seats: plan.capacity };
+        if let Some(opens) = opens.filter(|_| show.queue) {
+            crowd::seat_map(self.client, &event).await?;
+            let terms = json!({"closes_at": opens - 1.minute(), "active_max": 100, "rate_max": 10, "spread_s": 5});
+            post(format!("/event/{}/queue/create", event.id), "queue", terms).await?;
         }
+        if show.postponed {
+            post(format!("/event/{}/postpone", event.id), "postpone", json!({"starts_at": start + (7 * 24).hours()})).await?;
+        }
+        Ok(event)
     }
-    let prices: Vec<u64> = std::iter::successors(Some(show.price), |price| Some(price * 4 / 5 / 500 * 500)).take(plan.levels).collect();
-    let opens_at = match show.state {
-        State::OpensIn(wait) => Some(now_us + wait.as_micros() as u64),
-        _ => None,
-    };
-    let event = EventOrder {
-        name: listing.name.clone(),
-        description: listing.description.clone(),
-        category: listing.category.clone(),
-        venue,
-        performers,
-        starts_at_us: listing.starts_at_us,
-        opens_at_us: opens_at,
-        currency: show.currency.into(),
-        pricing: if show.moving_prices { pricing(&prices, now_us, listing.starts_at_us) } else { Vec::new() },
-        prices,
-        per_user_limit: 8,
-    };
-    let created = client.create_event(&event, &key("event", &listing.key)).await?;
-    if show.state == State::Moved {
-        let starts_at = json!({"starts_at": moment(listing.starts_at_us + WEEK_US)});
-        client.post(&format!("/event/{}/postpone", created.id), &starts_at, &key("postpone", &listing.key)).await?;
-    }
-    Ok(DemoEvent { id: created.id, name: event.name, seats: plan.capacity })
 }
 
-fn moment(us: u64) -> Option<String> {
-    i64::try_from(us).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok()).map(|at| at.to_string())
+async fn create_venue(client: &Client, venue: &Venue) -> anyhow::Result<(String, VenuePlan)> {
+    let Venue { name, address, city, country, time_zone, .. } = venue;
+    let body = json!({"name": name, "address": address, "city": city, "country": country, "time_zone": time_zone});
+    let (id, key) = (id_of(&client.post("/venue", &body, &key("venue", name)).await?)?, key("plan", name));
+    let plan = match &venue.plan {
+        Plan::Bowl(capacity) => client.order_plan(&id, "bowl", name, *capacity, &key).await?,
+        Plan::Hall(capacity) => client.order_plan(&id, "hall", name, *capacity, &key).await?,
+        Plan::Areas(areas) => client.upload_plan(&id, chart(name, areas).to_string().into_bytes(), None, &key).await?,
+        Plan::RaceTrack => client.upload_plan(&id, boxoffice_import::demo::SEATSIO_ZONES.to_vec(), None, &key).await?,
+    };
+    Ok((id, plan))
 }
 
-/// A policy for prices that follow demand, between two thirds and twice the initial price. It aims at even sales until the event starts.
-fn pricing(prices: &[u64], now_us: u64, starts_us: u64) -> Vec<serde_json::Value> {
-    let curve = json!([{"at": moment(now_us), "sold_bps": 0}, {"at": moment(starts_us), "sold_bps": 10_000}]);
+/// A seats.io chart with these areas, and a price level for each.
+fn chart(name: &str, areas: &[(String, u32)]) -> Value {
+    let line = |(key, (label, capacity)): (usize, &(String, u32))| {
+        let area = json!({"label": label, "categoryKey": key, "capacity": capacity, "center": {"x": 0, "y": 100 * (key + 1)}});
+        (json!({"key": key, "label": label}), area)
+    };
+    let (levels, areas): (Vec<Value>, Vec<Value>) = areas.iter().enumerate().map(line).unzip();
+    json!({"name": name, "categories": {"list": levels}, "subChart": {"generalAdmissionAreas": areas}})
+}
+
+/// Policies for prices that follow demand, much faster than in a real sale. The curve has about the pace of the simulated buyers, so prices
+/// move in both directions.
+fn pricing(show: &Show, prices: &[u64], now: Timestamp, start: Timestamp) -> Vec<Value> {
+    let points = [(now, show.sold_percent), (now + 90.minutes(), 75), (start, 100)];
+    let curve = points.map(|(at, percent)| json!({"at": at, "sold_bps": percent * 100}));
     let policy = |&price: &u64| {
         json!({
-            "type": "demand", "curve": curve, "floor": price * 2 / 3, "ceiling": price * 2, "step_max": price / 20, "interval_s": 60,
+            "type": "demand", "curve": curve, "floor": price * 3 / 4, "ceiling": price * 3 / 2, "step_max": price / 50, "interval_s": 20,
         })
     };
     prices.iter().map(policy).collect()
+}
+
+/// The idempotency key for creating something with this name.
+fn key(what: &str, name: &str) -> String {
+    format!("demo-{what}-{}", blake3::hash(name.as_bytes()).to_hex())
+}
+
+fn id_of(created: &Value) -> anyhow::Result<String> {
+    Ok(created["id"].as_str().context("the response has no id")?.to_owned())
 }
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
 //! `boxoffice dev`: a whole cluster on this machine. Three real node processes with their own ports and data directories, a sandbox
-//! provider for payments, a dozen events on sale, and examples of what to try.
+//! provider for payments, and the events of the demo.
 
 mod certificates;
 pub mod cluster;
@@ -41,6 +41,9 @@ pub struct DevArgs {
     /// Do not encrypt the traffic between nodes, to measure what TLS costs.
     #[arg(long)]
     insecure_peers: bool,
+    /// Also print all nodes, events and test payment methods.
+    #[arg(long)]
+    verbose: bool,
 }
 
 /// Starts the cluster, and runs until it is stopped.
@@ -66,7 +69,7 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         let events = if args.empty { Vec::new() } else { demo::seed(&cluster.data, &urls, &coordinator, &crowd).await? };
         let claim = claim_link(config, &urls).await?;
         let (coordinator, operator, claim) = (&coordinator, &operator, claim.as_deref());
-        Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }.print(begun.elapsed());
+        Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }.print(begun.elapsed(), args.verbose);
         let live = async {
             if let Some(event) = events.first() {
                 crowd.keep_buying(event).await;
@@ -100,8 +103,8 @@ async fn claim_link(config: &Config, urls: &[String]) -> anyhow::Result<Option<S
 }
 
 impl Ready<'_> {
-    fn print(&self, took: Duration) {
-        let text = if std::io::stdout().is_terminal() { self.for_people(took) } else { self.json() };
+    fn print(&self, took: Duration, verbose: bool) {
+        let text = if std::io::stdout().is_terminal() { self.for_people(took, verbose) } else { self.json() };
         // The cluster runs even if standard output is full or closed.
         std::thread::spawn(move || writeln!(std::io::stdout(), "{text}"));
     }
@@ -136,41 +139,34 @@ impl Ready<'_> {
         )
     }
 
-    fn for_people(&self, took: Duration) -> String {
-        let (first, data, provider) = (&self.urls[0], self.cluster.data.display(), self.cluster.provider.url());
-        let mut lines = vec![format!(
-            "boxoffice {}  development cluster: 3 nodes, 13 Raft groups, data in {data} (kept between starts; --fresh deletes it)\n",
-            env!("CARGO_PKG_VERSION")
-        )];
-        lines.push(format!("  Web    {first}/    open it and pick seats on the live map"));
-        for url in self.urls {
-            lines.push(format!("  Node   {url}"));
+    fn for_people(&self, took: Duration, verbose: bool) -> String {
+        let (first, data) = (&self.urls[0], self.cluster.data.display());
+        let mut lines = vec![format!("boxoffice {}: three nodes and a sandbox for payments. No money moves.\n", env!("CARGO_PKG_VERSION"))];
+        lines.push(format!("  Shop   {first}/"));
+        lines.extend(self.claim.map(|link| format!("  Admin  {link}")));
+        lines.push(format!("  Mail   {data}/mail"));
+        lines.push(format!("  API    {first}/docs"));
+        lines.push(format!("  Try    curl -s {first}/event/search/final\n"));
+        if verbose {
+            lines.extend(self.details());
+        } else {
+            lines.push("--verbose lists nodes, events and test payment methods. --fresh deletes the data and starts over.".into());
         }
-        if let Some(link) = self.claim {
-            lines.push(format!("  Admin  {link}\n         open it to become the first admin; it works once"));
-        }
-        lines.push(format!("  Mail   {data}/mail    e-mails are stored here as files"));
-        lines.push(String::new());
-        for event in self.events {
-            lines.push(format!("  Event {}  {}, {} seats", event.id, event.name, event.seats));
-        }
-        if !self.events.is_empty() {
-            lines.push(format!("  {}", demo::DATES_NOTE));
-        }
-        lines.push(format!("\n  Try:  curl -s {first}/event"));
-        lines.push(format!("        curl -s {first}/event/search/final"));
-        lines.push(format!("        curl -s {first}/problem/seat_unavailable"));
-        lines.push(format!("  Payments use the sandbox provider at {provider}; no money moves. Payment methods:"));
-        for method in METHODS.iter().filter(|method| method.token.starts_with("pm_test_")) {
-            lines.push(format!("        {:<29} {}", method.token, method.note));
-        }
+        lines.push(format!("ready in {:.1} s. Ctrl-C stops everything.", took.as_secs_f64()));
+        lines.join("\n")
+    }
+
+    fn details(&self) -> Vec<String> {
+        let (data, provider) = (self.cluster.data.display(), self.cluster.provider.url());
+        let mut lines: Vec<String> = self.urls.iter().map(|url| format!("  Node   {url}")).collect();
+        lines.push(format!("  Logs   {data}/n1.log, n2.log, n3.log, provider.log"));
+        lines.extend(self.events.iter().map(|event| format!("  Event  {}  {}, {} seats", event.id, event.name, event.seats)));
+        lines.push(format!("\n  The sandbox provider is at {provider}. Payment methods:"));
+        let methods = METHODS.iter().filter(|method| method.token.starts_with("pm_test_"));
+        lines.extend(methods.map(|method| format!("        {:<29} {}", method.token, method.note)));
         lines.push(format!("  Its ledger:  curl -s -H \"Authorization: Bearer $(cat {data}/provider/key)\" {provider}/sandbox/ledger"));
         lines.push("  To create events, send `Authorization: Bearer TOKEN`. To get a token:".into());
-        lines.push(format!("        boxoffice token --config {data}/n1.toml --role coordinator"));
-        lines.push(format!(
-            "\nready in {:.1} s, Ctrl-C stops everything. Logs: {data}/n1.log, n2.log, n3.log, provider.log",
-            took.as_secs_f64()
-        ));
-        lines.join("\n")
+        lines.push(format!("        boxoffice token --config {data}/n1.toml --role coordinator\n"));
+        lines
     }
 }

@@ -46,7 +46,7 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Start a three-node cluster on this machine, with a dozen events on sale.
+    /// Start a three-node cluster on this machine, with demo events on sale.
     Dev(dev::DevArgs),
     /// Run one node of a cluster.
     Serve(serve::ServeArgs),

@@ -1,6 +1,7 @@
 //! E-mails: their texts and how they are sent. They go to the configured mail server, or into files if there is none.
 
 mod files;
+mod html;
 pub mod incidents;
 mod message;
 pub mod notices;
@@ -12,6 +13,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::Failure;
+use boxoffice_api::palette::Colors;
 use boxoffice_cluster_config::file::Config;
 
 use files::FileMailer;
@@ -27,6 +29,39 @@ pub struct Email {
     pub subject: String,
     /// Plain text. It may contain a link that gives access: never log it.
     pub text: String,
+    /// The link in the text that the HTML form shows as a button.
+    pub button: Option<Button>,
+    /// Tickets whose codes the HTML form shows.
+    pub tickets: Vec<MailedTicket>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Button {
+    pub label: &'static str,
+    pub url: String,
+}
+
+/// A ticket that admits.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MailedTicket {
+    pub event: String,
+    /// The start and the venue.
+    pub when_and_where: String,
+    /// Section, row and seat.
+    pub place: String,
+    pub colors: Colors,
+    pub code: String,
+}
+
+impl Email {
+    pub fn new(to: String, subject: impl Into<String>, text: String) -> Self {
+        Self { to, subject: subject.into(), text, button: None, tickets: Vec::new() }
+    }
+
+    /// `url` must end a line of the text.
+    fn with_button(self, label: &'static str, url: &str) -> Self {
+        Self { button: Some(Button { label, url: url.to_owned() }), ..self }
+    }
 }
 
 /// Why an e-mail was not sent.
@@ -76,7 +111,7 @@ pub trait Mailer: Send + Sync {
 /// # Errors
 /// When an address in `[mail]` is not valid, or the password file cannot be read.
 pub fn open(config: &Config) -> anyhow::Result<Arc<dyn Mailer>> {
-    let sender = Sender::new(&config.mail)?;
+    let sender = Sender::new(&config.mail, &config.site)?;
     Ok(match config.mail.server() {
         Some(server) => Arc::new(SmtpMailer::new(server, &config.mail, sender)?),
         None => Arc::new(FileMailer::new(config.mail.dir.clone().unwrap_or_else(|| config.data_dir.join("mail")), sender)),
@@ -93,7 +128,7 @@ pub mod templates {
             "Someone requested a new password for your account. If it was you, open this link to set it:\n\n{link}\n\n\
              The link works once and expires after 30 minutes. If it was not you, ignore this e-mail. Your password stays the same.\n"
         );
-        Email { to, subject: "Reset your password".into(), text }
+        Email::new(to, "Reset your password", text).with_button("Set a new password", link)
     }
 
     /// A link to confirm a new address.
@@ -102,7 +137,7 @@ pub mod templates {
             "To confirm the new e-mail address of your account, log in and open this link:\n\n{link}\n\n\
              The link works once and expires after one day. If you did not request it, ignore this e-mail.\n"
         );
-        Email { to, subject: "Confirm your new e-mail address".into(), text }
+        Email::new(to, "Confirm your new e-mail address", text).with_button("Confirm the address", link)
     }
 
     /// A link to confirm the address that an account has.
@@ -111,7 +146,7 @@ pub mod templates {
             "To confirm the e-mail address of your account, log in and open this link:\n\n{link}\n\n\
              The link expires after one week. If you did not request it, ignore this e-mail.\n"
         );
-        Email { to, subject: "Confirm your e-mail address".into(), text }
+        Email::new(to, "Confirm your e-mail address", text).with_button("Confirm the address", link)
     }
 
     /// A notice to an account's old address that a new one was requested.
@@ -120,7 +155,7 @@ pub mod templates {
             "Someone requested to change the e-mail address of your account to {new}.\n\n\
              If it was not you, change your password now. Someone else knows it.\n"
         );
-        Email { to, subject: "Your e-mail address is about to change".into(), text }
+        Email::new(to, "Your e-mail address is about to change", text)
     }
 
     /// A notice to an account's old address that it was replaced, with the link that undoes that.
@@ -131,7 +166,7 @@ pub mod templates {
              {link}\n\n\
              The link works once, for a week after the change. Do not share it. If it was you, delete this e-mail.\n"
         );
-        Email { to, subject: "Your e-mail address was changed".into(), text }
+        Email::new(to, "Your e-mail address was changed", text).with_button("Restore my address", link)
     }
 
     /// Why a guest gets the link to their tickets.
@@ -149,12 +184,12 @@ pub mod templates {
     pub fn guest_tickets(to: String, reason: Reason, link: &str, orders: &str) -> Email {
         let text = format!(
             "{}\n\n{orders}View your tickets:\n\n{link}\n\n\
-             Anyone with this link can use your tickets, so do not share it. You can also use it to create an account,\n\
+             Anyone with this link can use your tickets, so do not share it. You can also use it to create an account, \
              or to add the tickets to an existing one.\n\n\
              If you did not order any tickets, someone mistyped their e-mail address. Ignore this e-mail.\n",
             reason.0
         );
-        Email { to, subject: "Your tickets".into(), text }
+        Email::new(to, "Your tickets", text).with_button("View your tickets", link)
     }
 
     /// The code with which people join the queue of an event, and a link that contains it.
@@ -166,19 +201,19 @@ pub mod templates {
              The code stays the same, so you can find your place again on another device. Do not share it.\n\
              If you did not request it, ignore this e-mail.\n"
         );
-        Email { to, subject: "Your code for the queue".into(), text }
+        Email::new(to, "Your code for the queue", text).with_button("Join the queue", link)
     }
 
     /// A notice that the offer of a ticket was withdrawn.
     pub fn offer_withdrawn(to: String, event: &str) -> Email {
         let text = format!("The ticket offer was withdrawn. You can no longer accept it.\n\n{event}");
-        Email { to, subject: "Ticket offer withdrawn".into(), text }
+        Email::new(to, "Ticket offer withdrawn", text)
     }
 
     /// A notice that the recipient did not accept an offered ticket in time.
     pub fn offer_expired(to: String, event: &str) -> Email {
         let text = format!("The ticket offer has expired. You can no longer accept it.\n\n{event}");
-        Email { to, subject: "Ticket offer expired".into(), text }
+        Email::new(to, "Ticket offer expired", text)
     }
 
     /// A notice to the owner of a ticket that nobody accepted it in time.
@@ -187,18 +222,18 @@ pub mod templates {
             "{receiver} did not accept the ticket that you offered, so you keep it. It has a new QR code.\n\n{event}\n\
              Your tickets: {tickets}\n"
         );
-        Email { to, subject: "Your ticket was not accepted".into(), text }
+        Email::new(to, "Your ticket was not accepted", text).with_button("View your tickets", tickets)
     }
 
     /// A notice that a ticket is offered to the recipient.
     pub fn ticket_offered(to: String, event: &str, link: &str) -> Email {
         let text = format!(
-            "Someone wants to transfer a ticket to you.\n\n{event}\nTo accept it, log in with this e-mail address, or create an account\n\
+            "Someone wants to transfer a ticket to you.\n\n{event}\nTo accept it, log in with this e-mail address, or create an account \
              with it. Then open this link:\n\n{link}\n\n\
              The offer expires after 7 days. Do not share the link: it confirms that this e-mail address is yours.\n\
              If you do not want the ticket, ignore this e-mail.\n"
         );
-        Email { to, subject: "A ticket is waiting for you".into(), text }
+        Email::new(to, "A ticket is waiting for you", text).with_button("Accept the ticket", link)
     }
 
     /// A notice to the owner of a ticket that it is offered to someone.
@@ -207,7 +242,7 @@ pub mod templates {
             "You offered one of your tickets to {receiver}. It becomes theirs when they accept it.\n\n\
              If it was not you, log in and change your password now. This also withdraws the offer:\n\n{link}\n"
         );
-        Email { to, subject: "You offered a ticket".into(), text }
+        Email::new(to, "You offered a ticket", text).with_button("Open your account", link)
     }
 
     /// A correction to a venue that another coordinator proposes.
@@ -216,7 +251,7 @@ pub mod templates {
             "{from} proposes a correction to your venue \"{venue}\":\n\n{text}\n\n\
              Only you and the operators can change the venue. To discuss it, write to {from}.\n"
         );
-        Email { to, subject: format!("Proposed correction to {venue}"), text }
+        Email::new(to, format!("Proposed correction to {venue}"), text)
     }
 
     /// A notice that a webhook was disabled.
@@ -225,7 +260,7 @@ pub mod templates {
             "No delivery to your webhook {webhook} succeeded for three days, so it was disabled.\n\n\
              Changes since then are kept for a limited time. Enable the webhook again when its URL can be reached.\n"
         );
-        Email { to, subject: "Your webhook was disabled".into(), text }
+        Email::new(to, "Your webhook was disabled", text)
     }
 
     /// Why access to an account ended.
@@ -250,6 +285,6 @@ pub mod templates {
              If somebody else may have seen your tickets, choose \"New code\" for each of them. Copies then no longer work.\n",
             why.0
         );
-        Email { to, subject: why.0.into(), text }
+        Email::new(to, why.0, text)
     }
 }

@@ -9,6 +9,8 @@
 
 mod bucket;
 mod cache;
+mod color;
+mod jpeg;
 mod picture;
 mod store;
 

@@ -11,6 +11,7 @@
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
 pub mod bare_index;
+mod city;
 mod country;
 mod dates;
 mod document;

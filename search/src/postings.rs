@@ -1,5 +1,5 @@
-//! Finds the posting lists for a word: its own, those of longer words that start with it, those of similar words (typing errors), and
-//! those for two words that are written as one ("newyork") or one word that is written as two ("foot ball").
+//! Finds the posting lists for a word: its own, those of longer words that start or end with it, those of similar words (typing errors),
+//! and those for two words that are written as one ("newyork") or one word that is written as two ("foot ball").
 
 use std::io;
 use std::sync::Arc;
@@ -12,7 +12,8 @@ use tantivy::{DocId, InvertedIndexReader, Searcher, SegmentReader, TERMINATED};
 use crate::dates::Days;
 use crate::query::Part;
 use crate::schema::{Fields, STARTS_AT, STARTS_LOCAL, id_text};
-use crate::weights::{DATE, FILTER, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED, Weight, Weights};
+use crate::weights::{DATE, ENDING, FILTER, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED, Weight, Weights};
+use crate::words::{ENDING_LETTERS_MIN, HEAD_LETTERS_MIN};
 use crate::{Query, text};
 
 /// The shortest words that can match with one typing error and with two, in letters.
@@ -87,7 +88,10 @@ impl Lookup<'_> {
             Part::Word { word, unfinished } => {
                 let before = at.checked_sub(1).and_then(word_at).map(|before| format!("{before}{word}"));
                 let after = word_at(at + 1).map(|after| format!("{word}{after}"));
-                self.word(word, *unfinished, before.into_iter().chain(after))
+                let is_letter = |at: &usize| word_at(*at).is_some_and(|word| word.chars().count() == 1);
+                let first = (0..=at).rev().take_while(is_letter).last();
+                let initials = first.map(|first| (first..).take_while(is_letter).filter_map(word_at).collect::<String>());
+                self.word(word, *unfinished, before.into_iter().chain(after).chain(initials.filter(|initials| initials.len() > 2)))
             }
             Part::Phrase(words) => self.phrase(words, words.len() as Weight),
         };
@@ -145,7 +149,8 @@ impl Lookup<'_> {
         Ok(known)
     }
 
-    /// The postings of a word. `joined` is the word written together with the word before it, and with the one after it.
+    /// The postings of a word. `joined` is the word written together with the word before it, and with the one after it. A single letter
+    /// is also joined with all single letters around it, so that "R.E.M." finds "REM".
     fn word(&self, word: &str, unfinished: bool, joined: impl Iterator<Item = String>) -> tantivy::Result<SegmentPostings> {
         let mut segments_postings = self.empty();
         let mut known = self.term(&mut segments_postings, self.fields.words, word, &TYPED)?
@@ -158,7 +163,10 @@ impl Lookup<'_> {
         }
         let letters = word.chars().count();
         if unfinished && letters >= PREFIX_LETTERS_MIN {
-            known |= self.add_completions(&mut segments_postings, word)?;
+            known |= self.add_longer(&mut segments_postings, self.fields.words, word, 1, &UNFINISHED)?;
+        }
+        if letters >= ENDING_LETTERS_MIN {
+            self.add_longer(&mut segments_postings, self.fields.endings, &text::reversed(word), HEAD_LETTERS_MIN, &ENDING)?;
         }
         known = known || self.add_split_words(&mut segments_postings, word)?;
         if (known && !self.loose) || letters > TYPO_LETTERS_MAX || word.bytes().any(|byte| byte.is_ascii_digit()) {
@@ -171,24 +179,30 @@ impl Lookup<'_> {
         Ok(segments_postings)
     }
 
-    /// Adds the longer words that start with this one. Returns whether there are any.
-    fn add_completions(&self, segments_postings: &mut SegmentPostings, word: &str) -> tantivy::Result<bool> {
+    /// Adds the terms of a field that start with this word, and have at least `more` further bytes. Returns whether there are any.
+    fn add_longer(
+        &self,
+        segments_postings: &mut SegmentPostings,
+        field: Field,
+        word: &str,
+        more: usize,
+        weights: &'static Weights,
+    ) -> tantivy::Result<bool> {
         let mut any = false;
         let mut end = word.as_bytes().to_vec();
         // This cannot overflow: no byte of UTF-8 is 255.
         if let Some(last) = end.last_mut() {
             *last += 1;
         }
-        for found in self.each(self.fields.words) {
+        for found in self.each(field) {
             let (at, index) = found?;
             let mut terms = index.terms().range().gt(word).lt(&end).into_stream()?;
             while terms.advance() {
+                if terms.key().len() < word.len() + more {
+                    continue;
+                }
                 any = true;
-                segments_postings[at].sources.push(Source::Term {
-                    index: Arc::clone(&index),
-                    info: terms.value().clone(),
-                    weights: &UNFINISHED,
-                });
+                segments_postings[at].sources.push(Source::Term { index: Arc::clone(&index), info: terms.value().clone(), weights });
             }
         }
         Ok(any)

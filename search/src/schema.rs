@@ -3,12 +3,11 @@
 use tantivy::TantivyDocument;
 use tantivy::schema::{FAST, Field, INDEXED, IndexRecordOption, STRING, Schema, Term, TextFieldIndexing, TextOptions};
 
-use crate::country;
 use crate::document::{EventDoc, currency_number};
-use crate::rank;
 use crate::text::{ANALYZER, CUT, clean};
 use crate::weights::Grade;
 use crate::words::Words;
+use crate::{city, country, rank};
 
 /// Names of the fast fields. Segments look them up by name.
 pub(crate) const ID_HIGH: &str = "id_high";
@@ -35,7 +34,7 @@ pub(crate) const VENUE_ID: &str = "venue_id";
 
 /// Raise this when the fields or the tokenization change. An index of an older version is then rebuilt, and serves until then if it has
 /// all of these fields.
-pub(crate) const VERSION: u32 = 8;
+pub(crate) const VERSION: u32 = 9;
 
 /// Handles of the fields.
 #[derive(Clone, Debug)]
@@ -55,6 +54,8 @@ pub(crate) struct Fields {
     pub words: Field,
     /// Pairs of consecutive words in all texts except the description.
     pub pairs: Field,
+    /// Long words, reversed, so that the last part of a compound is a prefix.
+    pub endings: Field,
     pub venue_id: Field,
     pub performer_ids: Field,
     id_high: Field,
@@ -93,6 +94,7 @@ pub(crate) fn schema() -> Schema {
     schema.add_text_field("dates", text(ANALYZER, IndexRecordOption::Basic));
     schema.add_text_field("words", text(CUT, IndexRecordOption::WithFreqs));
     schema.add_text_field("pairs", text(CUT, IndexRecordOption::Basic));
+    schema.add_text_field("endings", text(CUT, IndexRecordOption::Basic));
     schema.add_text_field(VENUE_ID, STRING | FAST);
     schema.add_text_field("performer_ids", STRING);
     for name in [NAME_SHOWN, PERFORMER_SHOWN, VENUE_SHOWN, CITY_SHOWN, CATEGORY_SHOWN] {
@@ -121,6 +123,7 @@ impl Fields {
             dates: field("dates")?,
             words: field("words")?,
             pairs: field("pairs")?,
+            endings: field("endings")?,
             venue_id: field(VENUE_ID)?,
             performer_ids: field("performer_ids")?,
             id_high: field(ID_HIGH)?,
@@ -181,7 +184,9 @@ impl Fields {
             words.add_text(&text, grade);
             document.add_text(field, text);
         }
+        city::names(&event.city).for_each(|name| words.add_word(name.to_owned(), Grade::Place));
         document.add_text(self.words, words.graded());
+        document.add_text(self.endings, words.endings());
         document.add_text(self.pairs, words.pairs());
         document.add_text(self.dates, event.day.words());
         let shown = [

@@ -1,5 +1,7 @@
 //! Tests of the index with the World Cup's fixtures: hits and their order, restarts, and damaged files.
 
+mod spellings;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,6 +1,7 @@
 //! Splits texts into words, in the same way for documents and queries.
 
 use tantivy::tokenizer::{AsciiFoldingFilter, LowerCaser, RemoveLongFilter, SimpleTokenizer, TextAnalyzer};
+use unicode_normalization::UnicodeNormalization;
 
 /// The name of the analyzer in the schema.
 pub(crate) const ANALYZER: &str = "event_text";
@@ -28,17 +29,77 @@ pub(crate) fn is_filler(word: &str) -> bool {
     FILLERS.contains(&word)
 }
 
-/// Removes characters that would split a word: combining accents, and the apostrophe before an s.
+/// Prepares a text for the analyzer. Removes characters that would split a word: accents, and the apostrophe before an s. Text in a script
+/// without spaces becomes overlapping pairs of characters, because finding its words would need a dictionary for each language.
 pub(crate) fn clean(text: &str) -> String {
-    let mut cleaned = String::with_capacity(text.len());
-    let mut letters = text.chars().filter(|letter| !('\u{300}'..='\u{36F}').contains(letter)).peekable();
+    let plain = if text.is_ascii() { text.to_owned() } else { without_accents(text) };
+    let (mut cleaned, mut run) = (String::with_capacity(text.len()), Vec::new());
+    let mut letters = plain.chars().peekable();
     while let Some(letter) = letters.next() {
+        if is_unspaced(letter) {
+            // The others are tone marks and punctuation, which people often leave out.
+            run.extend(Some(letter).filter(|letter| letter.is_alphanumeric()));
+            continue;
+        }
+        push_pairs(&mut cleaned, &mut run);
         let apostrophe = matches!(letter, '\'' | '\u{2019}');
         if !(apostrophe && letters.peek().is_some_and(|next| matches!(next, 's' | 'S'))) {
             cleaned.push(letter);
         }
     }
+    push_pairs(&mut cleaned, &mut run);
     cleaned
+}
+
+/// Also replaces the full-width and half-width forms of East Asian keyboards with the usual ones.
+fn without_accents(text: &str) -> String {
+    let mut decomposed = String::with_capacity(text.len());
+    for letter in text.chars() {
+        match letter {
+            '\u{FF00}'..='\u{FFEF}' => decomposed.extend(letter.nfkd()),
+            _ => decomposed.extend(letter.nfd().filter(|part| !('\u{300}'..='\u{36F}').contains(part))),
+        }
+    }
+    decomposed.nfc().collect()
+}
+
+/// Whether a character is of a script that does not separate words. Korean does, but attaches particles and joins compounds.
+fn is_unspaced(letter: char) -> bool {
+    let is_thai_lao_tibetan_myanmar_or_khmer = matches!(letter, '\u{E00}'..='\u{109F}' | '\u{1780}'..='\u{17FF}');
+    let is_kana_or_hangul = matches!(letter, '\u{3040}'..='\u{30FF}' | '\u{31F0}'..='\u{31FF}' | '\u{AC00}'..='\u{D7AF}');
+    is_thai_lao_tibetan_myanmar_or_khmer || is_kana_or_hangul || is_ideograph(letter)
+}
+
+fn is_ideograph(letter: char) -> bool {
+    matches!(letter, '\u{3005}' | '\u{3400}'..='\u{9FFF}' | '\u{F900}'..='\u{FAFF}' | '\u{20000}'..='\u{3FFFF}')
+}
+
+/// Moves a run of characters into the text, as pairs with spaces around them. A single character stays single.
+fn push_pairs(text: &mut String, run: &mut Vec<char>) {
+    for pair in run.windows(run.len().clamp(1, 2)) {
+        text.push(' ');
+        text.extend(pair);
+        text.push(' ');
+    }
+    run.clear();
+}
+
+/// Further words by which a text after [`clean`] is found: single ideographs, which are often whole words, and names without their
+/// symbols, such as "rem" for "R.E.M." and "pink" for "P!nk".
+pub(crate) fn other_spellings(text: &str) -> Vec<String> {
+    let mut found: Vec<String> = text.chars().filter(|letter| is_ideograph(*letter)).map(String::from).collect();
+    let is_symbol = |letter: char| !letter.is_alphanumeric();
+    let names = text.split_whitespace().map(|name| name.trim_matches(|letter| is_symbol(letter) && letter != '$'));
+    for name in names.filter(|name| name.contains(is_symbol)) {
+        let as_letters = name.replace('$', "s").replace('!', "i").replace('@', "a");
+        found.extend([name, &as_letters].into_iter().flat_map(|name| cut(&name.replace(is_symbol, ""))));
+    }
+    found
+}
+
+/// A word from its end to its start.
+pub(crate) fn reversed(word: &str) -> String {
+    word.chars().rev().collect()
 }
 
 /// The words of a text, in order. `None` if a word is too long to be indexed, because no event can match it.

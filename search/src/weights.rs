@@ -36,6 +36,8 @@ pub(crate) const TYPED: Weights = [0, EXACT + 10, EXACT + 30, EXACT + 50, EXACT 
 pub(crate) const UNFINISHED: Weights = [0, EXACT + 9, EXACT + 9, EXACT + 9, EXACT + 9, EXACT + 40];
 /// The word matches the date of the start.
 pub(crate) const DATE: Weights = [EXACT + 40; 6];
+/// The word is the last part of a longer one. That can be chance, as with "ring" in "engineering", so it is not an exact word.
+pub(crate) const ENDING: Weights = [20; 6];
 /// The word matches with one typing error, or with two.
 pub(crate) const ONE_TYPO: Weights = [10; 6];
 pub(crate) const TWO_TYPOS: Weights = [5; 6];

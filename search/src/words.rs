@@ -5,11 +5,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::text;
 use crate::weights::Grade;
 
+/// The shortest last part of a compound that is found by itself, and the shortest part before it, in letters.
+pub(crate) const ENDING_LETTERS_MIN: usize = 4;
+pub(crate) const HEAD_LETTERS_MIN: usize = 3;
+
 /// Collects the words of an event's texts.
 #[derive(Default)]
 pub(crate) struct Words {
     graded: BTreeMap<String, Grade>,
     pairs: BTreeSet<String>,
+    /// Words that may be compounds, reversed.
+    endings: BTreeSet<String>,
 }
 
 impl Words {
@@ -17,8 +23,7 @@ impl Words {
     pub fn add_text(&mut self, text: &str, grade: Grade) {
         let mut before: Option<String> = None;
         for word in text::cut(text) {
-            let best = self.graded.entry(word.clone()).or_insert(grade);
-            *best = grade.max(*best);
+            self.add_word(word.clone(), grade);
             // A description has many pairs, which say little. Stop words are skipped because queries ignore them too.
             if grade == Grade::Description || text::is_filler(&word) {
                 continue;
@@ -26,7 +31,22 @@ impl Words {
             if let Some(before) = before.replace(word.clone()) {
                 self.pairs.insert(text::pair(&before, &word));
             }
+            if word.chars().count() >= HEAD_LETTERS_MIN + ENDING_LETTERS_MIN {
+                self.endings.insert(text::reversed(&word));
+            }
         }
+        text::other_spellings(text).into_iter().for_each(|word| self.add_word(word, grade));
+    }
+
+    /// Adds a word in the form of [`text::words`].
+    pub fn add_word(&mut self, word: String, grade: Grade) {
+        let best = self.graded.entry(word).or_insert(grade);
+        *best = grade.max(*best);
+    }
+
+    /// The long words outside the description, each reversed, with spaces between them.
+    pub fn endings(&self) -> String {
+        self.endings.iter().map(String::as_str).collect::<Vec<_>>().join(" ")
     }
 
     /// Each word, repeated as often as its grade, with spaces between them.

@@ -2,7 +2,7 @@
 
 use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop::{self, Terms};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::shared::{buyer, cluster, coordinator};
 
@@ -62,4 +62,26 @@ async fn seats_cannot_be_held_before_the_sale_opens() {
     let event = shop::put_on_sale(&coordinator(), &terms).await;
     let refused = shop::hold(&buyer(1), &event, &[0]).await;
     assert_eq!((refused.status, refused.body["code"].as_str()), (409, Some("sale_not_on")), "{}", refused.text);
+}
+
+#[tokio::test]
+async fn an_event_has_details_for_its_page() {
+    let staff = coordinator();
+    let organiser = json!({"name": "Opera North", "email": "box@example.org"});
+    let more = json!({"organiser": organiser, "palette": "petrol", "min_age": 16, "on_sale_at": "2030-01-01T10:00:00Z"});
+    let venue = shop::build_venue(&staff, 2).await;
+    let created = staff.post("/event", &shop::event_body(&venue, &Terms { more, ..Terms::free(2) })).await.expect(201);
+    assert_eq!((&created["colors"]["ground"], &created["min_age"]), (&json!("#0b3c49"), &json!(16)));
+    let open = shop::id(&staff.post("/event", &shop::event_body(&venue, &Terms::free(2))).await.expect(201));
+    let soon = staff.get(&format!("/event?venue={venue}&sale_soon=true&consistency=linearizable")).await.expect(200);
+    assert_eq!(soon["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>(), [shop::id(&created)], "not {open}");
+
+    let change = async |path: String, body: Value| {
+        let version = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].clone();
+        let request = staff.request("PATCH", &path).header("If-Match", format!("\"{version}\"")).json(&body);
+        request.send().await.expect("a response").json::<Value>().await.expect("JSON")
+    };
+    let changed = change(format!("/event/{}", shop::id(&created)), json!({"min_age": 0})).await;
+    assert_eq!([&changed["min_age"], &changed["organiser"], &changed["palette"]], [&Value::Null, &organiser, &json!("petrol")]);
+    assert_eq!(change(format!("/venue/{venue}"), json!({"address": "Quay 1"})).await["address"], "Quay 1");
 }

@@ -106,7 +106,7 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
         for event in &events {
             shop::eventually("the event on sale", http::TIMEOUT, async || {
                 let shown = client.get(&format!("/event/{event}")).await.expect(200);
-                (shown["sale"]["state"] == "on_sale").then_some(())
+                matches!(shown["sale"]["state"].as_str(), Some("on_sale" | "scheduled")).then_some(())
             })
             .await;
         }
@@ -117,6 +117,9 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
     }
     assert!(Client::at(dev.web()).get("/").await.text.contains("<html"), "the page is served");
     walk_through(dev.web());
+    let listed = Client::at(dev.web()).get("/event?limit=100").await.expect(200);
+    let has = |pointer: &str| listed["data"].as_array().expect("a list").iter().any(|event| event.pointer(pointer) == Some(&true.into()));
+    assert!(has("/sale/queue") && has("/moving_prices"), "{listed}");
     let key = std::fs::read_to_string(dev.ready["provider"]["key_file"].as_str().expect("a file")).expect("the provider's key");
     let provider = Client::at(dev.ready["provider"]["url"].as_str().expect("an address")).with_token(key.trim());
     let books = provider.get("/sandbox/ledger").await;

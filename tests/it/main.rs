@@ -53,6 +53,7 @@ mod sessions;
 mod simulate;
 mod sold_out;
 mod takeover;
+mod texts;
 mod tidy;
 mod tls;
 mod upgrade;

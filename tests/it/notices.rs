@@ -37,6 +37,7 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
     says(&ordered, &["Thursday, 1 May 2031, 21:30", "Test Hall, Testville", "seat 2", "Total: 25.50 EUR"]);
 
     let order = shop::id(&order);
+    says(&ordered, &[&format!("Order number: {order}"), "text/html", "Content-Type: image/png"]);
     let _ = staff.post(&format!("/order/{order}/refund"), &json!({"amount": 500, "reason": "The queue was long."})).await.expect(201);
     let goodwill = cluster.email_with(&email, "Your refund for Tosca").await.expect("an e-mail about the money");
     says(&goodwill, &["refunding 5.00 EUR", "Your tickets stay valid"]);
@@ -234,7 +235,7 @@ async fn a_guest_corrects_a_mistyped_address_and_gets_the_tickets() {
     let link = people::link(cluster(), &wrong, "guest").await;
     let session = guest.post("/user/email", &json!({"email": right})).await.expect(200);
     let message = cluster().email_with(&right, "/#/guest/").await.expect("the tickets");
-    says(&message, &["Carmen", "Thursday, 1 May 2031, 21:30", "9.00 EUR"]);
+    says(&message, &["Carmen", "Thursday, 1 May 2031, 21:30", "9.00 EUR", "Content-Type: image/png"]);
     assert_eq!(shop::tickets(&as_person(&visitor, &session)).await.0.len(), 1);
     // The link that was sent to the wrong address no longer works.
     assert_eq!(visitor.post("/user/guest/open", &json!({"token": link})).await.status, 410);

@@ -389,3 +389,30 @@ async fn a_cluster_without_a_provider_sells_free_tickets() {
     let hold = buyer.get(&format!("/event/{priced}/hold/{}", shop::id(&held))).await.expect(200);
     assert_eq!(hold["state"], "active", "nothing is pinned");
 }
+
+/// What the checkout page sends: a token from Stripe.js, instead of a payment method.
+#[tokio::test]
+async fn a_confirmation_token_names_its_card_pays_once_and_leads_to_the_bank() {
+    let bench = bench(Vec::new());
+    let token = async |number: &str| {
+        let form = format!("key=pk_test_sandbox&payment_method_data[card][number]={number}");
+        let request = boxoffice_tests::http::Client::at(&bench.provider.url()).request("POST", "/v1/confirmation_tokens").body(form);
+        let created: serde_json::Value = request.send().await.expect("a response").json().await.expect("JSON");
+        created["id"].as_str().expect("a token").to_owned()
+    };
+    let (first, again, other) = (token("4242424242424242").await, token("4242424242424242").await, token("4000002760003184").await);
+    let card = async |token: &str| bench.stripe.card(token).await.expect("a response").expect("a fingerprint");
+    assert!(card(&first).await == card(&again).await && card(&first).await != card(&other).await);
+
+    let paid = bench.decided(&charge(1, &first)).await;
+    assert_eq!((&paid.0, &bench.decided(&charge(1, &first)).await), (&AUTHORIZED, &paid), "a retry finds the same payment");
+    assert_eq!(bench.decided(&charge(2, &first)).await.0, declined(failure::UNKNOWN_METHOD));
+
+    let at_the_bank = charge(3, &other);
+    let (status, reference) = bench.decided(&at_the_bank).await;
+    assert!(matches!(&status, ProviderStatus::RequiresAction { url } if url.ends_with(&reference)), "{status:?}");
+    let provider = boxoffice_tests::http::Client::at(&bench.provider.url()).with_token(bench.provider.key());
+    let intent = provider.get(&format!("/v1/payment_intents/{reference}")).await.expect(200);
+    let Origin { order, event, .. } = at_the_bank.origin;
+    assert_eq!(intent["next_action"]["redirect_to_url"]["return_url"], format!("http://127.0.0.1/back?order={order}&event={event}"));
+}

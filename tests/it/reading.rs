@@ -189,7 +189,12 @@ async fn pages_are_compressed_and_have_the_same_etag_on_every_node() {
         (found["data"].as_array().map(Vec::len) >= Some(3)).then_some(())
     })
     .await;
-    for path in [format!("/layout/{layout}"), "/app.js".into(), "/style.css".into(), "/event/search/packed?limit=50&expand=venue".into()] {
+    for path in [
+        format!("/layout/{layout}"),
+        "/static/any/app.js".into(),
+        "/static/any/style.css".into(),
+        "/event/search/packed?limit=50&expand=venue".into(),
+    ] {
         let ask = async |coding: &str| client.request("GET", &path).header("Accept-Encoding", coding).send().await.expect("a response");
         let plain = ask("identity").await.bytes().await.expect("a body").len();
         let packed = ask("zstd").await;

@@ -105,6 +105,8 @@ pub struct SaleView {
     pub sold: u32,
     /// All seats and places.
     pub capacity: u32,
+    /// The numbered seats among them.
+    pub seats: u32,
     /// The lowest price of a free seat or place, in minor units.
     pub from_price: Option<u64>,
     /// The present price of each level, in minor units, if prices can change; empty = they are those of the event's terms.

@@ -223,6 +223,8 @@ struct SaleOut {
     held: u32,
     sold: u32,
     capacity: u32,
+    /// The number of numbered seats. The rest of the capacity is in areas.
+    seats: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     from_price: Option<MoneyOut>,
 }
@@ -245,6 +247,7 @@ impl<'a> EventOut<'a> {
             held: sale.held,
             sold: sale.sold,
             capacity: sale.capacity,
+            seats: sale.seats,
             from_price: sale.from_price.map(|amount| money(amount, currency)),
         });
         Self {

@@ -32,7 +32,7 @@ pub fn routes(routes: &mut Routes) {
         .body_kind(BodyKind::Image)
         .summary("uploadMedia", "Upload an image")
         .description(
-            "The body is a JPEG, PNG or WebP file with at most 110 million pixels. The image is rotated upright, converted to sRGB, \
+            "The body is a JPEG, PNG or WebP file with at most 70 million pixels. The image is rotated upright, converted to sRGB, \
              scaled down to at most 2,560 pixels in width and height, and stored as JPEG or PNG without metadata. \
              The response is sent when the image is durable on a majority of nodes. Uploading the same image again returns the same \
              result. To show the image, add its id to the \

@@ -79,10 +79,8 @@ async fn coordinators_and_operators_have_their_calls() {
         venue: venue_id().to_string(),
         performers: vec![performer_id().to_string()],
         starts_at_us: 1_800_000_000_000_000,
-        opens_at_us: None,
         currency: "EUR".into(),
         prices: vec![0, 0],
-        pricing: Vec::new(),
         per_user_limit: 0,
     };
     assert!(staff.create_event(&event, "k4").await.unwrap().on_sale);

@@ -284,6 +284,7 @@ impl Fake {
             min_age: event.details.min_age,
         };
         let sale = SaleView {
+            seats: 20,
             index: 0,
             stage: SaleStage::OnSale,
             until: None,

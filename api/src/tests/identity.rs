@@ -271,7 +271,7 @@ async fn other_sites_may_call_only_if_configured_and_never_with_cookies() {
 #[tokio::test]
 async fn browsers_are_told_to_come_back_over_tls_where_there_is_tls() {
     let app = TestApp::with(ApiConfig { secure_cookies: true, ..config() });
-    for path in ["/", "/event", "/nowhere", "/style.css"] {
+    for path in ["/", "/event", "/nowhere", "/static/any/style.css"] {
         assert_eq!(app.get(path).await.header("strict-transport-security"), "max-age=31536000", "{path}");
         assert_eq!(TestApp::new().get(path).await.header("strict-transport-security"), "", "{path}");
     }

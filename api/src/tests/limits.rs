@@ -34,7 +34,7 @@ async fn clients_above_the_limit_learn_when_to_retry() {
 
 #[tokio::test]
 async fn probes_files_and_unknown_paths_have_a_wide_limit() {
-    for path in ["/healthz", "/readyz", "/metrics", "/style.css", "/nowhere"] {
+    for path in ["/healthz", "/readyz", "/metrics", "/static/any/style.css", "/nowhere"] {
         let app = TestApp::with(tight());
         let mut passed = 0;
         for _ in 0..40 {

@@ -86,14 +86,11 @@ async fn an_event_has_a_poster() {
     let path = format!("/event/{}/poster.svg", event_id());
     let poster = app.get(&path).await;
     assert_eq!((poster.status.as_u16(), poster.header("content-type")), (200, "image/svg+xml"));
-    assert!(
-        poster.text.starts_with("<svg ") && poster.text.contains(">Midnight</text>") && !poster.text.contains("<script"),
-        "{}",
-        poster.text
-    );
+    assert!(poster.text.starts_with("<svg ") && poster.text.contains("<circle ") && !poster.text.contains("<script"), "{}", poster.text);
     assert_eq!(poster.header("content-security-policy"), "default-src 'none'; sandbox");
     assert_eq!(app.get(&path).await.text, poster.text, "it is always the same");
     assert_eq!(app.send("GET", &path, &[&format!("if-none-match: {}", poster.header("etag"))], "").await.status, 304);
+    assert_eq!(app.get(&path.replace(".svg", ".png")).await.header("content-type"), "image/png");
     app.fake.inner.lock().draft = true;
     assert_eq!(app.get(&path).await.status, 404, "a draft has none for strangers");
 }
@@ -101,7 +98,7 @@ async fn an_event_has_a_poster() {
 #[tokio::test]
 async fn the_page_may_load_images_from_the_one_host_that_serves_them() {
     for (app, sources) in [(TestApp::new(), "img-src 'self' data:;"), (with_cdn(), "img-src 'self' data: https://cdn.example;")] {
-        for path in ["/", "/docs", "/app.js", "/problem/not_found"] {
+        for path in ["/", "/docs", "/static/any/app.js", "/problem/not_found"] {
             let policy = app.get(path).await.header("content-security-policy").to_owned();
             assert!(policy.contains(sources) && policy.starts_with("default-src 'none'"), "{path}: {policy}");
         }

@@ -15,7 +15,7 @@ async fn a_response_that_may_be_cached_names_all_headers_that_can_change_it() {
     let app = TestApp::with(ApiConfig { allowed_origins: vec!["https://shop.example".into()], ..config() });
     // The second poll of the queue takes the fast path.
     let of_event = ["", ".ics", "/seat", "/seat?limit=5", "/price", "/poster.svg", "/queue", "/queue"];
-    let others = ["/event", "/venue", "/.well-known/ticket-keys.json", "/", "/style.css"].map(String::from);
+    let others = ["/event", "/venue", "/.well-known/ticket-keys.json", "/", "/sw.js"].map(String::from);
     for path in of_event.map(|rest| format!("/event/{}{rest}", event_id())).into_iter().chain(others) {
         let plain = app.get(&path).await;
         assert_eq!(plain.status, 200, "{path}: {}", plain.text);

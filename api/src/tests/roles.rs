@@ -55,9 +55,9 @@ fn expected(route: &Route) -> Option<Role> {
         (Verb::Delete, "/session/{id}") => Some(Role::Guest),
         (
             Verb::Get,
-            "/" | "/healthz" | "/metrics" | "/readyz" | "/problem/{code}" | "/layout/{hash}" | "/.well-known/jwks.json" | "/admin/claim",
+            "/healthz" | "/metrics" | "/readyz" | "/problem/{code}" | "/layout/{hash}" | "/.well-known/jwks.json" | "/admin/claim",
         ) => None,
-        (Verb::Get, "/readyz/reads" | "/.well-known/ticket-keys.json" | "/payment/provider") => None,
+        (Verb::Get, "/readyz/reads" | "/layout/{hash}/compact" | "/.well-known/ticket-keys.json" | "/payment/provider") => None,
         (Verb::Get, "/event/{id}/gate") | (Verb::Post, "/scan" | "/event/{id}/scan/offline") => Some(Role::Gate),
         (Verb::Get, "/event/{id}/scan" | "/event/{id}/ticket") => Some(Role::Coordinator),
         (_, path) if path.starts_with("/user/ticket") || path.starts_with("/user/transfer") => Some(Role::Customer),

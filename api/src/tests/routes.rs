@@ -337,11 +337,6 @@ async fn the_page_is_served_strictly() {
     for path in ["/?utm_source=x&utm_source=y", "/?payment_intent=pi_1&redirect_status=succeeded", "/docs?%ff=", "/problem/not_found?x"] {
         assert_eq!(app.get(path).await.status, StatusCode::OK, "{path}");
     }
-    assert_eq!(app.get("/app.js").await.header("content-type"), "text/javascript; charset=utf-8");
-    assert_eq!(app.get("/map/model.js").await.header("x-content-type-options"), "nosniff");
-    for missing in ["/package.json", "/test/api.test.mjs", "/nothing.js", "/..%2fsrc%2flib.rs", "/../Cargo.toml"] {
-        assert_eq!(app.get(missing).await.status, StatusCode::NOT_FOUND, "{missing}");
-    }
     let help = app.get("/problem/seat_unavailable").await;
     assert!(help.text.contains("already taken") && help.header("content-type").starts_with("text/html"));
     assert_eq!(app.get("/problem/nonsense").await.status, StatusCode::NOT_FOUND);

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use boxoffice_api::client::{Client, ClientError};
+use boxoffice_api::client::{Client, ClientError, SeatMap};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
@@ -16,12 +16,12 @@ use boxoffice_node::new_id;
 /// Tickets per order.
 const ORDER: usize = 8;
 /// Concurrent orders.
-const AT_ONCE: usize = 16;
+const AT_ONCE: usize = 8;
 /// The interval between purchases while `dev` runs.
-const PACE: Duration = Duration::from_secs(3);
+const PACE: Duration = Duration::from_secs(4);
 /// A payment method of the sandbox provider that always succeeds.
 const CARD: &str = "pm_test_ok";
-/// The timeout until a new event is on sale.
+/// The timeout until the sale of a new event exists.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Buyers on a cluster that runs on this machine.
@@ -45,45 +45,54 @@ impl<'a> Crowd<'a> {
         Ok(self.client.with_token(&token::sign(self.config, Role::Customer, Some(user), Duration::from_secs(600))?))
     }
 
-    /// Buys this percentage of the free seats, row by row.
-    pub(super) async fn buy_share(&self, event: &DemoEvent, share: usize) -> anyhow::Result<()> {
-        let free = tokio::time::timeout(TIMEOUT, self.free(event)).await.context("the event is not on sale")??;
-        let wanted = free.len() * share / 100;
-        let orders = free[..wanted].chunks(ORDER).map(|seats| async move {
-            let buyer = self.buyer()?;
-            let hold = buyer.hold(&event.id, seats, "demo-hold").await?;
-            buyer.pay(&event.id, &hold.id, CARD, "demo-pay").await?;
-            anyhow::Ok(())
-        });
+    /// Buys this percentage of the seats, in groups all over the venue. Seats that are sold already count.
+    pub(super) async fn buy_share(&self, event: &DemoEvent, percent: usize) -> anyhow::Result<()> {
+        let free = self.free(event).await?;
+        let wanted = free.len().saturating_sub(event.seats as usize * (100 - percent) / 100);
+        let mut groups: Vec<&[u32]> = free.chunks(ORDER).collect();
+        groups.sort_by_cached_key(|_| new_id::entropy());
+        let orders = groups.into_iter().take(wanted.div_ceil(ORDER)).map(|seats| self.buy(event, seats));
         stream::iter(orders).buffer_unordered(AT_ONCE).try_collect().await
     }
 
-    /// The event's free seats. Waits until the event is on sale.
-    async fn free(&self, event: &DemoEvent) -> anyhow::Result<Vec<u32>> {
-        loop {
-            match self.client.seats(&event.id).await {
-                Ok(map) if map.sale == "on_sale" => {
-                    let states = map.unpack().context("the seat map is damaged")?;
-                    return Ok((0..).zip(states).filter(|(_, state)| *state == 0).map(|(seat, _)| seat).collect());
-                }
-                Ok(_) => {}
-                Err(ClientError::Refused { status: 404, .. }) => {}
-                Err(error) => return Err(error.into()),
+    /// Buys a few neighbouring seats of an event every few seconds, so that its map and its prices change. Leaves the last fifth to people.
+    pub async fn keep_buying(&self, event: &DemoEvent) {
+        for quantity in (1..=4).cycle() {
+            tokio::time::sleep(PACE).await;
+            let Ok(free) = self.free(event).await else { continue };
+            if free.len() as u64 <= event.seats / 5 {
+                return;
             }
-            tokio::time::sleep(Duration::from_millis(50)).await;
+            let first = (new_id::entropy() % free.len() as u128) as usize;
+            // A person may take these seats first, or a node may be down.
+            let _ = self.buy(event, &free[first..free.len().min(first + quantity)]).await;
         }
     }
 
-    /// Buys a few tickets of an event every few seconds, so that its seat map changes. Returns when it is sold out.
-    pub async fn keep_buying(&self, event: &DemoEvent) {
-        for number in 1_u32.. {
-            tokio::time::sleep(PACE).await;
-            let Ok(buyer) = self.buyer() else { return };
-            match buyer.hold_best(&event.id, number % 4 + 1, "demo-hold").await {
-                Ok(hold) => drop(buyer.pay(&event.id, &hold.id, CARD, "demo-pay").await),
-                Err(ClientError::Refused { .. }) => return,
-                Err(_) => {}
+    async fn buy(&self, event: &DemoEvent, seats: &[u32]) -> anyhow::Result<()> {
+        let buyer = self.buyer()?;
+        let hold = buyer.hold(&event.id, seats, "demo-hold").await?;
+        buyer.pay(&event.id, &hold.id, CARD, "demo-pay").await?;
+        Ok(())
+    }
+
+    /// The event's free seats.
+    async fn free(&self, event: &DemoEvent) -> anyhow::Result<Vec<u32>> {
+        let states = seat_map(&self.client, event).await?.unpack().context("the seat map is damaged")?;
+        Ok((0..).zip(states).filter(|(_, state)| *state == 0).map(|(seat, _)| seat).collect())
+    }
+}
+
+/// The seat map of a new event. Waits until its sale is open or scheduled.
+pub(super) async fn seat_map(client: &Client, event: &DemoEvent) -> anyhow::Result<SeatMap> {
+    let waiting = async {
+        loop {
+            match client.seats(&event.id).await {
+                Ok(map) if map.sale != "published" => return Ok(map),
+                Ok(_) | Err(ClientError::Refused { status: 404, .. }) => tokio::time::sleep(Duration::from_millis(50)).await,
+                Err(error) => return Err(error.into()),
             }
         }
-    }
+    };
+    tokio::time::timeout(TIMEOUT, waiting).await.context("its sale was not prepared in time")?
 }

@@ -1,161 +1,116 @@
-//! The events of the demo: matches, concerts and conferences from the files in `demo/`, each with a seating plan that fits.
+//! The venues and events of the demo, from `demo/shows.toml`. Their dates count from the day on which the demo is created.
 
-use std::time::Duration;
+use std::collections::BTreeMap;
 
 use anyhow::Context;
-use boxoffice_import::listings::{self, Artist, Listing, ListingVenue};
-use boxoffice_import::{demo, worldcup};
+use jiff::civil::{Time, Weekday};
+use jiff::{RoundMode, Timestamp, ToSpan, Unit, ZonedRound};
+use serde::Deserialize;
 
-/// The seating plan of an event.
-pub enum House {
-    /// A stadium with the place's capacity.
-    Bowl,
-    /// A concert hall with the place's capacity.
-    Hall,
-    /// A plan from a file.
-    Drawn(&'static [u8]),
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Programme {
+    /// By the key with which shows refer to them.
+    pub venues: BTreeMap<String, Venue>,
+    pub shows: Vec<Show>,
 }
 
-/// The state of the sale when the demo is ready.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum State {
-    /// Nothing is sold.
-    OnSale,
-    /// This percentage of the seats is sold.
-    Sold(usize),
-    /// The sale opens after this time.
-    OpensIn(Duration),
-    /// The event was postponed by a week.
-    Moved,
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Venue {
+    pub name: String,
+    pub address: String,
+    pub city: String,
+    pub country: String,
+    pub time_zone: String,
+    /// The currency of its events.
+    pub currency: String,
+    pub plan: Plan,
 }
 
-/// An event with its seats and prices.
+/// The seating plan of a venue.
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Plan {
+    /// A stadium with this capacity.
+    Bowl(u32),
+    /// A hall with this capacity.
+    Hall(u32),
+    /// No seats, but areas with these names and capacities. Each has its own price.
+    Areas(Vec<(String, u32)>),
+    /// The sample chart of seats.io with 8,897 seats.
+    RaceTrack,
+}
+
+/// An event, and the state of its sale when the demo is ready.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
 pub struct Show {
-    pub listing: Listing,
-    pub house: House,
-    /// ISO 4217.
-    pub currency: &'static str,
+    pub name: String,
+    pub description: String,
+    pub category: String,
+    pub venue: String,
+    pub performers: Vec<String>,
+    pub palette: String,
+    pub min_age: u8,
+    /// The day, counted from today.
+    in_days: i64,
+    /// Instead of `in_days`: today or the next such day, from 1 for Monday to 7.
+    weekday: Option<i8>,
+    /// The local time of the start.
+    time: Time,
+    /// How long it lasts, if that is published.
+    pub hours: Option<i64>,
     /// The price of the best seats, in minor units. Each further level costs a fifth less.
     pub price: u64,
-    /// Whether prices follow demand.
-    pub moving_prices: bool,
-    pub state: State,
+    /// Whether simulated buyers keep buying, and the prices follow them.
+    pub follows_demand: bool,
+    pub sold_percent: usize,
+    /// The time until the sale opens, in seconds; `None` = it is open.
+    pub opens_in_s: Option<i64>,
+    /// Whether it has a queue. Early joining ends a minute before the sale opens.
+    pub queue: bool,
+    /// Whether it was postponed by a week.
+    pub postponed: bool,
 }
 
-/// Programs by their ids in the orchestra's archive, with the price and the state of the sale.
-const CONCERTS: [(&str, u64, State); 6] = [
-    ("14957", 19_500, State::Sold(65)),
-    ("15062", 24_000, State::OpensIn(Duration::from_secs(120))),
-    ("14978", 16_500, State::OnSale),
-    ("15226", 6_000, State::Sold(100)),
-    ("15054", 98_000, State::Moved),
-    ("15146", 5_000, State::Sold(94)),
-];
-/// Conferences by a part of their names, with currency and price. They have no price categories.
-const CONFERENCES: [(&str, &str, u64); 2] = [("GOTO Copenhagen", "DKK", 995_000), ("World Congress North America", "USD", 79_900)];
-
-/// All events. Their dates are moved by whole years to be after `now_us`.
-///
-/// # Errors
-/// When an event is not in the embedded files.
-pub fn all(now_us: u64) -> anyhow::Result<Vec<Show>> {
-    let mut shows = matches(now_us)?;
-    shows.push(race_track());
-    let orchestra = listings::read(demo::ORCHESTRA)?.listings;
-    for (program, price, state) in CONCERTS {
-        let key = format!("nyphil:{program}:");
-        let listing = orchestra
-            .iter()
-            .find(|listing| listing.key.starts_with(&key))
-            .with_context(|| format!("the archive has no program {program}"))?;
-        let currency = if listing.place.country == "CN" { "CNY" } else { "USD" };
-        shows.push(Show { listing: listing.clone(), house: House::Hall, currency, price, moving_prices: false, state });
+impl Programme {
+    pub fn read() -> anyhow::Result<Self> {
+        toml::from_str(include_str!("../../../demo/shows.toml")).context("cannot read the demo's events")
     }
-    let conferences = listings::read(demo::CONFERENCES)?.listings;
-    for (name, currency, price) in CONFERENCES {
-        let listing =
-            conferences.iter().find(|listing| listing.name.contains(name)).with_context(|| format!("the list has no conference {name}"))?;
-        let mut listing = listing.clone();
-        listing.place.name = "Venue to be announced".into();
-        shows.push(Show { listing, house: House::Hall, currency, price, moving_prices: false, state: State::OnSale });
-    }
-    for Show { listing, .. } in &mut shows {
-        listing.starts_at_us = worldcup::Shift::into_future(listing.starts_at_us, now_us + MONTH_US).apply(listing.starts_at_us);
-    }
-    Ok(shows)
 }
 
-/// The final, and the first match in each of two other countries, in stadiums with the real capacities.
-fn matches(now_us: u64) -> anyhow::Result<Vec<Show>> {
-    let mut tournament = worldcup::read(demo::WORLDCUP_MATCHES, demo::WORLDCUP_STADIUMS)?;
-    tournament.shift_into_future(now_us);
-    let show = |fixture: &worldcup::Fixture| {
-        let stadium = &tournament.stadiums[fixture.stadium];
-        let round = if fixture.round == "Final" { "Final" } else { fixture.group.as_deref().unwrap_or(&fixture.round) };
-        let team = |name: &str| Artist { name: name.to_owned(), genre: "national team".into() };
-        let listing = Listing {
-            key: format!("worldcup:{}", fixture.name),
-            name: format!("{} {round}: {}", tournament.name, fixture.name),
-            description: format!("{} of the {}, {} local time in the source data.", fixture.round, tournament.name, fixture.local_start),
-            category: "sport".into(),
-            place: ListingVenue {
-                name: stadium.name.clone(),
-                city: stadium.city.clone(),
-                country: stadium.country_code.clone(),
-                time_zone: stadium.time_zone.clone(),
-                capacity: stadium.capacity,
-            },
-            artists: vec![team(&fixture.home), team(&fixture.away)],
-            starts_at_us: fixture.starts_at_us,
+impl Show {
+    /// When it starts. If that leaves less than an hour to buy tickets, it starts later today, or else tomorrow.
+    pub fn start(&self, venue: &Venue, now: Timestamp) -> anyhow::Result<Timestamp> {
+        let now = now.in_tz(&venue.time_zone)?;
+        let days = match self.weekday {
+            Some(weekday) => Weekday::from_monday_one_offset(weekday)?.since(now.weekday()).into(),
+            None => self.in_days,
         };
-        let price = if fixture.round == "Final" { 89_000 } else { 32_000 };
-        Show { listing, house: House::Bowl, currency: "USD", price, moving_prices: false, state: State::OnSale }
-    };
-    let find = |what: &str, is: &dyn Fn(&worldcup::Fixture) -> bool| {
-        tournament.fixtures.iter().find(|fixture| is(fixture)).map(show).with_context(|| format!("the fixtures lack {what}"))
-    };
-    let first_in = |country: &str| find(country, &|fixture| tournament.stadiums[fixture.stadium].country_code == country);
-    Ok(vec![find("the final", &|fixture| fixture.round == "Final")?, first_in("MX")?, first_in("CA")?])
+        let planned = now.checked_add(days.days())?.with().time(self.time).build()?;
+        let half_hours = ZonedRound::new().smallest(Unit::Minute).increment(30).mode(RoundMode::Ceil);
+        let earliest = now.checked_add(1.hour())?.round(half_hours)?;
+        if planned >= earliest {
+            return Ok(planned.timestamp());
+        }
+        Ok(if earliest.date() == now.date() { earliest } else { planned.tomorrow()? }.timestamp())
+    }
 }
-
-/// A concert in the venue of the seats.io sample chart, with 8,897 seats.
-fn race_track() -> Show {
-    let place = ListingVenue {
-        name: "Race Track".into(),
-        city: "Brussels".into(),
-        country: "BE".into(),
-        time_zone: "Europe/Brussels".into(),
-        capacity: 8_897,
-    };
-    let listing = Listing {
-        key: "race-track".into(),
-        name: "Midnight Radio at the Race Track".into(),
-        description: "An open-air concert. Prices follow demand. The seating plan is the seats.io sample chart with zones.".into(),
-        category: "concert".into(),
-        place,
-        artists: vec![Artist { name: "Midnight Radio".into(), genre: "band".into() }],
-        starts_at_us: CONCERT_STARTS_US,
-    };
-    let house = House::Drawn(demo::SEATSIO_ZONES);
-    Show { listing, house, currency: "EUR", price: 6_500, moving_prices: true, state: State::OnSale }
-}
-
-/// 20 June 2026, 20:00 in Brussels.
-const CONCERT_STARTS_US: u64 = 1_781_978_400_000_000;
-
-const MONTH_US: u64 = 30 * 24 * 3_600 * 1_000_000;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn the_demo_has_a_dozen_future_events_at_any_time() {
-        for now_us in [1_781_000_000_000_000, 1_790_000_000_000_000, 1_900_000_000_000_000] {
-            let shows = all(now_us).unwrap();
-            assert_eq!(shows.len(), 12);
-            assert!(shows.iter().all(|show| show.listing.starts_at_us > now_us));
-            assert!(shows.iter().all(|show| show.listing.place.capacity >= 50));
+    fn at_any_time_all_shows_are_to_come_and_one_is_within_a_day() {
+        let programme = Programme::read().unwrap();
+        // A week with the change to summer time.
+        let first: Timestamp = "2027-03-24T00:10:00Z".parse().unwrap();
+        for now in (0..7 * 24).map(|hours: i64| first + hours.hours()) {
+            let starts = programme.shows.iter().map(|show| show.start(&programme.venues[&show.venue], now).unwrap());
+            let next = starts.min().unwrap();
+            assert!(next >= now + 1.hour() && next < now + 24.hours(), "at {now}, the next show is at {next}");
         }
     }
 }

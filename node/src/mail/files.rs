@@ -59,8 +59,10 @@ mod tests {
     #[tokio::test]
     async fn an_email_becomes_a_complete_file() {
         let dir = std::env::temp_dir().join(format!("boxoffice-mail-{}", new_id::entropy()));
-        let mailer =
-            FileMailer::new(dir.clone(), Sender::new(&Mail { from: Some("tickets@example.org".into()), ..Mail::default() }).unwrap());
+        let mailer = FileMailer::new(
+            dir.clone(),
+            Sender::new(&Mail { from: Some("tickets@example.org".into()), ..Mail::default() }, &Default::default()).unwrap(),
+        );
         mailer.send(templates::reset("ada@example.org".into(), "https://x/#/reset/abc")).await.unwrap();
         mailer.send(templates::access_ended("bob@example.org".into(), templates::PASSWORD_CHANGED, &[], &[])).await.unwrap();
         let names: Vec<PathBuf> = fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();

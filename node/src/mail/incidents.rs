@@ -36,5 +36,5 @@ pub fn render(to: String, event: &EventView, incident: Incident) -> Email {
             ("A dispute was won", format!("You keep {money}. If a refund of this order failed during the dispute, send it again."))
         }
     };
-    Email { to, subject: format!("{subject}: {}", event.event.name), text: format!("{text}\n\nOrder {order}\n{}", facts(event)) }
+    Email::new(to, format!("{subject}: {}", event.event.name), format!("{text}\n\nOrder {order}\n{}", facts(event)))
 }

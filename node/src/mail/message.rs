@@ -2,13 +2,15 @@
 
 use anyhow::Context as _;
 use boxoffice_cluster_config::mail::Mail;
+use boxoffice_cluster_config::site::Site;
 use lettre::Address;
 use lettre::address::Envelope;
 use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
-use lettre::message::{Body, Mailbox, Message};
+use lettre::message::{Attachment, Body, Mailbox, Message, MultiPart, SinglePart};
 
-use super::{Email, Refusal, SendError};
+use super::{Email, Refusal, SendError, html};
 use crate::new_id;
+use crate::tickets::png;
 
 /// The longest line of a message, in bytes.
 const LINE_BYTES_MAX: usize = 998;
@@ -17,14 +19,15 @@ const LINE_BYTES_MAX: usize = 998;
 pub struct Sender {
     from: Mailbox,
     reply_to: Option<Mailbox>,
+    site: Site,
 }
 
 impl Sender {
     /// # Errors
     /// When `from` or `reply_to` is not valid.
-    pub fn new(config: &Mail) -> anyhow::Result<Self> {
+    pub fn new(config: &Mail, site: &Site) -> anyhow::Result<Self> {
         let from = mailbox("from", config.from.as_deref().unwrap_or("boxoffice@localhost"))?;
-        Ok(Self { from, reply_to: config.reply_to.as_deref().map(|text| mailbox("reply_to", text)).transpose()? })
+        Ok(Self { from, reply_to: config.reply_to.as_deref().map(|text| mailbox("reply_to", text)).transpose()?, site: site.clone() })
     }
 
     pub fn address(&self) -> &Address {
@@ -39,12 +42,25 @@ impl Sender {
             .to(to.clone().into())
             .subject(email.subject.replace(char::is_control, " "))
             .message_id(Some(format!("<{:032x}@{}>", new_id::entropy(), self.address().domain())))
-            .header(ContentType::TEXT_PLAIN)
             .raw_header(HeaderValue::new(HeaderName::new_from_ascii_str("Auto-Submitted"), "auto-generated".into()));
         if let Some(reply_to) = &self.reply_to {
             message = message.reply_to(reply_to.clone());
         }
-        Ok(message.body(body(&email.text, allows_8bit)).map_err(undeliverable)?.formatted())
+        let text = SinglePart::builder().header(ContentType::TEXT_PLAIN).body(body(&email.text, allows_8bit));
+        let forms = MultiPart::alternative().singlepart(text).multipart(self.html(email)?);
+        Ok(message.multipart(forms).map_err(undeliverable)?.formatted())
+    }
+
+    /// The HTML form, with the codes of its tickets as inline images.
+    fn html(&self, email: &Email) -> Result<MultiPart, SendError> {
+        let ids: Vec<String> = email.tickets.iter().map(|_| format!("{:032x}@{}", new_id::entropy(), self.address().domain())).collect();
+        let html = SinglePart::builder().header(ContentType::TEXT_HTML).header(ContentTransferEncoding::Base64);
+        let mut parts = MultiPart::related().singlepart(html.body(html::render(&self.site, email, &ids)));
+        for (ticket, id) in email.tickets.iter().zip(ids) {
+            let image = png::draw(&ticket.code).ok_or_else(|| undeliverable("a ticket's code cannot be drawn"))?;
+            parts = parts.singlepart(Attachment::new_inline(id).body(image, ContentType::parse("image/png").map_err(undeliverable)?));
+        }
+        Ok(parts)
     }
 }
 
@@ -83,8 +99,8 @@ mod tests {
     use super::*;
 
     fn written(config: &Mail, to: &str, subject: &str, text: &str) -> Result<String, SendError> {
-        let email = Email { to: to.into(), subject: subject.into(), text: text.into() };
-        Ok(String::from_utf8(Sender::new(config).unwrap().message(&recipient(&email)?, &email, false)?).unwrap())
+        let email = Email::new(to.into(), subject, text.into());
+        Ok(String::from_utf8(Sender::new(config, &Site::default()).unwrap().message(&recipient(&email)?, &email, false)?).unwrap())
     }
 
     #[test]
@@ -98,10 +114,10 @@ mod tests {
         let config =
             Mail { from: Some("Arena Tickets <tickets@example.net>".into()), reply_to: Some("help@example.org".into()), ..Mail::default() };
         let message = written(&config, "a@b", "x", "").unwrap();
-        for line in ["Arena Tickets", " <tickets@example.net>\r\n", "Reply-To: help@example.org\r\n", "@example.net>\r\nContent-Type"] {
+        for line in ["Arena Tickets", " <tickets@example.net>\r\n", "Reply-To: help@example.org\r\n", "@example.net>\r\nAuto-Submitted"] {
             assert!(message.contains(line), "{line} is missing in {message}");
         }
-        assert!(Sender::new(&Mail { from: Some("Arena <tickets@>".into()), ..Mail::default() }).is_err());
+        assert!(Sender::new(&Mail { from: Some("Arena <tickets@>".into()), ..Mail::default() }, &Site::default()).is_err());
     }
 
     #[test]

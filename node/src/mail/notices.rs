@@ -1,6 +1,7 @@
 //! E-mails about orders, refunds, tickets and events, with the event, its date, the seats and the amount.
 
-use boxoffice_api::backend::{EventView, SaleStage};
+use boxoffice_api::backend::{EventView, SaleStage, TicketView};
+use boxoffice_api::palette::{self, Colors};
 use boxoffice_ledger::accounts::{AccountLedger, News, Notice};
 use boxoffice_ledger::command::{EventStatus, OrderRecord, Role};
 use boxoffice_ledger::ids::{OrderId, UserId};
@@ -9,7 +10,7 @@ use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
 
-use super::Email;
+use super::{Email, MailedTicket};
 
 /// How many of an account's newest tickets are searched for those of an order.
 const TICKETS_MAX: usize = 1000;
@@ -82,7 +83,7 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
         _ => return None,
     };
     let text = format!("{text}\nYour tickets: {tickets}\n");
-    Some(Email { to: account.email.to_string(), subject, text })
+    Some(Email::new(account.email.to_string(), subject, text).with_button("View your tickets", tickets))
 }
 
 /// The e-mail about seats that are held for a buyer on the waiting list.
@@ -99,14 +100,14 @@ pub fn seats_held(to: String, event: &EventView, hold: &HoldInfo, link: &str) ->
         facts(event),
         date(event, hold.expires_at)
     );
-    Email { to, subject: format!("Seats for {} are held for you", event.event.name), text }
+    Email::new(to, format!("Seats for {} are held for you", event.event.name), text).with_button("Buy the seats", link)
 }
 
 /// The e-mail to a person on a waiting list whose offer was revoked.
 pub fn seats_revoked(to: String, event: &EventView) -> Email {
     let why = if is_cancelled(event) { "The event is cancelled." } else { "The organiser took them off sale." };
     let text = format!("The seats that were held for you are no longer available.\n{why}\n\n{}", facts(event));
-    Email { to, subject: format!("Seats for {} are no longer held for you", event.event.name), text }
+    Email::new(to, format!("Seats for {} are no longer held for you", event.event.name), text)
 }
 
 /// The sale is cancelled first. If the node crashes then, the catalog shows the event as cancelled only after another request.
@@ -145,10 +146,23 @@ pub fn ordered(ledger: &AccountLedger, event: &EventView, order: &OrderRecord) -
     let tickets = tickets_of(ledger, order.user, order.id);
     let places: String = tickets.iter().map(|ticket| format!("{}\n", place(ticket))).collect();
     let total = Money { amount: order.total, currency: order.currency };
-    format!("{}{places}Total: {total}\n", facts(event))
+    format!("{}{places}Total: {total}\nOrder number: {}\n", facts(event), order.id)
 }
 
-fn tickets_of(ledger: &AccountLedger, user: UserId, order: OrderId) -> Vec<&TicketRecord> {
+/// A ticket for an e-mail; `None` if it has no code.
+pub fn mailed(view: TicketView) -> Option<MailedTicket> {
+    let event = view.event?;
+    Some(MailedTicket {
+        event: event.event.name.clone(),
+        when_and_where: format!("{}, {}", date(&event, event.event.starts_at), event.venue.name),
+        place: place(&view.ticket),
+        colors: Colors::of(palette::of(&event.event)),
+        code: view.code?,
+    })
+}
+
+/// The tickets of an order, in their order.
+pub fn tickets_of(ledger: &AccountLedger, user: UserId, order: OrderId) -> Vec<&TicketRecord> {
     let mut tickets: Vec<_> = ledger.tickets_of(user, None, TICKETS_MAX).into_iter().filter(|ticket| ticket.order == order).collect();
     tickets.reverse();
     tickets
@@ -158,7 +172,8 @@ fn tickets_of(ledger: &AccountLedger, user: UserId, order: OrderId) -> Vec<&Tick
 pub fn facts(event: &EventView) -> String {
     let venue = &event.venue;
     let city = if venue.city.is_empty() { String::new() } else { format!(", {}", venue.city) };
-    format!("{}\n{}\n{}{city}\n", event.event.name, date(event, event.event.starts_at), venue.name)
+    let address = venue.address.as_ref().map(|address| format!("{address}\n")).unwrap_or_default();
+    format!("{}\n{}\n{}{city}\n{address}", event.event.name, date(event, event.event.starts_at), venue.name)
 }
 
 /// A moment in the local time of the event's venue.

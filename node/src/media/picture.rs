@@ -1,7 +1,7 @@
 //! Checks uploaded images and re-encodes them. This is CPU-bound: never do it on an async thread.
 //!
 //! The format is detected from the content, not from a name or media type. The dimensions are read from the header before anything is
-//! decoded. Only the pixels are kept: metadata from cameras and programs, such as locations, names or hidden payloads, is dropped.
+//! decoded. Only the pixels are kept, in sRGB: metadata from cameras and programs, such as locations, names or hidden payloads, is dropped.
 
 use std::io::Cursor;
 
@@ -12,12 +12,15 @@ use image::metadata::Orientation;
 use image::{DynamicImage, ImageDecoder, ImageError, ImageFormat, ImageReader, Limits};
 use strum::IntoStaticStr;
 
-/// Maximum number of pixels of an upload.
-const PIXELS_MAX: u64 = 40_000_000;
+use super::color::ToSrgb;
+use super::jpeg;
+
+/// Maximum number of pixels of an upload: enough for a camera with 64 megapixels.
+const PIXELS_MAX: u64 = 70_000_000;
 /// Maximum width and height of an upload, in pixels.
 const UPLOAD_SIDE_MAX: u32 = 20_000;
-/// Memory for decoding: 40 million pixels with transparency, and some working space.
-const DECODE_BYTES_MAX: u64 = 200 * 1024 * 1024;
+/// Memory for decoding: 70 million pixels with transparency, and some working space.
+const DECODE_BYTES_MAX: u64 = 300 * 1024 * 1024;
 /// Maximum width and height of a stored image, in pixels.
 const SIDE_MAX: u32 = 2560;
 /// Maximum size of a stored image.
@@ -42,21 +45,21 @@ pub struct Picture {
     pub height: u32,
 }
 
-/// Why an upload is refused.
+/// Why an upload is refused. Each message continues the words "The body".
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error, IntoStaticStr)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Fault {
     /// It is not a JPEG, PNG or WebP.
-    #[error("the content is not a JPEG, PNG or WebP image")]
+    #[error("is not a JPEG, PNG or WebP image")]
     NotAnImage,
-    #[error("at most {PIXELS_MAX} pixels, and {UPLOAD_SIDE_MAX} per side")]
+    #[error("is too large an image: scale it down to at most {PIXELS_MAX} pixels, and {UPLOAD_SIDE_MAX} per side")]
     TooManyPixels,
     /// It cannot be decoded.
-    #[error("the image is damaged")]
+    #[error("is a damaged or incomplete image: export it again")]
     #[strum(serialize = "damaged_image")]
     Damaged,
     /// The re-encoded image is too large to store.
-    #[error("the image has more than {KEPT_BYTES_MAX} bytes after re-encoding")]
+    #[error("has more than {KEPT_BYTES_MAX} bytes after re-encoding: scale it down")]
     TooLarge,
 }
 
@@ -75,13 +78,17 @@ pub fn media_type(kept: &[u8]) -> Option<&'static str> {
     }
 }
 
-/// Re-encodes an upload: upright, at most 2,560 pixels wide and high, as JPEG, or as PNG if it has transparent pixels.
+/// Re-encodes an upload: upright, in sRGB, at most 2,560 pixels wide and high, as JPEG, or as PNG if it has transparent pixels.
 pub fn reencode(upload: &[u8]) -> Result<Picture, Fault> {
-    let (mut drawn, orientation) = decode(upload)?;
+    let (mut drawn, orientation, to_srgb) = decode(upload)?;
     let (width, height) = (drawn.width(), drawn.height());
     if width.max(height) > SIDE_MAX {
         let scaled = |side: u32| (u64::from(side) * u64::from(SIDE_MAX) / u64::from(width.max(height))).max(1) as u32;
         drawn = scale(&drawn, scaled(width), scaled(height));
+    }
+    // After scaling, because there are fewer pixels.
+    if let Some(to_srgb) = to_srgb {
+        drawn = to_srgb.apply(drawn).ok_or(Fault::Damaged)?;
     }
     drawn.apply_orientation(orientation);
     encode(&drawn)
@@ -89,7 +96,7 @@ pub fn reencode(upload: &[u8]) -> Result<Picture, Fault> {
 
 /// Scales a stored image down to this width; `None` when it is not wider.
 pub fn scale_down(kept: &[u8], width: u32) -> Result<Option<Picture>, Fault> {
-    let (drawn, _) = decode(kept)?;
+    let (drawn, ..) = decode(kept)?;
     if drawn.width() <= width {
         return Ok(None);
     }
@@ -97,7 +104,8 @@ pub fn scale_down(kept: &[u8], width: u32) -> Result<Option<Picture>, Fault> {
     encode(&scale(&drawn, width, height)).map(Some)
 }
 
-fn decode(file: &[u8]) -> Result<(DynamicImage, Orientation), Fault> {
+/// The pixels in the colours of the file, and the conversion that they need.
+fn decode(file: &[u8]) -> Result<(DynamicImage, Orientation, Option<ToSrgb>), Fault> {
     let format = image::guess_format(file).map_err(|_| Fault::NotAnImage)?;
     if !matches!(format, ImageFormat::Jpeg | ImageFormat::Png | ImageFormat::WebP) {
         return Err(Fault::NotAnImage);
@@ -110,14 +118,23 @@ fn decode(file: &[u8]) -> Result<(DynamicImage, Orientation), Fault> {
     reader.limits(limits);
     let mut decoder = reader.into_decoder()?;
     let (width, height) = decoder.dimensions();
-    if u64::from(width) * u64::from(height) > PIXELS_MAX {
+    if u64::from(width) * u64::from(height) > PIXELS_MAX || decoder.total_bytes() > DECODE_BYTES_MAX {
         return Err(Fault::TooManyPixels);
+    }
+    if format == ImageFormat::Jpeg && !jpeg::is_complete(file) {
+        return Err(Fault::Damaged);
     }
     // Without a readable orientation, the image is upright as it is.
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
+    let (profile, color) = (decoder.icc_profile().ok().flatten(), decoder.color_type());
+    let to_srgb = profile.and_then(|profile| ToSrgb::new(&profile, color.has_alpha())).filter(|to_srgb| to_srgb.fits(color.has_color()));
+    let takes_inks = to_srgb.as_ref().is_some_and(ToSrgb::takes_inks);
+    if takes_inks && let Some(inks) = jpeg::inks(file) {
+        return Ok((inks.into(), orientation, to_srgb));
+    }
     let drawn = DynamicImage::from_decoder(decoder)?;
     let drawn = if drawn.color().has_alpha() { drawn.into_rgba8().into() } else { drawn.into_rgb8().into() };
-    Ok((drawn, orientation))
+    Ok((drawn, orientation, to_srgb.filter(|_| !takes_inks)))
 }
 
 fn scale(drawn: &DynamicImage, width: u32, height: u32) -> DynamicImage {
@@ -150,7 +167,8 @@ fn encode(drawn: &DynamicImage) -> Result<Picture, Fault> {
 #[cfg(test)]
 mod tests {
     use image::codecs::webp::WebPEncoder;
-    use image::{Rgb, RgbImage, Rgba, RgbaImage};
+    use image::{GrayImage, ImageEncoder, Luma, Rgb, RgbImage, Rgba, RgbaImage};
+    use moxcms::ColorProfile;
 
     use super::*;
 
@@ -205,6 +223,42 @@ mod tests {
         assert!(scale_down(&half.bytes, 1280).unwrap().is_none());
     }
 
+    /// Asserts the colour of the first pixel that is stored for an upload, within the error of JPEG.
+    fn assert_stored_as(upload: &[u8], expected: [u8; 3]) {
+        let stored = image::load_from_memory(&reencode(upload).unwrap().bytes).unwrap().into_rgb8().get_pixel(0, 0).0;
+        assert!(stored.iter().zip(expected).all(|(stored, expected)| stored.abs_diff(expected) <= 4), "{stored:?} is not {expected:?}");
+    }
+
+    #[test]
+    fn colors_are_converted_to_srgb() {
+        let with_profile = |image: DynamicImage, profile: Vec<u8>| {
+            let mut bytes = Vec::new();
+            let mut encoder = PngEncoder::new(&mut bytes);
+            encoder.set_icc_profile(profile).unwrap();
+            image.write_with_encoder(encoder).unwrap();
+            bytes
+        };
+        let blue = || DynamicImage::from(RgbImage::from_pixel(8, 8, Rgb([131, 141, 192])));
+        let linear_gray = || ColorProfile::new_gray_with_gamma(1.0).encode().unwrap();
+        assert_stored_as(&with_profile(blue(), ColorProfile::new_pro_photo_rgb().encode().unwrap()), [117, 160, 210]);
+        assert_stored_as(&with_profile(GrayImage::from_pixel(8, 8, Luma([128])).into(), linear_gray()), [188; 3]);
+        for unusable in [b"no profile".to_vec(), linear_gray()] {
+            assert_stored_as(&with_profile(blue(), unusable), [131, 141, 192]);
+        }
+        // One colour in CMYK, with a minimal profile. The expected value is that of Little CMS. Without the profile, it is 53, 187, 216.
+        assert_stored_as(include_bytes!("samples/inks.jpg"), [37, 144, 191]);
+    }
+
+    #[test]
+    fn a_truncated_jpeg_is_refused_also_if_it_has_a_thumbnail() {
+        let (plain, thumbnail) = (jpeg(&photo(200, 200)), jpeg(&photo(8, 8)));
+        let whole = [&plain[..2], &[0xff, 0xed], &(thumbnail.len() as u16 + 2).to_be_bytes(), &thumbnail, &plain[2..]].concat();
+        assert!(reencode(&[&whole[..], b"a video that a phone appended"].concat()).is_ok());
+        for missing in [1, 100, plain.len() / 2] {
+            assert_eq!(reencode(&whole[..whole.len() - missing]).unwrap_err(), Fault::Damaged, "{missing}");
+        }
+    }
+
     #[test]
     fn files_that_are_not_images_are_refused() {
         for text in [&b""[..], b"<html><script>alert(1)</script>", b"%PDF-1.7", b"GIF89a\x01\0\x01\0", b"<svg xmlns='x'/>"] {
@@ -230,6 +284,11 @@ mod tests {
             bomb[29..33].copy_from_slice(&sum);
             assert_eq!(reencode(&bomb).unwrap_err(), Fault::TooManyPixels, "{width}x{height}");
         }
+        // The size of a phone's photo passes, and fails only because the data is missing.
+        bomb[16..24].copy_from_slice(&[8064_u32.to_be_bytes(), 6048_u32.to_be_bytes()].concat());
+        let sum = crc(&bomb[12..29]).to_be_bytes();
+        bomb[29..33].copy_from_slice(&sum);
+        assert_eq!(reencode(&bomb).unwrap_err(), Fault::Damaged);
     }
 
     /// The CRC-32 of a PNG chunk.

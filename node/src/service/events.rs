@@ -278,6 +278,7 @@ impl Service {
             held: totals.held,
             sold: totals.sold,
             capacity: totals.total(),
+            seats: sale.plan_index().seat_count(),
             from_price: sale.from_price(),
             prices: if sale.has_moving_prices() { sale.prices() } else { Vec::new() },
         })

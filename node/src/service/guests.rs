@@ -7,7 +7,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
-use boxoffice_ledger::ids::{EventId, Request, SessionId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::tickets::TicketAction;
 use boxoffice_ledger::time::Millis;
@@ -137,7 +137,9 @@ impl Service {
     /// The e-mail to a guest with the link to their tickets, and all orders except the first `after`.
     pub(super) async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
-        Ok(templates::guest_tickets(guest.email.to_string(), reason, &link, &self.orders_after(guest, after)?))
+        let (text, orders) = self.orders_after(guest, after)?;
+        let tickets = self.mailed_tickets(guest.id, &orders)?;
+        Ok(Email { tickets, ..templates::guest_tickets(guest.email.to_string(), reason, &link, &text) })
     }
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all access.
@@ -151,20 +153,20 @@ impl Service {
         Ok(format!("{}/#/guest/{token}", self.links))
     }
 
-    /// The text about all orders of a guest except the first `after`, for an e-mail.
-    fn orders_after(&self, guest: &Account, after: u32) -> BackendResult<String> {
+    /// The text about all orders of a guest except the first `after`, for an e-mail, and their ids.
+    fn orders_after(&self, guest: &Account, after: u32) -> BackendResult<(String, Vec<OrderId>)> {
         let group = self.user_group(guest.id);
         let orders: Vec<_> = {
             let accounts = self.accounts(group)?.read();
             newest(accounts.orders_of(guest.id, None, usize::MAX), after as usize).cloned().collect()
         };
         let mut text = String::new();
-        for order in orders {
+        for order in &orders {
             let Some(event) = self.event_view(order.event) else { continue };
-            text += &notices::ordered(&self.accounts(group)?.read(), &event, &order);
+            text += &notices::ordered(&self.accounts(group)?.read(), &event, order);
             text.push('\n');
         }
-        Ok(text)
+        Ok((text, orders.iter().map(|order| order.id).collect()))
     }
 
     /// Reserves the corrected address of a guest who becomes a customer. Its slot may be in another group.

@@ -7,16 +7,20 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, News, Notice};
 use boxoffice_ledger::command::{Event, EventStatus, Role};
-use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::members::MemberState;
 use boxoffice_ledger::states::HoldState;
+use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::webhooks::Webhook;
 
 use super::{Service, context_of_system};
-use crate::mail::{Email, SendError, incidents, notices, templates};
+use crate::mail::{Email, MailedTicket, SendError, incidents, notices, templates};
 
 /// Maximum number of items in an e-mail about what was set up with an account.
 const LISTED_MAX: usize = 30;
+/// Maximum number of codes in an e-mail: those of the largest order.
+const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
 
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
@@ -72,9 +76,24 @@ impl Service {
                     Role::Guest => self.guest_link(cx, account).await?,
                     _ => format!("{}/tickets", self.links),
                 };
-                Ok(notices::render(notice, &accounts.read(), event, &tickets))
+                let email = notices::render(notice, &accounts.read(), event, &tickets);
+                let tickets = match notice.news {
+                    News::Ordered(order) => self.mailed_tickets(notice.user, &[order])?,
+                    _ => Vec::new(),
+                };
+                Ok(email.map(|email| Email { tickets, ..email }))
             }
         }
+    }
+
+    /// The tickets of these orders that admit, with their codes. Browsers may delete the shop's copy before the event.
+    pub(super) fn mailed_tickets(&self, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
+        let tickets: Vec<TicketRecord> = {
+            let accounts = self.accounts(self.user_group(user))?.read();
+            orders.iter().flat_map(|order| notices::tickets_of(&accounts, user, *order)).cloned().collect()
+        };
+        let views = tickets.into_iter().map(|ticket| self.with_code(self.ticket_view(ticket, false)));
+        Ok(views.filter_map(notices::mailed).take(MAILED_TICKETS_MAX).collect())
     }
 
     /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or offered again, or the event has started.

@@ -1,4 +1,4 @@
-//! Tickets as people use them: a signed code in a QR symbol, as an SVG for screens and as a PDF page for printers.
+//! Tickets as people use them: a signed code in a QR symbol, as SVG for screens, as PNG for e-mails, and as a PDF page for printers.
 //!
 //! ```text
 //!  pass     content of a code, in 53 bytes      keys    signing keys, derived from the cluster's secret
@@ -12,6 +12,7 @@ pub mod keys;
 mod map;
 pub mod pass;
 pub mod pdf;
+pub mod png;
 mod qr;
 pub mod svg;
 mod text;

@@ -245,3 +245,12 @@ fn a_code_is_read_as_scanners_type_it() {
         assert_eq!(keys.verify(&from_keyboard_input(&bad)), None, "{bad:?}");
     }
 }
+
+#[test]
+fn the_picture_for_emails_can_be_scanned() {
+    let code = keyring(1, 1).sign(&pass());
+    let picture = image::load_from_memory(&super::png::draw(&code).unwrap()).unwrap().into_luma8();
+    let side = picture.width() as usize;
+    let mut scanned = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| picture.get_pixel(x as u32, y as u32).0[0]);
+    assert_eq!(scanned.detect_grids()[0].decode().unwrap().1, code);
+}

@@ -69,7 +69,9 @@ impl Script<'_, '_> {
         self.call(&staff, "postponeEvent", &path, json!({"starts_at": "2031-09-01T19:30:00+02:00"})).await;
         let map = self.call(&visitor, "getSeats", &path, Value::Null).await;
         self.call(&visitor, "getSeats", &[path[0], ("state", "available"), ("limit", "3")], Value::Null).await;
-        self.call(&visitor, "getLayout", &[("hash", map["layout"].as_str().expect("a layout"))], Value::Null).await;
+        for id in ["getLayout", "getCompactLayout"] {
+            self.call(&visitor, id, &[("hash", map["layout"].as_str().expect("a layout"))], Value::Null).await;
+        }
         self.call(&visitor, "watchSeats", &path, Value::Null).await;
         self.call(&visitor, "streamSeats", &path, Value::Null).await;
         self.call(&staff, "closeSale", &path, Value::Null).await;

@@ -21,7 +21,9 @@ impl Script<'_, '_> {
         self.call(&visitor, "getEvent", &[("id", &event)], Value::Null).await;
         let tag = self.tag.clone();
         self.call(&staff, "changeEvent", &[("id", &event), ("If-Match", &tag)], json!({"images": []})).await;
-        self.call(&visitor, "getPoster", &[("id", &event)], Value::Null).await;
+        for id in ["getPoster", "getPosterPreview"] {
+            self.call(&visitor, id, &[("id", &event)], Value::Null).await;
+        }
     }
 
     /// Uploads a small image. Returns its id.

@@ -14,9 +14,7 @@ impl Script<'_, '_> {
     /// Pages, public keys, and the state of the node.
     pub async fn nodes(&mut self) {
         let (visitor, operator) = (self.visitor.clone(), self.cluster.client(1, Role::Operator));
-        for id in
-            ["getPage", "getDocs", "getOpenApi", "getJwks", "getTicketKeys", "getHealth", "getReadiness", "getReadReadiness", "getClaim"]
-        {
+        for id in ["getDocs", "getOpenApi", "getJwks", "getTicketKeys", "getHealth", "getReadiness", "getReadReadiness", "getClaim"] {
             self.call(&visitor, id, &[], Value::Null).await;
         }
         self.call(&visitor, "getProblem", &[("code", "not_found")], Value::Null).await;

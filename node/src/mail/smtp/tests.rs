@@ -39,11 +39,11 @@ async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (Smt
             }
         }
     });
-    (SmtpMailer::new(config.server().unwrap(), &config, Sender::new(&config).unwrap()).unwrap(), heard)
+    (SmtpMailer::new(config.server().unwrap(), &config, Sender::new(&config, &Default::default()).unwrap()).unwrap(), heard)
 }
 
 fn email(to: &str) -> Email {
-    Email { to: to.into(), subject: "Tickets".into(), text: "M\u{fc}nchen\n".into() }
+    Email::new(to.into(), "Tickets", "M\u{fc}nchen\n".into())
 }
 
 #[tokio::test]
