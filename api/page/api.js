@@ -1,10 +1,24 @@
 // The API client: safe retries, the server's clock, and readable error messages.
 
+import { hasText, t } from "./texts.js";
+
+/** @import { Schema } from "./types.js" */
+
+/** A problem document (RFC 9457). Its other members depend on the code. @typedef {{code?: string, detail?: string} & Record<string, any>} Problem */
+/**
+ * @typedef {object} Options
+ * @property {unknown} [body]
+ * @property {string} [key] the idempotency key
+ * @property {string} [pass] proves that the user entered from a queue
+ * @property {(reason: string) => void} [onRetry]
+ * @property {number} [attempts] fewer than usual, for a caller that has something else to show
+ */
+
 /** A failed request. Its message tells the user what to do next. */
 export class ApiError extends Error {
   /**
    * @param {string} message for the user
-   * @param {{status?: number, code?: string, problem?: any, unknown?: boolean}} [facts]
+   * @param {{status?: number, code?: string, problem?: Problem, unknown?: boolean}} [facts]
    */
   constructor(message, facts = {}) {
     super(message);
@@ -16,61 +30,30 @@ export class ApiError extends Error {
   }
 }
 
-const ADVICE = /** @type {Record<string, string>} */ ({
-  seat_unavailable: "One or more of these seats were just taken. Your other seats are still selected.",
-  nothing_fits: "There are not that many seats left together. Try fewer seats, or select them on the map.",
-  hold_expired: "Time ran out and your seats were released. Select seats again.",
-  hold_ended: "Your seats are no longer held. Select seats again.",
-  payment_declined: "Your card was declined. Your seats are still held. Try another card.",
-  payments_unavailable: "We cannot take payments right now. Your card was not charged, and your seats are still held. Try again in a moment.",
-  price_changed: "The price has changed. Check the new total and try again.",
-  orphan_seats: "Your selection leaves a single seat empty. Move over by one seat, or select that seat, too.",
-  sold_out: "Nothing is left at the moment. Seats that come back go on sale a few seconds later.",
-  sale_not_on: "Tickets for this event are not on sale right now.",
-  admission_required: "You can hold seats once you enter from the queue. If you entered before, your time is over.",
-  no_quorum: "Booking is temporarily unavailable. Nothing was booked. Try again in a moment.",
-  overloaded: "Many people are booking right now. Nothing was booked. Try again in a moment.",
-  outcome_unknown: "We could not confirm your request. Try again. You will not be charged twice.",
-  payment_in_progress: "Your payment is being processed. This can take a moment.",
-  rate_limited: "Too many requests. Wait a few seconds and try again.",
-  too_soon: "Too many requests. Wait a few seconds and try again.",
-  bad_credentials: "Wrong e-mail or password.",
-  email_taken: "An account with this e-mail already exists. Log in instead.",
-  unauthenticated: "Log in to continue.",
-  not_found: "Not found. It may have been removed, or it belongs to another account.",
-  link_over: "This link has expired or was already used. Request a new one.",
-  internal: "Something went wrong on our side. Check My tickets before you try again.",
-});
-
 /**
- * The message for the user about a problem document.
+ * The message for the user about a problem document: the text `error-{code}`, or else the server's own words.
  * @param {number} status
- * @param {any} problem
+ * @param {Problem} problem
  */
 export function explain(status, problem) {
-  const code = problem?.code ?? "";
-  if (code === "validation_failed" && problem.errors?.length) {
-    return problem.errors.map(explainField).join(" ");
-  }
-  if (code === "limit_reached" && problem.limit) {
-    return `The limit for this event is ${problem.limit} tickets per person. You already have ${problem.have ?? 0}.`;
-  }
-  if (ADVICE[code]) return ADVICE[code];
-  if (problem?.detail) return problem.detail;
-  if (problem?.title) return problem.title;
-  if (status === 401) return ADVICE.unauthenticated;
-  if (status === 404) return ADVICE.not_found;
-  if (status === 429) return ADVICE.rate_limited;
-  if (status >= 500) return "The server is unavailable. Try again in a moment.";
-  return `The request failed (${status}).`;
+  const { code = "", errors = [], limit, have = 0 } = problem;
+  if (code === "validation_failed" && errors.length > 0) return errors.map(explainField).join(" ");
+  if (code === "limit_reached" && limit) return t("error-limit", { limit, have });
+  if (hasText(`error-${code}`)) return t(`error-${code}`);
+  if (problem.detail) return problem.detail;
+  const usual = { 401: "unauthenticated", 404: "not_found", 429: "rate_limited" }[status];
+  return t(`error-${usual ?? "unavailable"}`);
 }
 
 /**
- * The message about one invalid field: "Sale ends: must be in the future."
- * @param {{ pointer?: string, detail?: string, code?: string }} error
+ * The message about one invalid field: the text `invalid-{field}-{code}` or `invalid-{field}`, or else "Sale ends: must be in the future."
+ * @param {Partial<Schema<"FieldError">>} error
  */
 function explainField({ pointer = "", detail, code }) {
-  const field = pointer.split("/").filter((part) => /\D/.test(part)).pop()?.replaceAll("_", " ");
+  const name = pointer.split("/").filter((part) => /\D/.test(part)).pop();
+  const known = [`invalid-${name}-${code}`, `invalid-${name}`].find(hasText);
+  if (known) return t(known);
+  const field = name?.replaceAll("_", " ");
   const text = `${detail ?? code}`.replace(/[^.!?]$/, "$&.");
   return field ? `${field[0]?.toUpperCase()}${field.slice(1)}: ${text}` : text;
 }
@@ -102,7 +85,7 @@ function parse(text, mustParse) {
   try {
     return text ? JSON.parse(text) : {};
   } catch {
-    if (mustParse) throw new ApiError("The server sent an invalid response. Reload the page.", { code: "unreadable", unknown: true });
+    if (mustParse) throw new ApiError(t("error-unreadable"), { code: "unreadable", unknown: true });
     return {};
   }
 }
@@ -122,7 +105,7 @@ export class Api {
     this.token = null;
     /** How far the server's clock is ahead of ours, in milliseconds. */
     this.clockAhead = 0;
-    /** Called when the access token is no longer valid. Returns whether to retry. @type {(() => Promise<boolean>) | null} */
+    /** Called when the access token is missing or no longer valid. Returns whether to retry. @type {(() => Promise<boolean>) | null} */
     this.renew = null;
   }
 
@@ -136,7 +119,8 @@ export class Api {
     for (let renewed = false; ; renewed = true) {
       /** @type {Record<string, string>} */
       const headers = this.token ? { Authorization: `Bearer ${this.token}` } : {};
-      const response = await this.fetch(path, { headers, credentials: "same-origin", signal: AbortSignal.timeout(15_000) });
+      const response = await this.fetch(path, { headers, credentials: "same-origin", signal: AbortSignal.timeout(15_000) }).catch(() => null);
+      if (!response) throw new ApiError(t("error-network"));
       if (response.ok) return response.blob();
       if (response.status === 401 && !renewed && this.renew && (await this.renew())) continue;
       const problem = await response.json().catch(() => ({}));
@@ -144,15 +128,15 @@ export class Api {
     }
   }
 
-  /** @param {string} path */
-  get(path) {
-    return this.request("GET", path);
+  /** @param {string} path @param {Options} [options] */
+  get(path, options) {
+    return this.request("GET", path, options);
   }
 
   /**
    * @param {string} path
-   * @param {any} body
-   * @param {{key?: string, pass?: string, onRetry?: (reason: string) => void}} [options] `pass` proves that the user entered from a queue
+   * @param {unknown} body
+   * @param {Options} [options]
    */
   post(path, body, options) {
     return this.request("POST", path, { body, ...options, key: options?.key ?? newKey() });
@@ -163,7 +147,7 @@ export class Api {
    * most once.
    * @param {string} method
    * @param {string} path
-   * @param {{body?: any, key?: string, pass?: string, onRetry?: (reason: string) => void}} [options]
+   * @param {Options} [options]
    * @returns {Promise<any>} the parsed body; its HTTP status is in `$status`, its revision in `$revision`
    */
   async request(method, path, options = {}) {
@@ -172,17 +156,18 @@ export class Api {
       const { response, problem } = await this.once(method, path, options);
       if (response?.ok) return problem;
       const status = response?.status ?? 0;
-      const stale = status === 401 && problem?.code !== "bad_credentials" && !path.startsWith("/session");
+      const stale = status === 401 && problem?.code !== "bad_credentials" && path !== "/session/refresh";
       if (stale && !renewed && this.renew && (renewed = await this.renew())) continue;
       const code = problem?.code ?? (status === 0 ? "network" : String(status));
       const again = status === 0 || [429, 502, 503, 504].includes(status) || code === "idempotency_in_flight";
-      if (again && code !== "payments_unavailable" && attempt + 1 < this.attempts) {
-        options.onRetry?.(status === 0 ? "No connection. Trying again ..." : "The server is busy. Trying again ...");
+      const isOffline = status === 0 && globalThis.navigator?.onLine === false;
+      if (again && !isOffline && code !== "payments_unavailable" && attempt + 1 < (options.attempts ?? this.attempts)) {
+        options.onRetry?.(t(status === 0 ? "retry-network" : "retry-busy"));
         await this.sleep(backoff(attempt, response?.headers.get("retry-after") ?? null));
         continue;
       }
       const unknown = method !== "GET" && (status === 0 || (status >= 500 && status !== 503));
-      const message = status === 0 ? "No connection to the server. Check your network and try again." : explain(status, problem);
+      const message = status === 0 ? t("error-network") : explain(status, problem);
       throw new ApiError(message, { status, code, problem, unknown });
     }
   }
@@ -191,7 +176,7 @@ export class Api {
    * One attempt.
    * @param {string} method
    * @param {string} path
-   * @param {{body?: any, key?: string, pass?: string}} options
+   * @param {Options} options
    * @returns {Promise<{response: Response | null, problem: any}>}
    */
   async once(method, path, options) {
@@ -210,7 +195,8 @@ export class Api {
         credentials: "same-origin",
         signal: AbortSignal.timeout(15_000),
       });
-      this.readClock(response.headers.get("date"), sent);
+      // A response from a cache has the date of its first delivery.
+      if (method !== "GET" || response.headers.get("cache-control")?.includes("no-store")) this.readClock(response.headers.get("date"), sent);
       const text = await response.text();
       const body = parse(text, response.ok);
       if (response.ok && typeof body === "object") {

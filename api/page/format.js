@@ -1,91 +1,90 @@
-// Formats amounts, dates and counts. Pure functions.
+// Amounts, dates and the state of a sale, in the user's language. Pure functions.
 
-/** @typedef {{amount: number, currency: string, decimals: number}} Money Minor units, an ISO 4217 code, and how many decimals it has. */
+import { language, t } from "./texts.js";
 
-const LOCALE = "en";
+/** @import { Schema } from "./types.js" */
+/** @typedef {Schema<"Money">} Money */
+
+/** English dates are written day first, with 24 hours. */
+const DATE_LOCALE = language === "en" ? "en-GB" : language;
 
 /**
- * An amount for people: `€125`, `€12.50`, `Free`.
- * @param {Money | null | undefined} money
+ * An amount: `€125`, `€12.50`, `Free`.
+ * @param {Money | null | undefined} value
+ * @param {{exact?: boolean}} [options] `exact` always writes a number with all decimals, as on a receipt
  */
-export function money(money) {
-  if (!money) return "";
-  if (money.amount === 0) return "Free";
+export function money(value, { exact = false } = {}) {
+  if (!value) return "";
+  if (value.amount === 0 && !exact) return t("free");
   // Not the browser's number of decimals: it follows custom, and the server ISO 4217.
-  const places = money.decimals;
-  const value = money.amount / 10 ** places;
-  const whole = Number.isInteger(value);
+  const { currency, decimals } = value;
+  const major = value.amount / 10 ** decimals;
+  const minimumFractionDigits = Number.isInteger(major) && !exact ? 0 : decimals;
+  return new Intl.NumberFormat(language, { style: "currency", currency, minimumFractionDigits, maximumFractionDigits: decimals }).format(major);
+}
+
+/** A number with thousands separators. @param {number} value */
+export const count = (value) => new Intl.NumberFormat(language).format(value);
+
+/** `14, 15 and 16`. @param {string[]} items */
+export const listOf = (items) => new Intl.ListFormat(DATE_LOCALE).format(items);
+
+/** Creating a format takes far longer than using it. @type {Map<string, Intl.DateTimeFormat>} */
+const formats = new Map();
+
+/**
+ * Parts of a date, in a time zone.
+ * @param {string | number} at RFC 3339, or milliseconds since the epoch
+ * @param {string | undefined} zone IANA name, or the device's zone; one that the browser does not know falls back to UTC
+ * @param {Intl.DateTimeFormatOptions} options
+ * @returns {string}
+ */
+export function datePart(at, zone, options, locale = DATE_LOCALE) {
+  const key = JSON.stringify([locale, zone, options]);
   try {
-    return new Intl.NumberFormat(LOCALE, {
-      style: "currency",
-      currency: money.currency,
-      minimumFractionDigits: whole ? 0 : places,
-      maximumFractionDigits: places,
-    }).format(value);
+    if (!formats.has(key)) formats.set(key, new Intl.DateTimeFormat(locale, { timeZone: zone, ...options }));
   } catch {
-    return `${value.toFixed(places)} ${money.currency}`;
+    return datePart(at, "UTC", options, locale);
   }
+  return formats.get(key)?.format(new Date(at)) ?? "";
 }
 
-/**
- * A number with thousands separators.
- * @param {number} value
- */
-export const count = (value) => new Intl.NumberFormat(LOCALE).format(value);
+/** `20:00`. @param {string | number} at @param {string} [zone] */
+export const timeOf = (at, zone) => datePart(at, zone, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
 
-/**
- * `1 seat`, `2 seats`.
- * @param {number} value
- * @param {string} one
- * @param {string} [many]
- */
-export const plural = (value, one, many = `${one}s`) => `${count(value)} ${value === 1 ? one : many}`;
+/** `2031-03-14`. @param {string | number} at @param {string} [zone] */
+export const isoDay = (at, zone) => datePart(at, zone, { dateStyle: "short" }, "sv");
 
-/**
- * The parts of a date and time, in the venue's time zone.
- * @param {string} at RFC 3339
- * @param {string} [zone] IANA name; an unknown one falls back to UTC
- */
-export function dateParts(at, zone) {
-  const date = new Date(at);
-  if (Number.isNaN(date.getTime())) return { day: "", month: "", weekday: "", year: "", time: "", long: "date to be announced" };
-  const part = (/** @type {Intl.DateTimeFormatOptions} */ options) => {
-    try {
-      return new Intl.DateTimeFormat("en-GB", { timeZone: zone || "UTC", ...options }).format(date);
-    } catch {
-      return new Intl.DateTimeFormat("en-GB", { timeZone: "UTC", ...options }).format(date);
-    }
+/** @param {"short" | "long"} width @returns {(at: string | number, zone?: string, now?: number) => string} */
+const dateAndTime =
+  (width) =>
+  (at, zone, now = Date.now()) => {
+    // Without a year, a date is taken to be recent or within the next ten months.
+    const days = (new Date(at).getTime() - now) / 86_400_000;
+    const day = datePart(at, zone, { day: "numeric", month: width, year: days > 300 || days < -60 ? "numeric" : undefined });
+    return t("date-time", { weekday: datePart(at, zone, { weekday: width }), day, time: timeOf(at, zone) });
   };
-  const time = part({ hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
-  return {
-    day: part({ day: "numeric" }),
-    month: part({ month: "short" }),
-    weekday: part({ weekday: "short" }),
-    year: part({ year: "numeric" }),
-    time,
-    long: `${part({ weekday: "long", day: "numeric", month: "long", year: "numeric" })}, ${time}`,
-  };
-}
+
+/** `Sat 14 Mar, 20:00`. */
+export const shortDate = dateAndTime("short");
+
+/** `Saturday 14 March, 20:00`. */
+export const longDate = dateAndTime("long");
 
 /**
- * The time left until a deadline.
- * @param {number} expiresAt milliseconds since the epoch, by the server's clock
+ * The time left until a deadline: `7:12`, or `1:07:12`.
+ * @param {number} deadline milliseconds since the epoch, by the server's clock
  * @param {number} now milliseconds since the epoch, by the server's clock
  */
-export function countdown(expiresAt, now) {
-  const left = Math.max(0, Math.ceil((expiresAt - now) / 1000));
-  const minutes = Math.floor(left / 60);
-  const seconds = left % 60;
-  return {
-    seconds: left,
-    over: left === 0,
-    text: `${minutes}:${String(seconds).padStart(2, "0")}`,
-    spoken: minutes > 0 ? plural(minutes, "minute") + (seconds ? ` ${plural(seconds, "second")}` : "") : plural(seconds, "second"),
-  };
+export function countdown(deadline, now) {
+  const seconds = Math.max(0, Math.ceil((deadline - now) / 1000));
+  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  const padded = (/** @type {number} */ value) => String(value).padStart(2, "0");
+  return { seconds, over: seconds === 0, text: `${hours > 0 ? `${hours}:${padded(minutes)}` : minutes}:${padded(seconds % 60)}` };
 }
 
 /** When a countdown is announced to screen readers, in seconds before its end. */
-export const ANNOUNCED = [300, 60, 15];
+const ANNOUNCED = [300, 60, 15];
 
 /**
  * The announcement that is due between two ticks of a countdown, or null.
@@ -107,72 +106,36 @@ export function saleState(event, now) {
 }
 
 /**
- * The time until a sale opens: in days, or to the second if there are less than two.
- * @param {string} opensAt
+ * What a fan should know about a sale, in a few words; null if there are simply tickets.
+ * @param {Pick<Schema<"Event">, "sale" | "on_sale_at" | "sales_end_at" | "time_zone" | "status">} event
  * @param {number} now milliseconds since the epoch, by the server's clock
+ * @returns {{text: string, isUrgent?: boolean} | null}
  */
-export function untilOpen(opensAt, now) {
-  const left = Math.max(0, Math.ceil((Date.parse(opensAt) - now) / 1000));
-  const [days, hours] = [Math.floor(left / 86_400), Math.floor(left / 3600)];
-  if (days > 1) return `in ${plural(days, "day")}`;
-  const rest = `${String(Math.floor((left % 3600) / 60)).padStart(2, "0")}:${String(left % 60).padStart(2, "0")}`;
-  return `in ${hours > 0 ? `${hours}:` : ""}${rest}`;
-}
-
-/**
- * A short description of the state of a sale.
- * @param {{state?: string, available?: number, held?: number, capacity?: number} | null | undefined} sale
- * @returns {{text: string, tone: "good" | "few" | "none" | "wait"}}
- */
-export function saleText(sale) {
-  if (!sale) return { text: "Not on sale yet", tone: "wait" };
-  const state = sale.state ?? "on_sale";
-  if (state === "cancelled") return { text: "Cancelled", tone: "none" };
-  if (state === "paused") return { text: "Sales paused", tone: "wait" };
-  if (["closed", "ended"].includes(state)) return { text: "Sales ended", tone: "none" };
-  if (state === "scheduled") return { text: "On sale soon", tone: "wait" };
-  if (state !== "on_sale") return { text: "Not on sale yet", tone: "wait" };
-  const free = sale.available ?? 0;
+export function saleNote(event, now) {
+  const { sale, on_sale_at: opens } = event;
+  const state = event.status === "cancelled" ? "cancelled" : saleState(event, now);
+  if (state === "scheduled" && opens) return { text: t("sale-opens", { date: shortDate(opens, event.time_zone, now) }) };
+  if (state === "cancelled" || state === "paused" || state === "closed") return { text: t(`sale-${state}`) };
+  if (state !== "on_sale" || !sale) return { text: t("sale-later") };
   // Held tickets are free again if nobody pays for them.
-  if (free === 0) return sale.held ? { text: "Last tickets on hold", tone: "few" } : { text: "Sold out", tone: "none" };
-  if (sale.capacity && free / sale.capacity < 0.1) return { text: `Only ${count(free)} left`, tone: "few" };
-  if (sale.capacity && free / sale.capacity < 0.4) return { text: `Selling fast, ${count(free)} left`, tone: "few" };
-  return { text: `${count(free)} available`, tone: "good" };
+  if (sale.available === 0) return sale.held > 0 ? { text: t("sale-held"), isUrgent: true } : { text: t("sale-sold-out") };
+  return sale.available / sale.capacity < 0.1 ? { text: t("sale-few", { count: sale.available }), isUrgent: true } : null;
 }
 
 /**
  * The refund terms of an event, for buyers.
- * @param {{who: string, until?: string, keep_bps: number, keep_fixed: Money}} refunds
+ * @param {Schema<"Policy">} refunds
  * @param {string} zone IANA name of the venue's time zone
  * @param {number} now milliseconds since the epoch, by the server's clock
  */
 export function refundText({ who, until, keep_bps: share, keep_fixed: fixed }, zone, now) {
-  const always = "If the event is cancelled, you get your money back.";
-  if (who === "staff") return `Ask the organiser for refunds. ${always}`;
-  if (who !== "buyer") return `No refunds. ${always}`;
-  if (until && Date.parse(until) <= now) return `It is too late to return tickets. ${always}`;
-  const fees = [share > 0 && `${share / 100}% of the price`, fixed.amount > 0 && `${money(fixed)} per ticket`].filter(Boolean);
-  const fee = fees.length > 0 ? `We keep ${fees.join(" and ")}.` : "You get the full price back.";
-  return `You can return tickets${until ? ` until ${dateParts(until, zone).long}` : ""}. ${fee}`;
+  if (who !== "buyer") return t(`refunds-${who}`);
+  if (until && Date.parse(until) <= now) return t("refunds-over");
+  const fees = [share > 0 && t("refunds-share", { percent: share / 100 }), fixed.amount > 0 && t("refunds-fixed", { amount: money(fixed) })];
+  const kept = listOf(fees.filter((fee) => fee !== false));
+  const terms = { until: until ? shortDate(until, zone, now) : "none", kept };
+  return t(kept ? "refunds-part" : "refunds-full", terms);
 }
 
-/**
- * The display name of a seat.
- * @param {{section: string, row?: string, seat?: string}} place
- */
-export function placeText({ section, row, seat }) {
-  const parts = [section];
-  if (row) parts.push(`row ${row}`);
-  if (seat) parts.push(`seat ${seat}`);
-  return parts.join(" · ");
-}
-
-/**
- * The URL of an event's first image, at most this wide, or of its poster if it has no image.
- * @param {{images?: {url: string}[], poster?: string}} event
- * @param {320 | 640 | 1280} width
- */
-export function pictureOf(event, width) {
-  const image = event.images?.[0];
-  return image ? `${image.url}?width=${width}` : event.poster;
-}
+/** `Arena North, Berlin`. @param {{name: string, city: string}} venue */
+export const venueText = ({ name, city }) => [name, city].filter(Boolean).join(", ");

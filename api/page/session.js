@@ -3,22 +3,29 @@
 
 import { ApiError, newKey } from "./api.js";
 
-const FLAG = "boxoffice.known";
+/** @import { Schema } from "./types.js" */
 
-/** @typedef {{id: string, name: string, email: string, role?: string}} User */
+/** The user of the last visit, so that pages are drawn without waiting for the server. */
+const USER = "boxoffice.user";
+
+/** What the device stores for one user. It is deleted when they log out, or another user logs in. */
+const PERSONAL = /^boxoffice\.(user$|tickets$|hold\.)/;
 
 export class Session {
-  /** @param {import("./api.js").Api} api */
-  constructor(api) {
+  /** @param {import("./api.js").Api} api @param {Storage} store survives a reload */
+  constructor(api, store) {
     this.api = api;
-    /** @type {User | null} */
-    this.user = null;
+    this.store = store;
+    /** @type {Schema<"Account"> | null} */
+    this.user = JSON.parse(store.getItem(USER) ?? "null");
     /** The last registration, until its outcome is known. A retry uses the same key. @type {{body: string, key: string} | null} */
     this.registration = null;
     /** @type {Set<() => void>} */
     this.listeners = new Set();
     /** The running refresh, shared by all callers. @type {Promise<boolean> | null} */
     this.refreshing = null;
+    /** Resolves when `restore` has ended, with or without success. @type {Promise<unknown>} */
+    this.ready = Promise.resolve();
     api.renew = () => this.renew();
   }
 
@@ -27,38 +34,43 @@ export class Session {
     return ["coordinator", "operator", "admin"].includes(this.user?.role ?? "");
   }
 
-  /** Restores the session of an earlier visit, if there was one. */
-  async restore() {
-    if (!localStorage.getItem(FLAG)) return;
-    await this.renew();
+  /** Restores the session of an earlier visit. If the server is unreachable, the next request that needs a token tries again. */
+  restore() {
+    return (this.ready = this.renew().catch(() => false));
   }
 
   /**
    * Gets a new access token. Logs out if the session has ended.
    * @returns {Promise<boolean>} whether there is a new token
+   * @throws {ApiError} if the server cannot say; the user stays logged in
    */
   renew() {
-    this.refreshing ??= this.refresh().finally(() => (this.refreshing = null));
-    return this.refreshing;
+    // A refresh token works once, and all tabs share it.
+    const alone = () => globalThis.navigator?.locks?.request("boxoffice.refresh", () => this.refresh()) ?? this.refresh();
+    return (this.refreshing ??= Promise.resolve(alone()).finally(() => (this.refreshing = null)));
   }
 
   async refresh() {
-    if (!localStorage.getItem(FLAG)) return false;
+    const { user } = this;
+    if (!user) return false;
     // The server would refuse an expired token here, too. The cookie is enough.
     this.api.token = null;
     try {
-      this.enter(await this.api.request("POST", "/session/refresh"));
-      return true;
+      const answer = await this.api.request("POST", "/session/refresh");
+      // The user may have logged out, or in, in the meantime.
+      if (this.user === user) this.enter(answer);
     } catch (error) {
-      if (error instanceof ApiError && error.status === 401) this.forget();
-      return false;
+      if (!(error instanceof ApiError)) throw error;
+      // The request that waits for the token has not been sent, whatever became of this one.
+      if (error.status !== 401) throw Object.assign(error, { unknown: false });
+      if (this.user === user) this.set(null);
     }
+    return this.user !== null;
   }
 
-  /** @param {any} answer a session with an access token */
+  /** @param {Schema<"Session">} answer */
   enter(answer) {
     this.api.token = answer.access_token;
-    localStorage.setItem(FLAG, "1");
     this.set(answer.user);
   }
 
@@ -67,9 +79,9 @@ export class Session {
     this.enter(await this.api.post("/session", { email, password }));
   }
 
-  /** Starts a guest session, which only needs an e-mail address. @param {string} email */
-  async asGuest(email) {
-    this.enter(await this.api.post("/user/guest", { email }));
+  /** Starts a guest session. @param {string} email @param {string} [name] */
+  async asGuest(email, name) {
+    this.enter(await this.api.post("/user/guest", { email, name }));
   }
 
   /** Corrects a guest's address. The tickets are sent to the new one. @param {string} email */
@@ -104,29 +116,25 @@ export class Session {
     await this.logIn(email, password);
   }
 
+  /** Logs out on this device, also if the server is unreachable. */
   async logOut() {
-    try {
-      await this.api.request("DELETE", "/session");
-    } catch {
-      // Log out on this device in any case.
-    }
-    this.forget();
+    await this.api.request("DELETE", "/session", { attempts: 2 }).catch(() => {});
+    this.set(null);
   }
 
   /** Ends all sessions of the account, including this one. */
   async logOutEverywhere() {
     await this.api.request("DELETE", "/session?all=true", { key: newKey() });
-    this.forget();
-  }
-
-  forget() {
-    this.api.token = null;
-    localStorage.removeItem(FLAG);
     this.set(null);
   }
 
-  /** @param {User | null} user */
+  /** @param {Schema<"Account"> | null} user */
   set(user) {
+    if (user?.id !== this.user?.id) {
+      for (const key of Object.keys(this.store)) if (PERSONAL.test(key)) this.store.removeItem(key);
+    }
+    if (user) this.store.setItem(USER, JSON.stringify(user));
+    else this.api.token = null;
     this.user = user;
     for (const listener of this.listeners) listener();
   }

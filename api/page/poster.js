@@ -1,0 +1,164 @@
+// The picture of an event: its photo, or a drawing in its colours. Each category has its own family of drawings.
+
+import { datePart } from "./format.js";
+import { html, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
+
+/** @import { Schema } from "./types.js" */
+/**
+ * @typedef {Pick<Schema<"Event">, "name" | "category" | "colors" | "images" | "starts_at" | "time_zone">} Pictured
+ * @typedef {{event: Pictured, width: number, random: () => number, isBanner: boolean}} Canvas
+ */
+
+/** The height of every drawing. Its width follows the shape of the element. */
+const HEIGHT = 500;
+const FONT = '800 100px "Archivo Headline"';
+/** The height of a capital letter, as a share of the font size. */
+const CAPITAL = 0.69;
+
+/** The CSS variables of an event's colours, for `style`. The class `tinted` paints an element with them. @param {Pick<Pictured, "colors">} event */
+export const colorsOf = ({ colors }) => ({ "--ground": colors.ground, "--shape": colors.shape, "--ink": colors.text });
+
+/**
+ * Fills its element, which is 4:5 unless a style says otherwise.
+ * @param {{event: Pictured, width?: 320 | 640 | 1280, isBanner?: boolean, isDrawn?: boolean}} props `width` of the photo in pixels;
+ *   `isBanner` if it stands beside text on the same ground; `isDrawn` ignores the photo
+ */
+export function Poster({ event, width = 640, isBanner = false, isDrawn = false }) {
+  const node = useRef(/** @type {HTMLElement | null} */ (null));
+  const [shape, setShape] = useState(0.8);
+  const [, setHasFont] = useState(false);
+  const [brokenUrl, setBrokenUrl] = useState("");
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([{ contentRect: box }]) => box.height > 0 && setShape(Math.round((box.width / box.height) * 100) / 100));
+    if (node.current) observer.observe(node.current);
+    if (!document.fonts.check(FONT)) document.fonts.load(FONT).then(() => setHasFont(true), () => {});
+    return () => observer.disconnect();
+  }, []);
+  const url = isDrawn ? undefined : event.images[0]?.url;
+  const canvas = { event, width: HEIGHT * shape, random: randomOf(event.name), isBanner };
+  return html`<div class="poster" ref=${node} style=${colorsOf(event)}>
+    ${url && url !== brokenUrl
+      ? html`<img src="${url}?width=${width}" alt="" loading=${isBanner ? "eager" : "lazy"} onError=${() => setBrokenUrl(url)} />`
+      : html`<svg viewBox="0 0 ${canvas.width} ${HEIGHT}" preserveAspectRatio="xMidYMid slice" aria-hidden="true">
+          ${(FAMILIES.get(event.category.toLowerCase()) ?? seats)(canvas)}
+        </svg>`}
+  </div>`;
+}
+
+/** Numbers from 0 to 1 that depend only on the text. @param {string} text */
+function randomOf(text) {
+  let state = [...text].reduce((hash, letter) => Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 16777619), 2166136261);
+  return () => {
+    state = (Math.imul(state, 1664525) + 1013904223) | 0;
+    return (state >>> 8) / 2 ** 24;
+  };
+}
+
+/** Arcs of seats around a stage at the bottom edge. @param {Canvas} canvas */
+function seats({ width, random, isBanner }) {
+  const gap = isBanner ? 21 : 19 + random() * 9;
+  const [centreX, centreY] = isBanner ? [width / 2, HEIGHT + 10] : [width * [0.5, 0.5, 0.15, 0.85][Math.floor(random() * 4)], HEIGHT + 20];
+  // A banner has no edge beside its text, so its outermost arc is whole.
+  const reach = isBanner ? Math.max(width / 2 - gap, 200) : Math.hypot(width, HEIGHT);
+  const aisle = 0.25 + random() * 0.25;
+  const paths = ["", ""];
+  for (let radius = isBanner ? 90 : 130; radius < reach; radius += gap * 1.15) {
+    const last = Math.floor((Math.PI / 2) * (radius / gap));
+    for (let seat = -last; seat <= last; seat++) {
+      const angle = (seat * gap) / radius;
+      const [x, y] = [centreX + radius * Math.sin(angle), centreY - radius * Math.cos(angle)];
+      if (x < -gap || x > width + gap || y < -gap || Math.abs(Math.abs(angle) - aisle) * radius < gap / 2) continue;
+      paths[random() < 0.24 ? 1 : 0] += `M${x.toFixed(1)} ${y.toFixed(1)}h0`;
+    }
+  }
+  return html`<g stroke-width=${gap * 0.64} stroke-linecap="round"><path d=${paths[0]} stroke="var(--ink)" /><path d=${paths[1]} stroke="var(--shape)" /></g>`;
+}
+
+/** A curtain that opens over a lit stage. @param {Canvas} canvas */
+function curtain({ width, random }) {
+  const folds = 2 * Math.round(width / (64 + random() * 24)) + 1;
+  const [step, opening, curve] = [width / (folds - 0.5), 130 + random() * 130, 0.6 + random() * 1.2];
+  const stripes = Array.from({ length: folds }, (_, fold) => {
+    const fromCentre = Math.abs(fold / (folds - 1) - 0.5) * 2;
+    return `M${fold * step} 0h${step / 2}v${430 - opening * (1 - fromCentre ** curve)}h${-step / 2}z`;
+  });
+  return html`<path d=${stripes.join("")} fill="var(--shape)" /><ellipse cx=${width / 2} cy="460" rx=${width * 0.35} ry="22" fill="var(--ink)" />`;
+}
+
+/** A sound wave. @param {Canvas} canvas */
+function wave({ width, random }) {
+  const bars = Math.round(width / 19);
+  const [step, phase, speed] = [width / bars, random() * Math.PI, 0.1 + random() * 0.16];
+  const paths = ["", ""];
+  for (let bar = 0; bar < bars; bar++) {
+    const half = 14 + 190 * Math.abs(Math.cos(phase + bar * speed)) * (0.6 + random() * 0.4);
+    paths[bar % 5 === 0 ? 1 : 0] += `M${(bar + 0.5) * step} ${HEIGHT / 2 - half}v${2 * half}`;
+  }
+  return html`<g stroke-width=${step * 0.6} stroke-linecap="round"><path d=${paths[0]} stroke="var(--shape)" /><path d=${paths[1]} stroke="var(--ink)" /></g>`;
+}
+
+/** @type {CanvasRenderingContext2D | null | undefined} */
+let ruler;
+
+/** The font size at which a text has a width. @param {string} text @param {number} width */
+function sizeFor(text, width) {
+  ruler ??= document.createElement("canvas").getContext("2d");
+  if (ruler) ruler.font = FONT;
+  return (100 * width) / (ruler?.measureText(text).width || text.length * 55);
+}
+
+/** Lines of capitals, each as wide as the poster, or as wide as its height allows. @param {string[]} lines @param {Canvas} canvas */
+function stack(lines, { width, isBanner }) {
+  const [margin, gap] = [isBanner ? 44 : 26, 20];
+  const sizes = lines.map((line) => Math.min(sizeFor(line, width - 2 * margin), isBanner ? Infinity : 420));
+  const [room, needed] = [HEIGHT - 2 * margin - gap * (lines.length - 1), sizes.reduce((sum, size) => sum + size * CAPITAL, 0)];
+  const scale = Math.min(1, room / needed);
+  const left = isBanner ? margin + ((width - 2 * margin) * (1 - scale)) / 2 : margin;
+  let baseline = margin - gap + (isBanner ? (room - needed * scale) / 2 : 0);
+  const texts = lines.map((line, index) => {
+    baseline += sizes[index] * scale * CAPITAL + gap;
+    return html`<text x=${left} y=${baseline} font-size=${sizes[index] * scale} fill=${index % 2 ? "var(--ink)" : "var(--shape)"}>${line}</text>`;
+  });
+  // Staves fill what short names leave empty.
+  const staves = isBanner ? [] : Array.from({ length: Math.floor((HEIGHT - margin - baseline - 12) / 18) }, (_, line) => HEIGHT - margin - line * 18);
+  return html`${texts}<path d=${staves.slice(0, 5).map((y) => `M${margin} ${y}H${width - margin}`).join("")} stroke="var(--ink)" stroke-width="3" />`;
+}
+
+/** The three longest words of the name, which are usually its composers. @param {Canvas} canvas */
+function names(canvas) {
+  const words = [...new Set(canvas.event.name.replace(/['’]s\b/g, "").toUpperCase().match(/\p{L}{2,}/gu))];
+  const longest = [...words].sort((a, b) => b.length - a.length).slice(0, 3);
+  return longest.length > 0 ? stack(words.filter((word) => longest.includes(word)), canvas) : seats(canvas);
+}
+
+/** Day and month. @param {Canvas} canvas */
+function date(canvas) {
+  const part = (/** @type {Intl.DateTimeFormatOptions} */ options) => datePart(canvas.event.starts_at, canvas.event.time_zone, options);
+  return stack([part({ day: "2-digit" }).slice(0, 2), part({ month: "short" }).slice(0, 3).toUpperCase()], canvas);
+}
+
+/** The two halves of a pitch, with the teams' codes if the name has two sides. @param {Canvas} canvas */
+function pitch({ event, width }) {
+  const sides = (event.name.split(/[:,]/).find((part) => VERSUS.test(part)) ?? "").split(VERSUS);
+  const codes = sides.length === 2 ? sides.map(teamCode) : [];
+  const size = Math.min(220, ...codes.map((code) => sizeFor(code, width - 56)));
+  const [middle, box] = [width / 2, Math.min(width * 0.56, 260)];
+  const lines = (/** @type {number} */ edge, /** @type {number} */ inward) =>
+    `M${middle - box / 2} ${edge}v${inward * 62}h${box}v${-inward * 62}M${middle - 72} 250a72 72 0 0 ${inward > 0 ? 1 : 0} 144 0`;
+  const half = (/** @type {number} */ index, /** @type {string} */ color) => html`
+    <path d=${index ? lines(HEIGHT, -1) : lines(0, 1)} fill="none" stroke=${color} stroke-width="4" opacity=${codes.length ? 0.35 : 1} />
+    <text x=${middle} y=${125 + 250 * index + (size * CAPITAL) / 2} font-size=${size} text-anchor="middle" fill=${color}>${codes[index]}</text>
+  `;
+  return html`<rect y="250" width=${width} height="250" fill="var(--shape)" />${half(0, "var(--ink)")}${half(1, "var(--ground)")}`;
+}
+
+const VERSUS = /\s(?:vs?\.?|gegen|[–—-])\s/i;
+
+/** `South Korea` is `KOR`, `FC Porto` is `POR`. @param {string} team */
+function teamCode(team) {
+  const words = team.toUpperCase().match(/\p{L}+/gu) ?? [];
+  const own = words.find((word) => word.length > 2 && !["NORTH", "SOUTH", "NEW", "REAL", "SAN", "LOS"].includes(word));
+  return [...(own ?? words.join(""))].slice(0, 3).join("");
+}
+
+const FAMILIES = new Map(Object.entries({ theatre: curtain, club: wave, classical: names, conference: date, sport: pitch }));

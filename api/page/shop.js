@@ -1,0 +1,91 @@
+// What all views share: the API client, the session, the server's first data, and hooks that read them.
+
+import { Api } from "./api.js";
+import { Session } from "./session.js";
+import { useEffect, useLayoutEffect, useReducer, useState } from "./vendor/preact.js";
+
+/** @import { FullEvent } from "./types.js" */
+
+/** @type {{site: {name: string, terms_url?: string, privacy_url?: string}, event?: FullEvent}} */
+const first = JSON.parse(document.getElementById("data")?.textContent ?? "");
+
+export const { site } = first;
+export const api = new Api();
+export const session = new Session(api, localStorage);
+
+/** The last response of each public path, so that a page that the user returns to is drawn at once. @type {Map<string, unknown>} */
+const seen = new Map();
+
+/** @param {string} id */
+const eventPath = (id) => `/event/${id}?expand=venue,performers`;
+
+/** Lets the page of an event be drawn before its own request is answered. @param {FullEvent} event */
+export const rememberEvent = (event) => void seen.set(eventPath(event.id), event);
+if (first.event) rememberEvent(first.event);
+
+/**
+ * Gets a path, again whenever it changes. While a reload runs, and if it fails, `data` stays what it was.
+ * @template T
+ * @param {string | null} path null gets nothing
+ * @returns {{data: T | undefined, error: Error | undefined, reload: () => void}}
+ */
+export function useGet(path) {
+  const [result, setResult] = useState(/** @type {{path?: string, data?: T, error?: Error}} */ ({}));
+  const [turn, setTurn] = useState(0);
+  const reload = () => setTurn((last) => last + 1);
+  useLayoutEffect(() => {
+    if (path === null) return;
+    let isCurrent = true;
+    api.get(path).then(
+      (data) => {
+        if (path.startsWith("/event") && !path.includes("/hold/")) seen.set(path, data);
+        if (isCurrent) setResult({ path, data });
+      },
+      (error) => isCurrent && setResult((last) => ({ path, data: last.path === path ? last.data : undefined, error })),
+    );
+    addEventListener("online", reload);
+    return () => {
+      isCurrent = false;
+      removeEventListener("online", reload);
+    };
+  }, [path, turn]);
+  const own = result.path === path ? result : {};
+  return { data: own.data ?? /** @type {T | undefined} */ (seen.get(path ?? "")), error: own.error, reload };
+}
+
+/** An event with its venue and performers. @param {string} id @returns {ReturnType<typeof useGet<FullEvent>>} */
+export const useEvent = (id) => useGet(eventPath(id));
+
+/** The user, or null. After a reload it is the user of the last visit, until the server says otherwise. */
+export function useUser() {
+  const [, redraw] = useReducer((/** @type {number} */ turn) => turn + 1, 0);
+  useLayoutEffect(() => {
+    const changed = () => redraw(undefined);
+    session.listeners.add(changed);
+    return () => void session.listeners.delete(changed);
+  }, []);
+  return session.user;
+}
+
+/** Calls the newest `action` at an interval. @param {() => void} action @param {number | null} ms null pauses */
+export function useInterval(action, ms) {
+  const [newest] = useState({ action });
+  newest.action = action;
+  useEffect(() => {
+    if (ms === null) return;
+    const timer = setInterval(() => newest.action(), ms);
+    return () => clearInterval(timer);
+  }, [ms]);
+}
+
+/** The server's time in milliseconds. Redraws the component at an interval. @param {number} [ms] */
+export function useNow(ms = 1000) {
+  const [, setTick] = useState(0);
+  useInterval(() => setTick((tick) => tick + 1), ms);
+  return api.now();
+}
+
+/** Sets the title of the browser's tab. @param {string | undefined} title without the site's name */
+export function useTitle(title) {
+  useLayoutEffect(() => void (document.title = title ? `${title} – ${site.name}` : site.name), [title]);
+}

@@ -1,0 +1,8 @@
+// Import this to give the modules under test their English texts.
+
+import { readdirSync, readFileSync } from "node:fs";
+
+import { addTexts } from "../texts.js";
+
+const folder = new URL("../texts/en/", import.meta.url);
+for (const name of readdirSync(folder)) addTexts(readFileSync(new URL(name, folder), "utf8"));

@@ -1,0 +1,96 @@
+## Header and footer
+
+skip = Zum Inhalt springen
+nav-main = Hauptmenü
+nav-search = Suche
+nav-tickets = Tickets
+nav-account = Konto
+log-in = Anmelden
+log-out = Abmelden
+search-label = Veranstaltungen suchen
+search-placeholder = Künstler, Team, Spielstätte oder Stadt
+suggestions = Vorschläge
+suggestion-event = Veranstaltung
+suggestion-performer = Mitwirkende
+suggestion-venue = Spielstätte
+suggestion-city = Stadt
+held-label = Für dich reserviert
+held-seats = { $count ->
+    [one] 1 Platz für { $event } ist für dich reserviert
+   *[other] { $count } Plätze für { $event } sind für dich reserviert
+}
+held-tickets = { $count ->
+    [one] 1 Ticket für { $event } ist für dich reserviert
+   *[other] { $count } Tickets für { $event } sind für dich reserviert
+}
+pay-now = Jetzt bezahlen
+lost-tickets = Tickets verloren?
+site-terms = AGB
+site-privacy = Datenschutz
+
+## Words that many pages use
+
+close = Schließen
+try-again = Erneut versuchen
+show-tickets = Meine Tickets anzeigen
+all-events = Alle Veranstaltungen
+offline = Du bist offline. Deine Tickets funktionieren trotzdem.
+unavailable = Diese Seite wurde nicht geladen.
+free = Kostenlos
+date-time = { $weekday }, { $day }, { $time }
+field-email = E-Mail
+field-name = Name
+field-password = Passwort
+
+## Sales and refunds
+
+sale-opens = Ab { $date }
+sale-later = Noch nicht im Verkauf
+sale-paused = Verkauf pausiert
+sale-closed = Verkauf beendet
+sale-cancelled = Abgesagt
+sale-held = Letzte Tickets reserviert
+sale-sold-out = Ausverkauft
+sale-few = Noch { $count }
+refunds-staff = Erstattungen gibt es beim Veranstalter. Bei einer Absage bekommst du dein Geld zurück.
+refunds-nobody = Keine Erstattung, außer bei einer Absage.
+refunds-over = Die Frist für Erstattungen ist vorbei. Bei einer Absage bekommst du dein Geld zurück.
+refunds-full = { $until ->
+    [none] Volle Erstattung, wenn du nicht kommen kannst.
+   *[other] Volle Erstattung bis { $until }.
+}
+refunds-part = { $until ->
+    [none] Erstattung, wenn du nicht kommen kannst. Wir behalten { $kept } ein.
+   *[other] Erstattung bis { $until }. Wir behalten { $kept } ein.
+}
+refunds-share = { $percent } % des Preises
+refunds-fixed = { $amount } pro Ticket
+
+## Failed requests, by the code of the problem. Each says what to do next.
+
+retry-network = Keine Verbindung. Wir versuchen es weiter …
+retry-busy = Gerade ist viel los. Wir versuchen es weiter …
+error-network = Keine Verbindung. Prüfe dein Netz und versuche es noch einmal.
+error-unreadable = Wir konnten die Antwort nicht lesen. Lade die Seite neu.
+error-unavailable = Der Shop antwortet nicht. Versuche es gleich noch einmal.
+error-no_quorum = Ein Teil unseres Systems ist ausgefallen, deshalb wurde nichts gebucht oder geändert. Versuche es gleich noch einmal.
+error-overloaded = Gerade ist sehr viel los, deshalb wurde nichts gebucht oder geändert. Versuche es gleich noch einmal.
+error-not_ready = Der Shop startet gerade. Versuche es gleich noch einmal.
+error-restoring = Der Shop wird gerade gewartet. Versuche es in ein paar Minuten noch einmal.
+error-upgrading = Der Shop wird gerade aktualisiert. Versuche es in ein paar Minuten noch einmal.
+error-request_timeout = Deine Verbindung ist gerade zu langsam. Versuche es noch einmal.
+error-outcome_unknown = Wir konnten deine Anfrage nicht bestätigen. Versuche es noch einmal. Nichts wird doppelt gebucht oder bezahlt.
+error-internal = Bei uns ist etwas schiefgegangen. Sieh in deinen Tickets nach, bevor du es noch einmal versuchst.
+error-rate_limited = Zu viele Anfragen. Warte ein paar Sekunden und versuche es noch einmal.
+error-too_soon = Das ging zu schnell. Warte ein paar Sekunden und versuche es noch einmal.
+error-too_often = Das hast du zu oft gemacht. Versuche es später noch einmal.
+error-bad_credentials = E-Mail oder Passwort stimmt nicht. Versuche es noch einmal oder fordere ein neues Passwort an.
+error-email_taken = Mit dieser E-Mail gibt es schon ein Konto. Melde dich damit an.
+error-email_unconfirmed = Bestätige zuerst deine E-Mail-Adresse. Den Link kannst du in deinem Konto anfordern.
+error-unauthenticated = Melde dich an, um fortzufahren.
+error-forbidden = Dieses Konto darf das nicht. Melde dich mit einem anderen an.
+error-not_found = Das haben wir nicht gefunden. Prüfe den Link und ob du das richtige Konto verwendest.
+error-link_over = Dieser Link ist abgelaufen oder wurde schon benutzt. Fordere einen neuen an.
+error-limit = Pro Person gibt es höchstens { $limit } Tickets, und du hast schon { $have }. Wähle weniger.
+invalid-email = Gib eine E-Mail-Adresse wie ada@example.com ein.
+invalid-password-too_common = Dieses Passwort ist zu leicht zu erraten. Nimm zum Beispiel drei Wörter, die nichts miteinander zu tun haben.

@@ -1,0 +1,96 @@
+## Header and footer
+
+skip = Skip to content
+nav-main = Main
+nav-search = Search
+nav-tickets = Tickets
+nav-account = Account
+log-in = Log in
+log-out = Log out
+search-label = Search events
+search-placeholder = Artist, team, venue or city
+suggestions = Suggestions
+suggestion-event = Event
+suggestion-performer = Performer
+suggestion-venue = Venue
+suggestion-city = City
+held-label = Held for you
+held-seats = { $count ->
+    [one] 1 seat for { $event } is held for you
+   *[other] { $count } seats for { $event } are held for you
+}
+held-tickets = { $count ->
+    [one] 1 ticket for { $event } is held for you
+   *[other] { $count } tickets for { $event } are held for you
+}
+pay-now = Pay now
+lost-tickets = Lost your tickets?
+site-terms = Terms
+site-privacy = Privacy
+
+## Words that many pages use
+
+close = Close
+try-again = Try again
+show-tickets = Show my tickets
+all-events = See all events
+offline = You’re offline. Your tickets still work.
+unavailable = This page did not load.
+free = Free
+date-time = { $weekday } { $day }, { $time }
+field-email = E-mail
+field-name = Name
+field-password = Password
+
+## Sales and refunds
+
+sale-opens = Opens { $date }
+sale-later = Not on sale yet
+sale-paused = Sales paused
+sale-closed = Sales ended
+sale-cancelled = Cancelled
+sale-held = Last tickets on hold
+sale-sold-out = Sold out
+sale-few = { $count } left
+refunds-staff = Ask the organiser for refunds. If the event is cancelled, you get your money back.
+refunds-nobody = No refunds, unless the event is cancelled.
+refunds-over = It is too late for refunds, unless the event is cancelled.
+refunds-full = { $until ->
+    [none] Full refund if you cannot come.
+   *[other] Full refund until { $until }.
+}
+refunds-part = { $until ->
+    [none] Refund if you cannot come. We keep { $kept }.
+   *[other] Refund until { $until }. We keep { $kept }.
+}
+refunds-share = { $percent }% of the price
+refunds-fixed = { $amount } per ticket
+
+## Failed requests, by the code of the problem. Each says what to do next.
+
+retry-network = No connection. Trying again …
+retry-busy = It’s busy. Trying again …
+error-network = No connection. Check your network and try again.
+error-unreadable = We could not read the response. Reload the page.
+error-unavailable = The shop is not responding. Try again in a moment.
+error-no_quorum = Part of our system is down, so nothing was booked or changed. Try again in a moment.
+error-overloaded = Many people are here right now, so nothing was booked or changed. Try again in a moment.
+error-not_ready = The shop is starting. Try again in a moment.
+error-restoring = The shop is closed for maintenance. Try again in a few minutes.
+error-upgrading = The shop is being updated. Try again in a few minutes.
+error-request_timeout = Your connection is too slow right now. Try again.
+error-outcome_unknown = We could not confirm your request. Try again. Nothing is booked or charged twice.
+error-internal = Something went wrong on our side. Check your tickets before you try again.
+error-rate_limited = Too many requests. Wait a few seconds and try again.
+error-too_soon = That was too quick. Wait a few seconds and try again.
+error-too_often = You have done this too often. Try again later.
+error-bad_credentials = Wrong e-mail or password. Try again, or ask for a new password.
+error-email_taken = An account with this e-mail already exists. Log in instead.
+error-email_unconfirmed = Confirm your e-mail address first. You can ask for the link in your account.
+error-unauthenticated = Log in to continue.
+error-forbidden = This account is not allowed to do that. Log in with another one.
+error-not_found = We could not find that. Check the link, and that you use the right account.
+error-link_over = This link has expired or was already used. Ask for a new one.
+error-limit = The limit is { $limit } tickets per person, and you already have { $have }. Choose fewer.
+invalid-email = Enter an e-mail address such as ada@example.com.
+invalid-password-too_common = This password is too easy to guess. Try three unrelated words.
