@@ -15,6 +15,11 @@ pub(super) fn settings(folder: &Path, smtp: Option<String>) -> Mail {
 }
 
 impl Cluster {
+    /// Where the nodes store e-mails, each as a `.eml` file.
+    pub fn mail_folder(&self) -> PathBuf {
+        self.folder.join("mail")
+    }
+
     /// The newest e-mail to an address. Waits until there is one.
     ///
     /// # Errors
@@ -41,8 +46,7 @@ impl Cluster {
     /// All e-mails to an address, newest first.
     pub fn emails_to(&self, address: &str) -> Vec<String> {
         let line = format!("To: {address}\r\n");
-        let mut names: Vec<PathBuf> =
-            fs::read_dir(self.folder.join("mail")).into_iter().flatten().flatten().map(|file| file.path()).collect();
+        let mut names: Vec<PathBuf> = fs::read_dir(self.mail_folder()).into_iter().flatten().flatten().map(|file| file.path()).collect();
         names.retain(|name| name.extension().is_some_and(|kind| kind == "eml"));
         names.sort();
         let messages = names.iter().rev().filter_map(|name| fs::read_to_string(name).ok());

@@ -1,0 +1,27 @@
+// Chromium, and the devices that it plays.
+
+import { chromium } from "playwright-core";
+
+import { BASE_URL, PASSWORD, TIMEOUT } from "./cluster.mjs";
+
+export const DESKTOP = { viewport: { width: 1280, height: 800 } };
+export const PHONE = { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true };
+
+export const launch = () => chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--no-sandbox", "--disable-gpu"] });
+
+/** A page in a new profile. `options` are those of Playwright's contexts. Paths are relative to the node. */
+export async function openPage(browser, options = DESKTOP) {
+  const usual = { baseURL: BASE_URL, locale: "en-GB", timezoneId: "Europe/Berlin", reducedMotion: "reduce" };
+  const context = await browser.newContext({ ...usual, ...options });
+  context.setDefaultTimeout(TIMEOUT);
+  return context.newPage();
+}
+
+/** Logs in with the form, and waits for the page `next`. */
+export async function logIn(page, { email, password = PASSWORD }, next = "/tickets") {
+  await page.goto(`/login?next=${encodeURIComponent(next)}`);
+  await page.fill("input[name=email]", email);
+  await page.fill("input[name=password]", password);
+  await page.keyboard.press("Enter");
+  await page.waitForURL((url) => url.pathname !== "/login");
+}
