@@ -1,16 +1,20 @@
 //! Normalises text where it enters: in JSON bodies, paths, queries and forms. All other code can compare texts byte by byte.
 //!
 //! Keyboards differ in whether they send an accented letter as one character or as two, so text is composed (Unicode NFC). Invisible marks
-//! of the text direction come with pasted Hebrew and Arabic, and are dropped. Overrides of the direction can disguise a text: they stay, and
-//! the checks of the fields refuse them.
+//! of the text direction come with pasted Hebrew and Arabic, and are dropped. Overrides of the direction can disguise a text: they
+//! stay, and the checks of the fields refuse them.
 
 use std::borrow::Cow;
 
 use unicode_normalization::UnicodeNormalization;
 
 pub fn normalize(text: &str) -> Cow<'_, str> {
-    let is_mark = |letter: &char| matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202c}' | '\u{2066}'..='\u{2069}' | '\u{feff}');
-    if text.is_ascii() { text.into() } else { Cow::Owned(text.chars().filter(|letter| !is_mark(letter)).nfc().collect()) }
+    if text.is_ascii() { text.into() } else { Cow::Owned(text.chars().filter(|letter| !is_mark(*letter)).nfc().collect()) }
+}
+
+/// Whether a character is a mark, an embedding or an isolate of the text direction, or a byte order mark.
+fn is_mark(letter: char) -> bool {
+    matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202c}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
 /// Normalises every string in a JSON document. Invalid JSON stays invalid.

@@ -46,15 +46,15 @@ pub async fn seed(data: &Path, urls: &[String], coordinator: &str, crowd: &Crowd
     let client = Client::new(urls.to_vec(), Some(coordinator.to_owned()))?;
     let now = Timestamp::from_microsecond(first_start_us(data)?.try_into()?)?;
     let programme = Programme::read()?;
-    let catalog = Catalog::create(&client, &programme).await?;
-    let create = async |show: &Show| {
+    let catalog = &Catalog::create(&client, &programme).await?;
+    let events = stream::iter(&programme.shows).map(|show| async move {
         let event = catalog.create_event(show, now).await.with_context(|| format!("cannot create {}", show.name))?;
         if show.sold_percent > 0 {
             crowd.buy_share(&event, show.sold_percent).await.with_context(|| format!("cannot sell tickets of {}", event.name))?;
         }
         anyhow::Ok(event)
-    };
-    let events: Vec<DemoEvent> = stream::iter(&programme.shows).map(|show| create(show)).buffered(AT_ONCE).try_collect().await?;
+    });
+    let events: Vec<DemoEvent> = events.buffered(AT_ONCE).try_collect().await?;
     let text: String = events.iter().map(|event| format!("{}\t{}\t{}\n", event.id, event.seats, event.name)).collect();
     std::fs::write(&list, text).with_context(|| format!("cannot write {}", list.display()))?;
     Ok(events)

@@ -161,7 +161,7 @@ pub struct Applied {
 }
 
 /// Normalises a code: trims white space and converts to upper case. `None` if the result is not valid: codes consist of letters of any
-/// script, digits, `-` and `_`, and have a limited length. It uses Unicode's tables, which differ between builds, so apply must not call it.
+/// script, digits, `-` and `_`, and have a limited length. Apply must not call it: Unicode's tables differ between builds.
 pub fn normalize(text: &str) -> Option<String> {
     let code = text.trim().to_uppercase();
     (is_normalized(&code) && !code.contains(char::is_whitespace)).then_some(code)

@@ -47,12 +47,16 @@ impl<'a> Crowd<'a> {
 
     /// Buys this percentage of the seats, in groups all over the venue. Seats that are sold already count.
     pub(super) async fn buy_share(&self, event: &DemoEvent, percent: usize) -> anyhow::Result<()> {
-        let free = self.free(event).await?;
-        let wanted = free.len().saturating_sub(event.seats as usize * (100 - percent) / 100);
-        let mut groups: Vec<&[u32]> = free.chunks(ORDER).collect();
-        groups.sort_by_cached_key(|_| new_id::entropy());
-        let orders = groups.into_iter().take(wanted.div_ceil(ORDER)).map(|seats| self.buy(event, seats));
-        stream::iter(orders).buffer_unordered(AT_ONCE).try_collect().await
+        // A companion seat is refused while its wheelchair space is free. The second round gets those that are left.
+        for _ in 0..2 {
+            let free = self.free(event).await?;
+            let wanted = free.len().saturating_sub(event.seats as usize * (100 - percent) / 100);
+            let mut groups: Vec<&[u32]> = free.chunks(ORDER).collect();
+            groups.sort_by_cached_key(|_| new_id::entropy());
+            let orders = groups.into_iter().take(wanted.div_ceil(ORDER)).map(|seats| self.try_to_buy(event, seats));
+            stream::iter(orders).buffer_unordered(AT_ONCE).try_collect::<()>().await?;
+        }
+        Ok(())
     }
 
     /// Buys a few neighbouring seats of an event every few seconds, so that its map and its prices change. Leaves the last fifth to people.
@@ -64,14 +68,18 @@ impl<'a> Crowd<'a> {
                 return;
             }
             let first = (new_id::entropy() % free.len() as u128) as usize;
-            // A person may take these seats first, or a node may be down.
-            let _ = self.buy(event, &free[first..free.len().min(first + quantity)]).await;
+            // A node may be down.
+            let _ = self.try_to_buy(event, &free[first..free.len().min(first + quantity)]).await;
         }
     }
 
-    async fn buy(&self, event: &DemoEvent, seats: &[u32]) -> anyhow::Result<()> {
+    /// Buys these seats, unless they cannot be held.
+    async fn try_to_buy(&self, event: &DemoEvent, seats: &[u32]) -> anyhow::Result<()> {
         let buyer = self.buyer()?;
-        let hold = buyer.hold(&event.id, seats, "demo-hold").await?;
+        let hold = match buyer.hold(&event.id, seats, "demo-hold").await {
+            Err(ClientError::Refused { status: 409 | 422, .. }) => return Ok(()),
+            held => held?,
+        };
         buyer.pay(&event.id, &hold.id, CARD, "demo-pay").await?;
         Ok(())
     }
