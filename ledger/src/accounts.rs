@@ -38,7 +38,7 @@ use crate::snapshot::{FrameReader, FrameWriter, Header};
 use crate::time::{Now, Steady, Timestamp};
 
 pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Session};
-pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_BYTES_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
+pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_CHARS_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
 pub use cluster::{ClusterIdentity, KEY_EPOCHS_MAX, KeyEpoch};
 pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
 pub use erasure::Erasure;

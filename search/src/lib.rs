@@ -11,6 +11,7 @@
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
 pub mod bare_index;
+mod city;
 mod country;
 mod dates;
 mod document;
@@ -117,6 +118,8 @@ pub struct Hits {
     pub position: Option<u64>,
     /// Counts of all hits, in the order of [`Query::facets`].
     pub facets: Vec<FacetCounts>,
+    /// Whether the hits match only some words of the query.
+    pub is_partial: bool,
 }
 
 /// How loosely events match. Each level is tried when the one before finds nothing.

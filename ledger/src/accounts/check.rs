@@ -3,7 +3,7 @@
 use alloc::format;
 
 use crate::command::{Delivery, Role, Scopes};
-use crate::limits::{EMAIL_BYTES_MAX, PERSON_NAME_BYTES_MAX};
+use crate::limits::{EMAIL_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 use crate::outcome::Rejection;
 
 /// The longest password hash, in bytes.
@@ -18,8 +18,8 @@ pub const ADDRESS_BYTES_MAX: usize = 64;
 /// The longest user agent of a session, in bytes.
 pub const AGENT_BYTES_MAX: usize = 160;
 
-/// The longest name of an API key, in bytes.
-pub const KEY_NAME_BYTES_MAX: usize = 80;
+/// The longest name of an API key, in characters.
+pub const KEY_NAME_CHARS_MAX: usize = 80;
 
 type Check = Result<(), Rejection>;
 
@@ -44,7 +44,11 @@ pub fn guest(email_given: &str, name: &str) -> Check {
 }
 
 pub fn name(name: &str) -> Check {
-    if name.len() > PERSON_NAME_BYTES_MAX { Err(malformed("/name", &format!("at most {PERSON_NAME_BYTES_MAX} bytes"))) } else { Ok(()) }
+    if name.chars().count() > PERSON_NAME_CHARS_MAX {
+        Err(malformed("/name", &format!("at most {PERSON_NAME_CHARS_MAX} characters")))
+    } else {
+        Ok(())
+    }
 }
 
 pub fn email(email: &str) -> Check {
@@ -76,8 +80,8 @@ pub fn session(address: &str, agent: &str) -> Check {
 }
 
 pub fn key(name: &str, scopes: Scopes) -> Check {
-    if name.is_empty() || name.len() > KEY_NAME_BYTES_MAX {
-        return Err(malformed("/name", &format!("from 1 to {KEY_NAME_BYTES_MAX} bytes")));
+    if name.is_empty() || name.chars().count() > KEY_NAME_CHARS_MAX {
+        return Err(malformed("/name", &format!("from 1 to {KEY_NAME_CHARS_MAX} characters")));
     }
     if scopes.is_empty() { Err(malformed("/scopes", "at least one scope")) } else { Ok(()) }
 }

@@ -58,7 +58,8 @@ impl Tickets for Service {
         let Page { items, next } = page_of(delivered, limit, |ticket| ticket.id.to_string());
         let newer: std::collections::BTreeSet<TicketId> = waiting.iter().map(|ticket| ticket.id).collect();
         let items = items.into_iter().filter(|ticket| !newer.contains(&ticket.id)).map(|ticket| self.ticket_view(ticket, false));
-        let items = waiting.into_iter().map(|ticket| self.ticket_view(ticket, true)).chain(items).collect();
+        let items = waiting.into_iter().map(|ticket| self.ticket_view(ticket, true)).chain(items);
+        let items = items.map(|view| self.with_code(view)).collect();
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
 
@@ -68,10 +69,7 @@ impl Tickets for Service {
         if view.state == TicketState::Past {
             view.state = self.state_of_past(cx, &view.ticket).await?;
         }
-        if let (Some(event), true) = (&view.event, admits(view.state)) {
-            view.code = Some(self.code_of(&view.ticket, event));
-        }
-        Ok(read)
+        Ok(read.map(|view| self.with_code(view)))
     }
 
     async fn draw_ticket(&self, cx: Context, caller: Caller, id: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>> {
@@ -84,6 +82,10 @@ impl Tickets for Service {
             };
             return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
         };
+        if drawing == Drawing::Pdf && !view.has_pdf {
+            let detail = "the ticket has letters that the fonts of the PDF lack: print it from the web page instead";
+            return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
+        }
         let plan = self.layout(cx, event.event.plan).await?;
         let drawn = tokio::task::spawn_blocking(move || {
             let printed = Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan: &plan, code: &code };
@@ -156,7 +158,7 @@ impl Service {
     /// A ticket with its event, and with its current state in the event's group, as far as this node knows.
     pub fn ticket_view(&self, ticket: TicketRecord, pending: bool) -> TicketView {
         let state = self.current_state(&ticket);
-        TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
+        TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None, has_pdf: false }
     }
 
     fn current_state(&self, ticket: &TicketRecord) -> TicketState {
@@ -181,9 +183,13 @@ impl Service {
         Ok(found.and_then(|(_, past)| past.tickets.get(usize::from(ordinal)).copied()).unwrap_or_else(|| self.current_state(ticket)))
     }
 
-    fn code_of(&self, ticket: &TicketRecord, event: &EventView) -> String {
-        let doors = event.event.terms.entry.doors(event.event.starts_at);
-        self.keyring.sign(&Pass::of(ticket, doors))
+    /// Adds the code, if the ticket admits. Only its owner may see the result.
+    pub(super) fn with_code(&self, mut view: TicketView) -> TicketView {
+        if let Some(EventView { event, venue, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
+            view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.terms.entry.doors(event.starts_at))));
+            view.has_pdf = pdf::can_print(&view.ticket, event, venue);
+        }
+        view
     }
 }
 

@@ -57,6 +57,7 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
         city: Some("Testville".to_owned()),
         country: Some("DE".to_owned()),
         time_zone: Some("Europe/Berlin".to_owned()),
+        address: None,
     };
     let shared = rng.clone();
     let venue = retry_on_any(world, move |backend| {
@@ -155,6 +156,7 @@ fn event(venue: VenueId, price: u64) -> NewEvent {
         performers: Vec::new(),
         starts_at: Timestamp(BEGIN_US + 86_400_000_000 * 300),
         ends_at: None,
+        details: Default::default(),
         sales_end: None,
         terms: SaleTerms {
             currency: Currency::parse("EUR").unwrap_or_else(|| unreachable!("it is one")),
