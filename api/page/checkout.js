@@ -1,207 +1,113 @@
-// The checkout of one event: select, hold, pay. Does not use the DOM. Calls `changed` after each change.
+// The checkout of one event: hold, pay, release. Does not use the DOM, and does not need the seating plan. Calls `changed` after each change.
 
-import { ApiError, explain, newKey } from "./api.js";
-import { FREE } from "./map/state.js";
+import { ApiError, newKey } from "./api.js";
 
+/** @import { Schema } from "./types.js" */
 /**
+ * @typedef {Schema<"Hold">} Hold
  * @typedef {"choosing" | "holding" | "held" | "paying" | "pending" | "done"} Phase
- * @typedef {{seat: number, state: number}} Conflict
- * @typedef {{seats: number[], total: any}} Alternative
- * @typedef {{getItem(key: string): string | null, setItem(key: string, value: string): void, removeItem(key: string): void}} Store
+ * @typedef {{id: string, args?: Record<string, string | number>} | {error: unknown}} Notice a text, or a failed request
+ * @typedef {Pick<Storage, "getItem" | "setItem" | "removeItem">} Store
  */
 
 /** States in which a hold can still be paid. */
-const ALIVE = ["active", "expiring", "paying"];
+const ALIVE = ["active", "paying"];
 
-/** The place in a store of an event's hold, as `{hold, intent}`. @param {string} event */
+/** The place in a store of an event's hold, as `{hold, intent, name}`. @param {string} event */
 export const holdPlace = (event) => `boxoffice.hold.${event}`;
+
+/** A stored object; empty if there is none, or it is damaged. @param {Store} store @param {string} place */
+export function stored(store, place) {
+  try {
+    return JSON.parse(store.getItem(place) ?? "{}") ?? {};
+  } catch {
+    return {};
+  }
+}
 
 export class Checkout {
   /**
    * @param {import("./api.js").Api} api
-   * @param {string} event id
-   * @param {import("./map/model.js").SeatModel} model
-   * @param {import("./map/state.js").SeatStates} seats
+   * @param {{id: string, name?: string}} event
    * @param {Store} store survives a reload
-   * @param {number} limit maximum number of tickets per person; 0 = no limit
    */
-  constructor(api, event, model, seats, store, limit = 0) {
+  constructor(api, event, store) {
     this.api = api;
+    /** Its name is stored with the hold, for the other pages. */
     this.event = event;
-    this.model = model;
-    this.seats = seats;
     this.store = store;
-    this.limit = limit;
-    this.place = holdPlace(event);
+    this.place = holdPlace(event.id);
     /** What the waiting page stores: the person's `pass`, `place` and `session` in the event's queue. */
-    this.queue = `boxoffice.queue.${event}`;
+    this.queue = `boxoffice.queue.${event.id}`;
+    const { hold = null, intent = null } = stored(store, this.place);
+    /** @type {Hold | null} */
+    this.hold = hold;
+    /** The last request, until its outcome is known. A retry uses the same key. @type {{body: string, key: string} | null} */
+    this.intent = intent;
     /** @type {Phase} */
-    this.phase = "choosing";
-    /** @type {Set<number>} */
-    this.chosen = new Set();
-    /** Number of selected places in areas, by area index. @type {Map<number, number>} */
-    this.areas = new Map();
-    /** The promo code, as typed. */
-    this.promo = "";
+    this.phase = hold ? "held" : "choosing";
+    /** The hold that ended without a payment, so that its seats can be held again. @type {Hold | null} */
+    this.ended = null;
     /** The sale round of the seat map; empty if it has none. */
     this.round = "";
-    /** @type {any} */
-    this.hold = null;
-    /** @type {any} */
-    this.order = null;
-    /** The user's entry in the waiting list, once they have joined it. @type {any} */
+    /** The id of the paid order; empty if it is not known. */
+    this.order = "";
+    /** The user's entry in the waiting list, once they have joined it. @type {Schema<"WaitlistEntry"> | null} */
     this.waiting = null;
-    /** The message for the user, or empty. @type {string} */
-    this.notice = "";
-    /** The last request, until its outcome is known. A retry uses the same key. @type {{body: string, key: string} | null} */
-    this.intent = null;
-    /** Whether the last hold was refused because of a price change. */
-    this.repriced = false;
-    /** Whether seats can be held now. @type {() => boolean} */
-    this.isOpen = () => true;
+    /** @type {Notice | null} */
+    this.notice = null;
+    /** Whether a page shows this checkout. Polling ends without one. */
+    this.isWatched = true;
+    this.isPolling = false;
+    this.isExpiring = false;
     /** @type {() => void} */
     this.changed = () => {};
-    /** @type {(conflicts: Conflict[], alternative: Alternative | null) => void} */
-    this.conflicted = () => {};
   }
 
   /** The pass of the time in which the buyer can hold seats, if they entered from the event's queue. @returns {string | undefined} */
   pass() {
-    return JSON.parse(this.store.getItem(this.queue) ?? "{}").session?.pass;
+    return stored(this.store, this.queue).session?.pass;
   }
 
   /** Forgets what the waiting page stored. @param {...string} parts */
   leaveQueue(...parts) {
-    const own = JSON.parse(this.store.getItem(this.queue) ?? "{}");
+    const own = stored(this.store, this.queue);
     if (!own.session) return;
     for (const part of parts) delete own[part];
     this.store.setItem(this.queue, JSON.stringify(own));
   }
 
-  /** Indexes of the held seats. @returns {number[]} */
-  heldSeats() {
-    return (this.hold?.seats ?? []).map((/** @type {any} */ one) => this.model.find(seatKey(one))).filter((/** @type {number} */ seat) => seat >= 0);
-  }
-
-  /** Number of selected seats and places. */
-  quantity() {
-    return this.chosen.size + [...this.areas.values()].reduce((sum, quantity) => sum + quantity, 0);
-  }
-
-  /** Selects or deselects a seat. @param {number} seat @returns {boolean} whether anything changed */
-  toggle(seat) {
-    if (this.phase !== "choosing" || !this.isOpen()) return false;
-    if (!this.chosen.delete(seat)) {
-      if (this.seats.states[seat] !== FREE || this.full()) return false;
-      this.chosen.add(seat);
-    }
-    this.notice = "";
-    this.changed();
-    return true;
-  }
-
-  /** Whether the ticket limit is reached. If so, shows a message. */
-  full() {
-    if (this.limit === 0 || this.quantity() < this.limit) return false;
-    this.tell(`The limit for this event is ${this.limit} tickets per person.`);
-    return true;
-  }
-
-  /** @param {number} area @param {number} quantity */
-  setArea(area, quantity) {
-    if (quantity > (this.areas.get(area) ?? 0) && this.full()) return;
-    if (quantity > 0) this.areas.set(area, quantity);
-    else this.areas.delete(area);
-    this.notice = "";
-    this.changed();
-  }
-
-  clear() {
-    this.chosen.clear();
-    this.areas.clear();
-    this.notice = "";
-    this.changed();
-  }
-
   /**
-   * Removes seats from the selection that another buyer took.
-   * @param {number[]} changed
+   * Holds seats.
+   * @param {Schema<"HoldBody">} body
+   * @returns {Promise<ApiError | null>} the refusal, if the server refused
    */
-  sawChanges(changed) {
-    if (this.phase !== "choosing") return;
-    const lost = changed.filter((seat) => this.chosen.has(seat) && this.seats.states[seat] !== FREE);
-    if (lost.length > 0) this.lose(lost.map((seat) => ({ seat, state: this.seats.states[seat] })), null);
-  }
-
-  /** @param {Conflict[]} conflicts @param {Alternative | null} alternative */
-  lose(conflicts, alternative) {
-    for (const { seat } of conflicts) this.chosen.delete(seat);
-    if (!alternative && conflicts.length === 1) {
-      const { seat } = conflicts[0];
-      const other = this.model.nextBest(seat, (at) => this.seats.states[at] === FREE && !this.chosen.has(at));
-      if (other >= 0) alternative = { seats: [...this.chosen, other], total: null };
-    }
-    this.conflicted(conflicts, alternative);
-    this.changed();
-  }
-
-  /** Selects a proposed alternative. @param {Alternative} alternative */
-  take(alternative) {
-    if (this.phase !== "choosing") return;
-    this.chosen = new Set(alternative.seats.filter((seat) => this.seats.states[seat] === FREE));
-    this.notice = "";
-    this.changed();
-  }
-
-  /**
-   * Holds the selection.
-   * @param {import("./format.js").Money} [expected] the total that was shown
-   */
-  holdChosen(expected) {
-    const body = {};
-    if (this.chosen.size > 0) Object.assign(body, { seats: [...this.chosen].sort((a, b) => a - b) });
-    const areas = [...this.areas].map(([area, quantity]) => ({ area, quantity }));
-    if (areas.length > 0) Object.assign(body, { areas });
-    if (expected) Object.assign(body, { expect_total: expected });
-    return this.holdWith(body);
-  }
-
-  /** Holds the best available seats. @param {number} quantity @param {{section?: string}} [filter] */
-  holdBest(quantity, filter = {}) {
-    return this.holdWith({ best: { quantity, ...filter } });
-  }
-
-  /** @param {any} body */
   async holdWith(body) {
-    if (this.phase !== "choosing") return;
-    const promo = this.promo.trim();
-    if (promo) body = { ...body, promo };
-    this.repriced = false;
+    if (this.phase !== "choosing") return null;
     this.enter("holding");
     try {
       const hold = await this.sendHold(body);
-      this.intent = null;
-      this.chosen.clear();
-      this.areas.clear();
-      this.promo = "";
+      [this.intent, this.ended] = [null, null];
       this.keep(hold);
       this.enter("held");
+      return null;
     } catch (error) {
-      this.refused(error);
-      this.enter("choosing", error instanceof Error ? error.message : String(error));
+      const refusal = this.settle(error);
+      if (refusal?.code === "admission_required") this.leaveQueue("session");
+      this.enter("choosing", { error });
+      return refusal;
     }
   }
 
   /**
    * Sends a hold in the sale round that the page knows. If seats are on sale in a newer one, sends another hold for that.
-   * @param {any} body
-   * @returns {Promise<any>}
+   * @param {Schema<"HoldBody">} body
+   * @returns {Promise<Hold>}
    */
   async sendHold(body) {
     const named = this.round ? { ...body, sale_round: this.round } : body;
-    const options = { key: this.keyFor(named), pass: this.pass(), onRetry: (/** @type {string} */ text) => this.tell(text) };
     try {
-      return await this.api.post(`/event/${this.event}/hold`, named, options);
+      return await this.send("hold", named, this.pass());
     } catch (error) {
       const next = error instanceof ApiError && error.code === "sale_round_changed" ? error.problem.sale_round : this.round;
       if (next === this.round) throw error;
@@ -210,195 +116,210 @@ export class Checkout {
     }
   }
 
+  /** Holds the seats of the hold that ended. If they cost more now, the next call accepts the new total. */
+  async holdAgain() {
+    const { ended } = this;
+    if (!ended) return null;
+    const refusal = await this.holdWith({
+      seats: ended.seats.map(({ index }) => index),
+      areas: (ended.areas ?? []).map(({ index, quantity = 1 }) => ({ area: index, quantity })),
+      promo: ended.promo,
+      expect_total: ended.total,
+    });
+    if (refusal?.code === "price_changed") {
+      this.ended = { ...ended, total: refusal.problem.total };
+      this.changed();
+    }
+    return refusal;
+  }
+
   /**
    * Joins the event's waiting list, with the user's place in the queue if there was one.
-   * @param {{quantity: number, max_price?: number}} wanted
+   * @param {Schema<"WaitlistBody">} wanted
    * @param {string} [pass]
-   * @returns {Promise<any>}
+   * @returns {Promise<void>}
    */
-  async joinWaitlist(wanted, pass = JSON.parse(this.store.getItem(this.queue) ?? "{}").pass) {
+  async joinWaitlist(wanted, pass = stored(this.store, this.queue).pass) {
     try {
-      const options = { key: this.keyFor(wanted), pass, onRetry: (/** @type {string} */ text) => this.tell(text) };
-      this.waiting = await this.api.post(`/event/${this.event}/waitlist`, wanted, options);
+      this.waiting = await this.send("waitlist", wanted, pass);
       this.intent = null;
-      this.tell("");
+      this.tell(null);
     } catch (error) {
-      if (error instanceof ApiError && !error.unknown) this.intent = null;
       // The place in the queue belongs to another account.
-      if (pass && error instanceof ApiError && error.problem.errors?.[0]?.code === "other_person") return this.joinWaitlist(wanted, "");
-      this.tell(error instanceof Error ? error.message : String(error));
+      if (this.settle(error)?.problem.errors?.[0]?.code === "other_person" && pass) return this.joinWaitlist(wanted, "");
+      this.tell({ error });
     }
   }
 
-  /** Handles a refused hold. Removes the conflicting seats from the selection. @param {unknown} error */
-  refused(error) {
-    if (!(error instanceof ApiError) || error.unknown) return;
-    this.intent = null;
-    this.repriced = error.code === "price_changed";
-    if (error.code === "admission_required") this.leaveQueue("session");
-    if (error.code !== "seat_unavailable") return;
-    const conflicts = (error.problem.conflicts ?? [])
-      .map((/** @type {any} */ one) => ({ seat: this.model.find(seatKey(one)), state: one.state }))
-      .filter((/** @type {Conflict} */ one) => one.seat >= 0);
-    const first = (error.problem.alternatives ?? [])[0];
-    const alternative = first && { seats: first.seats.map((/** @type {any} */ one) => this.model.find(seatKey(one))), total: first.total ?? null };
-    this.lose(conflicts, alternative ?? null);
+  /** Whether the hold can be paid or released now. A payment that waits for confirmation at the bank is then cancelled. */
+  mayAct() {
+    return this.phase === "held" || this.bankPage() !== null;
   }
 
-  /** Releases the hold. Also cancels a payment that waits for confirmation at the bank. */
   async release() {
-    if (!this.hold || (this.phase !== "held" && !this.bankPage())) return;
-    const { id } = this.hold;
+    if (!this.hold || !this.mayAct()) return;
     try {
-      await this.api.request("DELETE", `/event/${this.event}/hold/${id}`, { key: newKey() });
-      this.drop("");
+      await this.api.request("DELETE", `/event/${this.event.id}/hold/${this.hold.id}`, { key: newKey() });
     } catch (error) {
-      if (error instanceof ApiError && [404, 410].includes(error.status)) this.drop("");
-      else this.tell(error instanceof Error ? error.message : String(error));
+      if (!isGone(error)) return this.tell({ error });
+      if (error.problem.state === "converted") return this.look();
     }
+    this.drop(null);
   }
 
-  /** Pays the hold. Replaces a payment that waits for confirmation at the bank. @param {string} method a token of the payment provider */
+  /** Pays the hold. @param {string} [method] a token of the payment provider; a free hold needs none */
   async pay(method) {
-    if (!this.hold || (this.phase !== "held" && !this.bankPage())) return;
-    const body = { payment_method: method };
+    const { hold } = this;
+    if (!hold || !this.mayAct()) return;
     this.enter("paying");
     try {
-      const path = `/event/${this.event}/hold/${this.hold.id}/pay`;
-      const key = this.keyFor({ pay: this.hold.id, method });
-      const answer = await this.api.post(path, body, { key, onRetry: (text) => this.tell(text) });
+      const answer = await this.send(`hold/${hold.id}/pay`, { payment_method: method });
       this.intent = null;
-      if (answer.$status === 202) {
-        this.keep({ ...this.hold, ...answer });
-        this.wait();
-      } else this.finish(answer);
+      if (answer.$status !== 202) return this.finish(answer.id);
+      this.keep({ ...hold, next_action: undefined, ...answer, seats: hold.seats, areas: hold.areas });
+      this.wait();
     } catch (error) {
-      if (error instanceof ApiError && error.code === "payment_in_progress") return this.wait();
-      if (error instanceof ApiError && !error.unknown) this.intent = null;
-      const message = error instanceof Error ? error.message : String(error);
-      if (error instanceof ApiError && (error.status === 410 || error.status === 404)) return this.drop(message);
-      const hold = error instanceof ApiError ? error.problem.hold : null;
-      if (hold && !ALIVE.includes(hold.state)) return this.drop("Your card was declined and your seats were released. Select seats again.");
+      const refusal = this.settle(error);
+      // An earlier attempt is still running, or has succeeded.
+      if (refusal?.code === "payment_in_progress" || refusal?.problem.state === "converted") return void this.wait();
+      if (isGone(error)) return this.drop({ id: "hold-over" });
+      const after = refusal?.problem.hold;
+      if (after && !ALIVE.includes(after.state)) return this.drop({ id: "pay-declined-last" });
       // The hold may have more time now.
-      if (hold) this.keep(hold);
-      this.enter("held", message);
+      this.keep({ ...hold, expires_at: after?.expires_at ?? hold.expires_at });
+      this.enter("held", { error });
     }
   }
 
   /** Polls the hold until the payment has succeeded or failed. */
   async wait() {
-    this.phase = "pending";
-    this.enter("pending", this.waitingFor());
-    while (this.phase === "pending" && this.hold) {
+    this.enter("pending");
+    if (this.isPolling) return;
+    this.isPolling = true;
+    while (this.phase === "pending" && this.isWatched) {
       await this.api.sleep(1000);
-      await this.look();
+      if (this.phase === "pending") await this.look();
     }
+    this.isPolling = false;
   }
 
-  /** The message while a payment is pending. */
-  waitingFor() {
-    return this.bankPage() ? "Your bank asks you to confirm this payment." : "Waiting for your bank. Your seats stay held until it responds.";
-  }
-
-  /** The bank's page to confirm the payment (3-D Secure); null if there is none. @returns {string | null} */
+  /** The bank's page to confirm the payment (3-D Secure); null if there is none. */
   bankPage() {
     const url = this.phase === "pending" ? this.hold?.next_action?.url : null;
     return typeof url === "string" && /^https?:\/\//.test(url) ? url : null;
   }
 
-  /** Reads the state of the hold and updates the phase. */
-  async look() {
-    if (!this.hold) return;
+  /** Ignores the stored hold if it is not this one. @param {string} id */
+  expect(id) {
+    if (this.hold && this.hold.id !== id) [this.hold, this.intent, this.phase] = [null, null, "choosing"];
+  }
+
+  /**
+   * Reads a hold from the server, and updates the phase. Needs a session.
+   * @param {string} [id] by default, the stored hold
+   * @returns {Promise<unknown>} the error, if the state of the hold is still not known
+   */
+  async look(id = this.hold?.id) {
+    if (!id) return null;
+    this.expect(id);
+    const before = this.hold;
+    // A response is outdated if the user has paid or released in the meantime.
+    const isOutdated = () => this.hold !== before || this.phase === "paying";
     try {
-      const hold = await this.api.get(`/event/${this.event}/hold/${this.hold.id}`);
-      if (hold.state === "converted") return this.finish({ ...hold, id: hold.order ?? null });
-      if (!ALIVE.includes(hold.state)) return this.drop("Time ran out and your seats were released. Select seats again.");
-      this.keep(hold);
-      if (this.phase === "pending" && this.notice !== this.waitingFor()) this.tell(this.waitingFor());
-      const failed = hold.error_code ? explain(503, { code: "payments_unavailable" }) : "The payment did not go through. Your seats are still held.";
-      if (hold.state !== "paying" && this.phase === "pending") this.enter("held", failed);
-      if (hold.state === "paying" && this.phase === "held") this.wait();
+      const hold = await this.api.get(`/event/${this.event.id}/hold/${id}`);
+      if (!isOutdated()) this.saw(hold);
     } catch (error) {
-      if (error instanceof ApiError && [404, 410].includes(error.status)) this.drop("");
+      if (!isGone(error)) return error;
+      if (isOutdated()) return null;
+      if (error.problem.state === "converted") this.finish("");
+      else this.drop({ id: "hold-over" }, id);
     }
+    return null;
   }
 
-  /** Restores the hold from before a reload. Needs a session. */
-  async restore() {
-    const saved = this.store.getItem(this.place);
-    if (!saved || this.hold) return;
-    try {
-      const { hold, intent } = JSON.parse(saved);
+  /** @param {Hold} hold */
+  saw(hold) {
+    if (hold.state === "converted") return this.finish(hold.order ?? "", hold.id);
+    if (!ALIVE.includes(hold.state)) {
       this.hold = hold;
-      this.intent = intent ?? null;
-      this.enter("held");
-    } catch {
-      this.store.removeItem(this.place);
-      return;
+      return this.drop({ id: hold.decline_code && hold.state === "released" ? "pay-declined-last" : "hold-over" });
     }
-    await this.look();
+    this.keep(hold);
+    if (hold.state === "paying") return void this.wait();
+    const failed = this.phase === "pending" || hold.decline_code || hold.error_code;
+    this.enter("held", failed ? { id: hold.error_code ? "pay-unavailable" : "pay-failed" } : this.notice);
   }
 
-  /** Called when the countdown reaches zero. */
-  expired() {
-    if (this.phase === "held") this.drop("Time ran out and your seats were released. Select seats again.");
+  /** Called while the countdown is at zero. Asks the server first, because a payment with a lost response may have succeeded. */
+  async expired() {
+    if (this.phase !== "held" || this.isExpiring) return;
+    this.isExpiring = true;
+    const failure = await this.look();
+    this.isExpiring = false;
+    if (this.phase !== "held" || !this.hold || Date.parse(this.hold.expires_at) > this.api.now()) return;
+    if (!failure || !this.intent) this.drop({ id: "hold-over" });
   }
 
-  /** @param {any} answer an order */
-  finish(answer) {
-    this.order = { ...answer, seats: this.hold?.seats ?? [], areas: this.hold?.areas ?? [], total: answer.total ?? this.hold?.total };
-    this.hold = null;
-    this.store.removeItem(this.place);
+  /** @param {string} order its id @param {string} [hold] its id */
+  finish(order, hold = this.hold?.id) {
+    this.order = order;
+    this.forget(hold);
     // A purchase ends the time to hold seats, and uses up the place.
     this.leaveQueue("session", "place");
     this.enter("done");
   }
 
-  /** Forgets the hold. @param {string} why the message for the user */
-  drop(why) {
-    this.hold = null;
-    this.intent = null;
-    this.store.removeItem(this.place);
+  /** Ends the hold without a payment. @param {Notice | null} why null if the user released it @param {string} [hold] its id */
+  drop(why, hold = this.hold?.id) {
+    this.ended = why && this.hold;
+    this.forget(hold);
     this.enter("choosing", why);
   }
 
-  /** Starts the next purchase. */
-  again() {
-    this.order = null;
-    this.enter("choosing");
+  /** Forgets a hold. The store may have a newer one, from another tab. @param {string | undefined} id */
+  forget(id) {
+    if (stored(this.store, this.place).hold?.id === id) this.store.removeItem(this.place);
+    [this.hold, this.intent] = [null, null];
   }
 
-  /** @param {any} hold */
+  /** @param {Hold} hold */
   keep(hold) {
     this.hold = hold;
-    this.save();
+    const { name = stored(this.store, this.place).name } = this.event;
+    this.store.setItem(this.place, JSON.stringify({ hold, intent: this.intent, name }));
   }
 
-  save() {
-    if (this.hold) this.store.setItem(this.place, JSON.stringify({ hold: this.hold, intent: this.intent }));
-  }
-
-  /** The idempotency key of a request. A retry after an unknown outcome gets the same key. @param {any} body */
-  keyFor(body) {
-    const text = JSON.stringify(body);
+  /**
+   * Sends a request about the event. After an unknown outcome, the same request gets the same idempotency key.
+   * @param {string} path @param {object} body @param {string} [pass]
+   */
+  send(path, body, pass) {
+    const text = JSON.stringify([path, body]);
     if (this.intent?.body !== text) this.intent = { body: text, key: newKey() };
-    this.save();
-    return this.intent.key;
+    if (this.hold) this.keep(this.hold);
+    const onRetry = () => this.tell({ id: "retrying" });
+    return this.api.post(`/event/${this.event.id}/${path}`, body, { key: this.intent.key, pass, onRetry });
   }
 
-  /** @param {Phase} phase @param {string} [notice] */
-  enter(phase, notice = "") {
+  /** Forgets the key of a failed request if its outcome is known, and then returns the refusal. @param {unknown} error */
+  settle(error) {
+    if (!(error instanceof ApiError) || error.unknown) return null;
+    this.intent = null;
+    return error;
+  }
+
+  /** @param {Phase} phase @param {Notice | null} [notice] */
+  enter(phase, notice = null) {
     this.phase = phase;
-    this.notice = notice;
-    this.changed();
+    this.tell(notice);
   }
 
-  /** @param {string} text */
-  tell(text) {
-    this.notice = text;
+  /** @param {Notice | null} notice */
+  tell(notice) {
+    this.notice = notice;
     this.changed();
   }
 }
 
-/** The index or label of a seat in a response. @param {any} one @returns {number | string} */
-const seatKey = (one) => (typeof one === "object" && one !== null ? (one.index ?? one.seat) : one);
+/** Whether an error says that a hold has ended, or is not the user's. @param {unknown} error @returns {error is ApiError} */
+const isGone = (error) => error instanceof ApiError && ["hold_expired", "hold_ended", "not_found"].includes(error.code);

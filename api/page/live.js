@@ -37,7 +37,6 @@ const FINAL_CODES = [4403, 4404];
  * @property {() => number} rev the last applied revision
  * @property {(message: any) => void} snapshot
  * @property {(message: any) => void} delta
- * @property {(state: "live" | "connecting" | "lost") => void} [status]
  */
 
 /** The live connection of one event. Reconnects automatically until it is closed. */
@@ -65,13 +64,9 @@ export class LiveSeats {
 
   connect() {
     if (this.closed) return;
-    this.handlers.status?.("connecting");
     const socket = this.open(this.url);
     this.socket = socket;
-    socket.onopen = () => {
-      this.subscribe(this.handlers.rev());
-      this.handlers.status?.("live");
-    };
+    socket.onopen = () => this.subscribe(this.handlers.rev());
     socket.onmessage = (event) => this.receive(JSON.parse(event.data));
     socket.onclose = (event) => this.retry(event.code);
   }
@@ -98,9 +93,7 @@ export class LiveSeats {
 
   /** @param {number} code */
   retry(code) {
-    if (this.closed) return;
-    this.handlers.status?.(FINAL_CODES.includes(code) ? "lost" : "connecting");
-    if (FINAL_CODES.includes(code)) return;
+    if (this.closed || FINAL_CODES.includes(code)) return;
     const [low, high] = this.asked ?? [0, 0];
     const wait = this.asked ? low + Math.random() * (high - low) : reconnectDelay(this.attempt++);
     this.asked = null;

@@ -1,10 +1,9 @@
-// Pointer, wheel and keyboard input on the map. Moves the view, and reports clicks on seats, sections and areas.
+// Pointer, wheel and keyboard input on the map. Moves the view, and reports clicks on seats and areas.
 
-import { stillness } from "../dom.js";
-import { SEAT_CLICK } from "./view.js";
+import { SEAT_CLICK, SEAT_TOUCH, SEATS_SHOWN } from "./view.js";
 
 /** A press that moves further than this many pixels is a drag. */
-const DRAG = 6;
+const DRAG = 8;
 
 /**
  * @typedef {{kind: "seat", seat: number} | {kind: "section", section: number} | {kind: "area", area: number} | {kind: "none"}} Hit
@@ -17,13 +16,13 @@ const DRAG = 6;
  * @param {import("./view.js").View} view
  * @param {number} sx
  * @param {number} sy
- * @param {number} slack maximum distance from a seat, in pixels
+ * @param {boolean} finger whether the pointer is a finger, which hits seats only when they are far apart
  * @returns {Hit}
  */
-export function hitTest(model, view, sx, sy, slack) {
+export function hitTest(model, view, sx, sy, finger) {
   const [x, y] = view.toPlan(sx, sy);
-  if (view.seatPixels >= SEAT_CLICK) {
-    const seat = model.seatAt(x, y, Math.max(model.pitch * 0.55, Math.min(slack / view.scale, model.pitch)));
+  if (view.seatPixels >= (finger ? SEAT_TOUCH : SEAT_CLICK)) {
+    const seat = model.seatAt(x, y, model.pitch * (finger ? 0.7 : 0.55));
     if (seat >= 0) return { kind: "seat", seat };
   }
   const area = model.areaAt(x, y);
@@ -78,7 +77,7 @@ export class MapInput {
     const [x, y] = this.at(event);
     const before = this.pointers.get(event.pointerId);
     if (!before) {
-      if (event.pointerType !== "touch") this.listener.hover(hitTest(this.map.model, this.view, x, y, 2), x, y);
+      if (event.pointerType !== "touch") this.listener.hover(hitTest(this.map.model, this.view, x, y, false), x, y);
       return;
     }
     if (this.pointers.size === 2) this.pinch(event.pointerId, x, y);
@@ -107,7 +106,12 @@ export class MapInput {
   up(event) {
     if (!this.pointers.delete(event.pointerId) || this.moved) return;
     const [x, y] = this.at(event);
-    this.listener.click(hitTest(this.map.model, this.view, x, y, event.pointerType === "touch" ? 22 : 3));
+    const finger = event.pointerType === "touch";
+    const hit = hitTest(this.map.model, this.view, x, y, finger);
+    const { seatPixels } = this.view;
+    if (hit.kind === "seat" || hit.kind === "area") this.listener.click(hit);
+    else if (finger && seatPixels >= SEATS_SHOWN && seatPixels < SEAT_TOUCH) this.zoomBy((SEAT_TOUCH + 2) / seatPixels, x, y);
+    else if (hit.kind === "section" && seatPixels < SEAT_CLICK) this.showSection(hit.section);
   }
 
   /** @param {WheelEvent} event */
@@ -141,12 +145,12 @@ export class MapInput {
     this.map.refresh();
   }
 
-  /** @param {number} factor */
-  zoomBy(factor) {
+  /** Zooms around a point on the screen. @param {number} factor */
+  zoomBy(factor, sx = this.view.width / 2, sy = this.view.height / 2) {
     const { view } = this;
     const goal = Math.min(view.maxScale, Math.max(view.fitScale * 0.9, view.scale * factor));
-    const [x, y] = view.toPlan(view.width / 2, view.height / 2);
-    this.glideTo({ scale: goal, x: view.width / 2 - x * goal, y: view.height / 2 - y * goal });
+    const [x, y] = view.toPlan(sx, sy);
+    this.glideTo({ scale: goal, x: sx - x * goal, y: sy - y * goal });
   }
 
   showAll() {
@@ -164,9 +168,12 @@ export class MapInput {
     } else this.glideTo(goal);
   }
 
-  /** Brings seats into view. @param {number[]} seats */
+  /** Brings seats into view, unless they can be seen well already. @param {number[]} seats */
   showSeats(seats) {
     const { model } = this.map;
+    const { x0, x1, y0, y1 } = this.view.visible();
+    const isSeen = (/** @type {number} */ seat) => model.x[seat] > x0 && model.x[seat] < x1 && model.y[seat] > y0 && model.y[seat] < y1;
+    if (seats.length === 0 || (this.view.seatPixels >= SEAT_CLICK && seats.every(isSeen))) return;
     const xs = seats.map((seat) => model.x[seat]);
     const ys = seats.map((seat) => model.y[seat]);
     const room = model.pitch * 8;
@@ -183,7 +190,7 @@ export class MapInput {
     const { view } = this;
     const from = { scale: view.scale, x: view.x, y: view.y };
     const began = performance.now();
-    const length = stillness() ? 0 : 280;
+    const length = matchMedia("(prefers-reduced-motion: reduce)").matches ? 0 : 300;
     const step = (/** @type {number} */ now) => {
       const t = length === 0 ? 1 : Math.min(1, Math.max(0, (now - began) / length));
       const ease = 1 - (1 - t) ** 3;

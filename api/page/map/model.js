@@ -5,24 +5,24 @@ import { boxAround, boxOf, buildGrid, chord, closer, clusters, convexHull, grow,
 /**
  * @typedef {{name: string, section: number, first: number, count: number}} Row
  * @typedef {{name: string, first: number, count: number, rows: number[], hulls: [number, number][][], box: import("./geometry.js").Box,
- *            cx: number, cy: number, level: number, labelWidth: number, labelHeight: number}} Section
+ *            cx: number, cy: number, labelWidth: number, labelHeight: number}} Section
  * @typedef {{name: string, capacity: number, level: number, x: number, y: number, width: number, height: number}} Area
+ * @typedef {[name: string, level: number, dx: number, dy: number, kind?: string | number]} Seat placed relative to the previous seat
+ * @typedef {object} Layout
+ * @property {{name: string}[]} levels
+ * @property {{name: string, rows: {name: string, seats: Seat[]}[]}[]} sections
+ * @property {Omit<Area, "width" | "height">[]} areas
+ * @property {[number, number]} [focal]
  */
 
-const KINDS = ["standard", "accessible", "companion", "restricted"];
-
-/** Display names of seat kinds, by kind number. */
-export const KIND_WORDS = ["", "Wheelchair space", "Companion seat", "Restricted view"];
+/** The kinds of seats, by number. */
+export const KINDS = ["standard", "accessible", "companion", "restricted"];
 
 /** A seating plan, prepared for drawing and hit tests. Seats are numbered in layout order. */
 export class SeatModel {
-  /** @param {any} layout as `GET /layout/{hash}` returns it */
+  /** @param {Layout} layout as `GET /layout/{hash}/compact` returns it */
   constructor(layout) {
-    const total = layout.sections.reduce(
-      (/** @type {number} */ sum, /** @type {any} */ section) =>
-        sum + section.rows.reduce((/** @type {number} */ seats, /** @type {any} */ row) => seats + row.seats.length, 0),
-      0,
-    );
+    const total = layout.sections.flatMap((section) => section.rows).reduce((sum, row) => sum + row.seats.length, 0);
     /** Number of seats. */
     this.count = total;
     this.x = new Float32Array(total);
@@ -37,17 +37,16 @@ export class SeatModel {
     this.rows = [];
     /** @type {Section[]} */
     this.sections = [];
-    /** @type {{name: string, color: string}[]} */
-    this.levels = (layout.levels ?? []).map((/** @type {any} */ level) => ({ name: level.name, color: level.color || "#7a8699" }));
+    this.levels = layout.levels;
     /** The focal point: the stage or pitch. @type {{x: number, y: number} | null} */
-    this.focal = Array.isArray(layout.focal) ? { x: layout.focal[0], y: layout.focal[1] } : (layout.focal ?? null);
+    this.focal = layout.focal ? { x: layout.focal[0], y: layout.focal[1] } : null;
     this.fillSeats(layout);
     this.pitch = measurePitch(this.x, this.y, this.rows);
-    const areas = (layout.areas ?? []).map((/** @type {any} */ area) => ({ ...area }));
+    const areas = layout.areas.map((area) => ({ ...area }));
     this.drawCloser(areas);
     for (const section of this.sections) this.outline(section);
     /** @type {Area[]} */
-    this.areas = areas.map((/** @type {any} */ area) => this.placeArea(area));
+    this.areas = areas.map((area) => this.placeArea(area));
     /** @type {import("./geometry.js").Box} */
     this.box = union([...this.sections.map((section) => section.box), ...this.areas.map(boxAround)]);
     /** The rectangle of the stage or pitch. */
@@ -69,7 +68,7 @@ export class SeatModel {
     }
   }
 
-  /** @param {any} layout */
+  /** @param {Layout} layout */
   fillSeats(layout) {
     let seat = 0;
     for (const [number, section] of layout.sections.entries()) {
@@ -83,21 +82,21 @@ export class SeatModel {
         this.rows.push({ name: row.name, section: number, first: rowFirst, count: seat - rowFirst });
       }
       const box = { x0: 0, y0: 0, x1: 0, y1: 0 };
-      this.sections.push({ name: section.name, first, count: seat - first, rows, hulls: [], box, cx: 0, cy: 0, level: 0, labelWidth: 0, labelHeight: 0 });
+      this.sections.push({ name: section.name, first, count: seat - first, rows, hulls: [], box, cx: 0, cy: 0, labelWidth: 0, labelHeight: 0 });
     }
   }
 
   /**
    * @param {number} seat
-   * @param {any} one an object, or `[name, level, x, y, kind]`
+   * @param {Seat} one
    * @param {number} section
    */
   putSeat(seat, one, section) {
-    const [name, level, x, y, kind] = Array.isArray(one) ? one : [one.name, one.level, one.x, one.y, one.kind];
+    const [name, level, dx, dy, kind] = one;
     this.names[seat] = String(name);
     this.level[seat] = level;
-    this.x[seat] = x;
-    this.y[seat] = y;
+    this.x[seat] = (this.x[seat - 1] ?? 0) + dx;
+    this.y[seat] = (this.y[seat - 1] ?? 0) + dy;
     this.kind[seat] = typeof kind === "number" ? kind : Math.max(0, KINDS.indexOf(kind ?? "standard"));
     this.section[seat] = section;
     this.row[seat] = this.rows.length;
@@ -110,12 +109,9 @@ export class SeatModel {
   outline(section) {
     /** @type {[number, number][]} */
     const points = [];
-    const votes = new Map();
     for (let seat = section.first; seat < section.first + section.count; seat++) {
-      votes.set(this.level[seat], (votes.get(this.level[seat]) ?? 0) + 1);
       points.push([this.x[seat], this.y[seat]]);
     }
-    section.level = [...votes].sort((a, b) => b[1] - a[1])[0]?.[0] ?? 0;
     const parts = clusters(points, this.pitch * 2).sort((a, b) => b.length - a.length);
     section.hulls = parts.map((part) => grow(convexHull(part), this.pitch * 0.75));
     section.box = union(section.hulls.map(boxOf));
@@ -130,7 +126,7 @@ export class SeatModel {
 
   /**
    * Computes the size of an area: large enough for its capacity and its name, but never covering a seat.
-   * @param {any} area
+   * @param {Layout["areas"][number]} area
    * @returns {Area}
    */
   placeArea(area) {
@@ -172,6 +168,18 @@ export class SeatModel {
   }
 
   /**
+   * Whether a box can hold the label of a section: it covers no seat, and no other section is nearer.
+   * @param {number} section
+   * @param {import("./geometry.js").Box} box
+   */
+  isClearFor(section, { x0, x1, y0, y1 }) {
+    const [y, reach] = [(y0 + y1) / 2, (y1 - y0) / 2 + this.pitch * 0.5];
+    for (let x = x0; x < x1 + reach / 2; x += reach / 2) if (this.seatAt(Math.min(x, x1), y, reach) >= 0) return false;
+    const nearest = this.seatAt((x0 + x1) / 2, y, x1 - x0 + this.pitch * 2);
+    return nearest >= 0 && this.section[nearest] === section;
+  }
+
+  /**
    * The section whose outline contains a point; the smallest one where outlines overlap.
    * @param {number} x
    * @param {number} y
@@ -202,29 +210,6 @@ export class SeatModel {
    */
   place(seat) {
     return { section: this.sections[this.section[seat]].name, row: this.rows[this.row[seat]].name, seat: this.names[seat] };
-  }
-
-  /**
-   * A seat's label, as in the API.
-   * @param {number} seat
-   */
-  label(seat) {
-    const { section, row, seat: name } = this.place(seat);
-    return `${section}-${row}-${name}`;
-  }
-
-  /**
-   * Finds a seat by its index or its label.
-   * @param {number | string} which
-   * @returns {number} -1 when unknown
-   */
-  find(which) {
-    if (typeof which === "number") return which >= 0 && which < this.count ? which : -1;
-    if (!this.labels) {
-      this.labels = new Map();
-      for (let seat = 0; seat < this.count; seat++) this.labels.set(this.label(seat), seat);
-    }
-    return this.labels.get(which) ?? -1;
   }
 
   /**

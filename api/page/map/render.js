@@ -1,17 +1,24 @@
-// Draws the map: section outlines with free counts when zoomed out, seats when zoomed in, and always the user's selection.
+// Draws the map: sections with their prices when zoomed out, seats when zoomed in, and always the user's selection.
 
-import { stillness } from "../dom.js";
-import { INK, inkOn, paintChosen, paintSeat, tint } from "./paint.js";
-import { SEAT_CLICK } from "./view.js";
+import { boxAround } from "./geometry.js";
+import { inkOn, paintChosen, paintSeat } from "./paint.js";
+import { FREE } from "./state.js";
 import { Tiles, zoomStep } from "./tiles.js";
+import { SEATS_SHOWN } from "./view.js";
 
-/** Below the first number of pixels between seats, only outlines are drawn; above the second, only seats. */
-const [OUTLINES, SEATS] = [2.2, 4.2];
 /** From this many pixels between seats, each frame draws the seats themselves instead of cached pictures. */
 const DIRECT = 15;
-/** How long a live change fades in, in milliseconds. */
-const FADE = 200;
-const FONT = "system-ui, sans-serif";
+/** The radius of a free seat, as a share of the distance between seats. */
+const RADIUS = 0.4;
+
+/**
+ * @typedef {import("./geometry.js").Box} Box
+ * @typedef {object} Labels The texts on the map, in the user's language.
+ * @property {string} font a CSS font family
+ * @property {string} focal the name of the stage or pitch
+ * @property {(section: number) => {text: string, level: number}} section its lowest price, and that level; -1 if it is sold out
+ * @property {(area: number) => {text: string, level: number}} area
+ */
 
 /** The canvas and everything on it. */
 export class SeatMap {
@@ -20,56 +27,43 @@ export class SeatMap {
    * @param {import("./model.js").SeatModel} model
    * @param {import("./state.js").SeatStates} seats
    * @param {import("./view.js").View} view
+   * @param {import("./paint.js").Look} look
+   * @param {Labels} labels
    */
-  constructor(canvas, model, seats, view) {
+  constructor(canvas, model, seats, view, look, labels) {
     this.canvas = canvas;
     this.ctx = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
     this.model = model;
     this.seats = seats;
     this.view = view;
-    this.tiles = new Tiles(model, seats.states);
-    /** @type {import("./paint.js").Look} */
-    this.look = { colors: model.levels.map((level) => level.color), only: null };
-    /** The label of the focal point. */
-    this.focalName = "Stage";
-    /** Free places of each area. @type {Map<string, number>} */
-    this.areaFree = new Map();
-    /** @type {Set<number>} */
-    this.chosen = new Set();
-    /** @type {Set<number>} */
-    this.mine = new Set();
+    this.tiles = new Tiles(model, seats.states, RADIUS);
+    this.look = look;
+    this.labels = labels;
+    /** The seats that the user has selected or holds. @type {Iterable<number>} */
+    this.chosen = [];
     this.hover = { seat: -1, section: -1 };
-    /** @type {Map<number, {from: number, at: number}>} */
-    this.fades = new Map();
     this.frame = 0;
+    this.ratio = 1;
   }
 
   /** Schedules a redraw with the next frame. */
   refresh() {
-    this.frame ||= requestAnimationFrame((now) => {
+    this.frame ||= requestAnimationFrame(() => {
       this.frame = 0;
-      this.draw(now);
+      this.draw();
     });
   }
 
-  /**
-   * Redraws changed seats.
-   * @param {number[]} changed
-   * @param {(seat: number) => number} [before] the state before, for the fade
-   */
-  changed(changed, before) {
+  /** Redraws changed seats. @param {number[]} changed */
+  changed(changed) {
     this.tiles.patch(changed, this.look);
-    if (before && changed.length < 500 && !stillness()) {
-      const at = performance.now();
-      for (const seat of changed) this.fades.set(seat, { from: before(seat), at });
-    }
     this.refresh();
   }
 
-  /** Shows only one price level in full colour; `null` shows all. @param {number | null} level */
-  filter(level) {
-    this.look.only = level;
-    this.tiles.clear();
+  /** Changes the colours. @param {import("./paint.js").Look} look */
+  restyle(look) {
+    if (JSON.stringify(look) !== JSON.stringify(this.look)) this.tiles.clear();
+    this.look = look;
     this.refresh();
   }
 
@@ -81,80 +75,91 @@ export class SeatMap {
     this.canvas.width = Math.round(width * this.ratio);
     this.canvas.height = Math.round(height * this.ratio);
     this.view.resize(width, height);
-    this.refresh();
+    this.draw();
   }
 
-  /** @param {number} now */
-  draw(now) {
-    const { ctx, view } = this;
-    const ratio = this.ratio ?? 1;
+  draw() {
+    const { ctx, view, ratio } = this;
     ctx.setTransform(ratio, 0, 0, ratio, 0, 0);
     ctx.clearRect(0, 0, view.width, view.height);
     this.drawFocal();
-    const near = Math.min(1, Math.max(0, (view.seatPixels - OUTLINES) / (SEATS - OUTLINES)));
-    this.drawOutlines(1 - near);
-    if (near > 0) {
-      if (view.seatPixels < DIRECT) this.drawTiles(near, ratio);
+    if (view.seatPixels < SEATS_SHOWN) this.drawSections();
+    else {
+      if (view.seatPixels < DIRECT) this.drawTiles(ratio);
       else this.drawSeats();
-      this.drawFades(now);
+      this.drawTitles();
     }
     this.drawAreas();
-    if (view.seatPixels < 8) this.drawLabels();
-    if (view.seatPixels >= SEAT_CLICK) this.drawTitles();
     if (view.seatPixels > 18) this.drawRowNames();
     this.drawChoice();
-    if (this.fades.size > 0) this.refresh();
   }
 
   drawFocal() {
-    if (!this.model.stage) return;
-    const { ctx, view } = this;
-    const { x, y, width, height } = this.model.stage;
-    const [sx, sy] = view.toScreen(x - width / 2, y - height / 2);
-    ctx.fillStyle = INK.stage;
+    const { ctx, view, model } = this;
+    if (!model.stage) return;
+    const [x, y] = view.toScreen(model.stage.x, model.stage.y);
+    const [half, tall] = [(model.stage.width * view.scale) / 2, (model.stage.height * view.scale) / 2];
+    // A stage is narrower on the side of the audience.
+    const inset = model.stage.surrounded ? 0 : Math.min(tall * 0.6, half * 0.2);
+    const front = model.stage.y < (model.box.y0 + model.box.y1) / 2 ? tall : -tall;
+    ctx.strokeStyle = this.look.ink.text;
+    ctx.lineWidth = 1.25;
     ctx.beginPath();
-    ctx.roundRect(sx, sy, width * view.scale, height * view.scale, Math.min(14, height * view.scale * 0.2));
-    ctx.fill();
-    const size = Math.min(18, height * view.scale * 0.5, width * view.scale * 0.16);
-    if (size > 6) this.text(this.focalName, sx + (width * view.scale) / 2, sy + (height * view.scale) / 2, size, INK.soft, 500);
+    for (const [dx, dy] of [[-half, -front], [half, -front], [half - inset, front], [inset - half, front]]) ctx.lineTo(x + dx, y + dy);
+    ctx.closePath();
+    ctx.stroke();
+    const size = Math.min(15, tall * 1.3, half * 0.4);
+    if (size > 6) this.text(this.labels.focal, x, y, size, this.look.ink.text, 600);
   }
 
-  /** @param {number} strength 0 = faint background behind the seats, 1 = full colour */
-  drawOutlines(strength) {
-    const { ctx, view, model } = this;
-    for (const [index, section] of model.sections.entries()) {
-      if (!this.sees(section.box)) continue;
-      const share = section.count ? this.seats.free[index] / section.count : 0;
-      const color = this.look.colors[section.level] ?? INK.soft;
-      const dim = this.look.only !== null && this.look.only !== section.level;
-      const hovered = this.hover.section === index && view.seatPixels < SEAT_CLICK;
+  /** Sections as shapes in the colour of their lowest price. */
+  drawSections() {
+    const { ctx, view, model, look } = this;
+    const seen = [...model.sections.entries()].filter(([, section]) => this.sees(section.box));
+    for (const [index, section] of seen) {
       ctx.beginPath();
       for (const hull of section.hulls) {
-        for (const [at, [x, y]] of hull.entries()) ctx[at === 0 ? "moveTo" : "lineTo"](x * view.scale + view.x, y * view.scale + view.y);
+        for (const [at, [x, y]] of hull.entries()) ctx[at === 0 ? "moveTo" : "lineTo"](...view.toScreen(x, y));
         ctx.closePath();
       }
-      const far = share === 0 || dim ? "#eceef2" : tint(color, 0.25 + 0.5 * share);
-      ctx.globalAlpha = strength;
-      ctx.fillStyle = far;
-      if (strength > 0) ctx.fill();
-      ctx.globalAlpha = 0.06 * (1 - strength) + (hovered ? 0.1 : 0);
-      ctx.fillStyle = hovered ? INK.chosen : color;
+      ctx.fillStyle = this.ground(this.labels.section(index).level).fill;
       ctx.fill();
-      ctx.globalAlpha = hovered ? 0.9 : 0.35 + 0.4 * strength;
-      ctx.strokeStyle = hovered ? INK.chosen : strength > 0.5 ? INK.paper : "#d9dde4";
-      ctx.lineWidth = hovered ? 1.5 : 1;
+      ctx.strokeStyle = this.hover.section === index ? look.ink.text : look.ink.paper;
+      ctx.lineWidth = 1.5;
       ctx.stroke();
-      ctx.globalAlpha = 1;
+    }
+    for (const [index, { name, cx, cy, labelWidth, labelHeight }] of seen) {
+      this.caption(name, this.labels.section(index), ...view.toScreen(cx, cy), labelWidth * view.scale, labelHeight * view.scale);
     }
   }
 
-  /** @param {number} alpha @param {number} ratio */
-  drawTiles(alpha, ratio) {
+  /** The colours of a section or area, and of the text on it. @param {number} level -1 if it is sold out */
+  ground(level) {
+    const { ink, colors, dimmed } = this.look;
+    return level < 0 || dimmed[level] ? { fill: ink.wash, text: ink.soft } : { fill: colors[level], text: inkOn(colors[level]) };
+  }
+
+  /**
+   * Writes a price on a shape, and the name above it if there is room.
+   * @param {string} name @param {{text: string, level: number}} price @param {number} x @param {number} y
+   * @param {number} width @param {number} height
+   */
+  caption(name, { text, level }, x, y, width, height) {
+    const color = this.ground(level).text;
+    const size = Math.min(14, height * 0.7, ((width - 3) / this.measure(text, 10)) * 10);
+    if (size < 8) return;
+    const fits = (/** @type {string} */ words) => height > size * 2.8 && this.measure(words, size * 0.85) < width - 4;
+    const title = [name, name.split(" ").at(-1) ?? name].find(fits);
+    if (title) this.text(title, x, y - size * 0.6, size * 0.85, color, 400);
+    this.text(text, x, title ? y + size * 0.55 : y, size, color, 600);
+  }
+
+  /** @param {number} ratio */
+  drawTiles(ratio) {
     const { ctx, view, model } = this;
     const step = zoomStep(view.scale * ratio);
     const started = performance.now();
     let late = false;
-    ctx.globalAlpha = alpha;
     for (const [index, section] of model.sections.entries()) {
       if (!this.sees(section.box)) continue;
       const inTime = performance.now() - started < 12;
@@ -165,171 +170,89 @@ export class SeatMap {
       const shrink = view.scale / tile.step;
       ctx.drawImage(tile.canvas, x, y, tile.canvas.width * shrink, tile.canvas.height * shrink);
     }
-    ctx.globalAlpha = 1;
     if (late) this.refresh();
   }
 
   drawSeats() {
-    const { ctx, view, model, seats } = this;
+    const { ctx, view, model, seats, look } = this;
     const box = view.visible();
-    const r = view.seatPixels * 0.4;
+    const r = view.seatPixels * RADIUS;
     for (const section of model.sections) {
       if (!this.sees(section.box)) continue;
       for (let seat = section.first; seat < section.first + section.count; seat++) {
         const [x, y] = [model.x[seat], model.y[seat]];
         if (x < box.x0 - model.pitch || x > box.x1 + model.pitch || y < box.y0 - model.pitch || y > box.y1 + model.pitch) continue;
         const [sx, sy] = view.toScreen(x, y);
-        const state = seats.states[seat];
-        paintSeat(ctx, sx, sy, r, { state, level: model.level[seat], kind: model.kind[seat] }, this.look);
-        if (view.seatPixels > 26 && state === 0 && model.kind[seat] === 0) {
-          this.text(model.names[seat], sx, sy, Math.min(12, r * 0.85), inkOn(this.look.colors[model.level[seat]]), 600);
-        }
+        const [state, level] = [seats.states[seat], model.level[seat]];
+        paintSeat(ctx, sx, sy, r, { state, level, kind: model.kind[seat] }, look);
+        if (view.seatPixels < 30 || state !== FREE || look.dimmed[level]) continue;
+        this.text(model.names[seat], sx, sy, model.names[seat].length > 2 ? 11 : 12, inkOn(look.colors[level]), 600);
       }
-    }
-  }
-
-  /** @param {number} now */
-  drawFades(now) {
-    const { ctx, view, model } = this;
-    for (const [seat, { from, at }] of this.fades) {
-      const left = 1 - (now - at) / FADE;
-      if (left <= 0) {
-        this.fades.delete(seat);
-        continue;
-      }
-      const [x, y] = view.toScreen(model.x[seat], model.y[seat]);
-      ctx.save();
-      ctx.fillStyle = this.look.colors[model.level[seat]];
-      ctx.globalAlpha = left * (from === 0 ? 0.9 : 0.3);
-      ctx.beginPath();
-      ctx.arc(x, y, view.seatPixels * (0.4 + 0.25 * (1 - left)), 0, Math.PI * 2);
-      ctx.fill();
-      ctx.restore();
     }
   }
 
   drawAreas() {
     const { ctx, view, model } = this;
-    for (const area of model.areas) {
-      const [x, y] = view.toScreen(area.x - area.width / 2, area.y - area.height / 2);
+    for (const [index, area] of model.areas.entries()) {
+      const [x, y] = view.toScreen(area.x, area.y);
       const [width, height] = [area.width * view.scale, area.height * view.scale];
-      const free = this.areaFree.get(area.name) ?? area.capacity;
-      const color = this.look.colors[area.level] ?? INK.soft;
-      ctx.fillStyle = free > 0 ? tint(color, 0.25 + 0.35 * (free / area.capacity)) : "#eceef2";
-      ctx.strokeStyle = free > 0 ? color : INK.taken;
-      ctx.beginPath();
-      ctx.roundRect(x, y, width, height, Math.min(10, height * 0.2));
-      ctx.fill();
-      ctx.stroke();
-      const size = Math.min(14, height * 0.26, width * 0.12);
-      if (size < 5) continue;
-      this.text(area.name, x + width / 2, y + height / 2 - size * 0.6, size, INK.text, 600);
-      this.text(`${free} left`, x + width / 2, y + height / 2 + size * 0.7, size * 0.85, INK.soft, 400);
+      const label = this.labels.area(index);
+      ctx.fillStyle = this.ground(label.level).fill;
+      ctx.fillRect(x - width / 2, y - height / 2, width, height);
+      this.caption(area.name, label, x, y, width, height);
     }
   }
 
-  drawLabels() {
-    const { view, model } = this;
-    const fade = Math.min(1, (8 - view.seatPixels) / 1.5);
-    for (const [index, section] of model.sections.entries()) {
-      if (!this.sees(section.box)) continue;
-      const width = section.labelWidth * view.scale;
-      const height = section.labelHeight * view.scale;
-      const sizeFor = (/** @type {string} */ name) => Math.min(13, height * 0.55, (width / Math.max(3, name.length)) * 1.3);
-      const short = section.name.split(" ").at(-1) ?? section.name;
-      const name = sizeFor(section.name) < 8 ? short : section.name;
-      const size = sizeFor(name);
-      if (size < 7) continue;
-      const [x, y] = view.toScreen(section.cx, section.cy);
-      this.label(name, this.seats.free[index], x, y, size, fade, height > size * 2.6);
-    }
-  }
-
-  /**
-   * A section's name and free count on a light background.
-   * @param {string} name @param {number} free @param {number} x @param {number} y @param {number} size
-   * @param {number} alpha @param {boolean} two whether there is room for the count
-   */
-  label(name, free, x, y, size, alpha, two) {
-    const { ctx } = this;
-    const plate = this.view.seatPixels > OUTLINES;
-    ctx.globalAlpha = alpha;
-    const below = free === 0 ? "sold out" : String(free);
-    if (plate) {
-      ctx.font = `600 ${size}px ${FONT}`;
-      const width = Math.max(ctx.measureText(name).width, two ? ctx.measureText(below).width * 0.85 : 0) + size;
-      const height = two ? size * 2.5 : size * 1.6;
-      ctx.fillStyle = "rgb(255 255 255 / 0.86)";
-      ctx.beginPath();
-      ctx.roundRect(x - width / 2, y - height / 2, width, height, size * 0.5);
-      ctx.fill();
-    }
-    this.text(name, x, two ? y - size * 0.5 : y, size, INK.text, 600);
-    if (two) this.text(below, x, y + size * 0.6, size * 0.85, free === 0 ? INK.soft : INK.text, 400);
-    ctx.globalAlpha = 1;
-  }
-
-  /** Section names when zoomed in: above each section, or at the top of the map if its upper edge is out of view. */
+  /** Writes each section's name and price next to its seats, if there is a place where they cover nothing. */
   drawTitles() {
-    const { ctx, view, model } = this;
-    /** @type {{x: number, y: number, width: number}[]} */
-    const drawn = [];
-    for (const [index, section] of model.sections.entries()) {
-      if (!this.sees(section.box)) continue;
-      const [x0, y0] = view.toScreen(section.box.x0, section.box.y0);
-      const [x1, y1] = view.toScreen(section.box.x1, section.box.y1);
-      const [left, right] = [Math.max(0, x0), Math.min(view.width, x1)];
-      const y = Math.min(Math.max(y0 - 10, 18), y1 - 18);
-      const text = `${section.name} · ${this.seats.free[index]} left`;
-      ctx.font = `600 13px ${FONT}`;
-      const width = ctx.measureText(text).width + 16;
-      if (right - left < width || y < 0) continue;
-      const x = (left + right) / 2;
-      if (drawn.some((one) => Math.abs(one.x - x) < (one.width + width) / 2 && Math.abs(one.y - y) < 22)) continue;
-      drawn.push({ x, y, width });
-      ctx.fillStyle = "rgb(255 255 255 / 0.92)";
-      ctx.beginPath();
-      ctx.roundRect(x - width / 2, y - 11, width, 22, 8);
-      ctx.fill();
-      this.text(text, x, y, 13, INK.text, 600);
+    const { view, model } = this;
+    const taken = [...model.areas, ...(model.stage ? [model.stage] : [])].map(boxAround);
+    const meets = (/** @type {Box} */ a, /** @type {Box} */ b) => a.x0 < b.x1 && b.x0 < a.x1 && a.y0 < b.y1 && b.y0 < a.y1;
+    const screen = view.visible();
+    for (const [index, { name, box, cx, cy }] of model.sections.entries()) {
+      if (!this.sees(box)) continue;
+      const text = `${name}, ${this.labels.section(index).text}`;
+      const [width, height] = [(this.measure(text, 12) + 8) / view.scale, 16 / view.scale];
+      const spots = [[cx, box.y1 + height / 2], [cx, box.y0 - height / 2], [box.x0 - width / 2, cy], [box.x1 + width / 2, cy]];
+      const spot = spots
+        .map(([x, y]) => boxAround({ x, y, width, height }))
+        .filter((one) => one.x0 >= screen.x0 && one.x1 <= screen.x1 && !taken.some((other) => meets(one, other)))
+        .find((one) => model.isClearFor(index, one));
+      if (!spot) continue;
+      taken.push(spot);
+      this.text(text, ...view.toScreen(spot.x0 + width / 2, spot.y0 + height / 2), 12, this.look.ink.soft, 500);
     }
   }
 
+  /** Writes each row's name before its first seat, unless another seat is there. */
   drawRowNames() {
     const { view, model } = this;
-    const size = Math.min(12, view.seatPixels * 0.4);
     for (const section of model.sections) {
       if (!this.sees(section.box)) continue;
       for (const index of section.rows) {
         const { first, count, name } = model.rows[index];
-        const next = count > 1 ? first + 1 : first;
-        const [dx, dy] = [model.x[first] - model.x[next], model.y[first] - model.y[next]];
-        const length = Math.hypot(dx, dy) || 1;
-        const reach = model.pitch * 0.95;
-        const [x, y] = view.toScreen(
-          model.x[first] + (count > 1 ? (dx / length) * reach : -reach),
-          model.y[first] + (count > 1 ? (dy / length) * reach : 0),
-        );
-        this.text(name, x, y, size, INK.soft, 500);
+        const [dx, dy] = count > 1 ? [model.x[first] - model.x[first + 1], model.y[first] - model.y[first + 1]] : [-1, 0];
+        const reach = (model.pitch * 0.9) / (Math.hypot(dx, dy) || 1);
+        const [x, y] = [model.x[first] + dx * reach, model.y[first] + dy * reach];
+        if (model.seatAt(x, y, model.pitch * 0.7) >= 0) continue;
+        this.text(name, ...view.toScreen(x, y), Math.min(12, view.seatPixels * 0.5), this.look.ink.soft, 500);
       }
     }
   }
 
   drawChoice() {
     const { ctx, view, model } = this;
-    const r = Math.max(5, view.seatPixels * 0.44);
-    for (const seat of this.mine) paintChosen(ctx, ...view.toScreen(model.x[seat], model.y[seat]), r, true);
-    for (const seat of this.chosen) paintChosen(ctx, ...view.toScreen(model.x[seat], model.y[seat]), r, false);
+    const r = Math.max(6, view.seatPixels * 0.49);
+    for (const seat of this.chosen) paintChosen(ctx, ...view.toScreen(model.x[seat], model.y[seat]), r, this.look.ink);
     if (this.hover.seat < 0) return;
-    const [x, y] = view.toScreen(model.x[this.hover.seat], model.y[this.hover.seat]);
-    ctx.strokeStyle = INK.chosen;
+    ctx.strokeStyle = this.look.ink.text;
     ctx.lineWidth = 2;
     ctx.beginPath();
-    ctx.arc(x, y, view.seatPixels * 0.4 + 2.5, 0, Math.PI * 2);
+    ctx.arc(...view.toScreen(model.x[this.hover.seat], model.y[this.hover.seat]), view.seatPixels * RADIUS + 2.5, 0, Math.PI * 2);
     ctx.stroke();
   }
 
-  /** @param {import("./geometry.js").Box} box */
+  /** @param {Box} box */
   sees(box) {
     const { view } = this;
     const [x0, y0] = view.toScreen(box.x0, box.y0);
@@ -337,10 +260,16 @@ export class SeatMap {
     return x1 >= 0 && y1 >= 0 && x0 <= view.width && y0 <= view.height;
   }
 
+  /** The width of a text, in pixels. @param {string} text @param {number} size */
+  measure(text, size) {
+    this.ctx.font = `600 10px ${this.labels.font}`;
+    return (this.ctx.measureText(text).width * size) / 10;
+  }
+
   /** @param {string} text @param {number} x @param {number} y @param {number} size @param {string} color @param {number} weight */
   text(text, x, y, size, color, weight) {
     const { ctx } = this;
-    ctx.font = `${weight} ${size}px ${FONT}`;
+    ctx.font = `${weight} ${Math.round(size)}px ${this.labels.font}`;
     ctx.textAlign = "center";
     ctx.textBaseline = "middle";
     ctx.fillStyle = color;

@@ -5,9 +5,6 @@ export const HELD = 1;
 export const SOLD = 2;
 export const BLOCKED = 3;
 
-/** Display names of the states, by number. */
-export const STATE_WORDS = ["free", "held by another buyer", "sold", "not for sale"];
-
 const STATE_NUMBERS = /** @type {Record<string, number>} */ ({
   free: FREE, available: FREE, held: HELD, pinned: HELD, paying: HELD, sold: SOLD, blocked: BLOCKED, killed: BLOCKED,
 });
@@ -91,11 +88,6 @@ export class SeatStates {
     if (state === FREE) this.free[this.sectionOf[seat]]++;
     this.states[seat] = state;
     return true;
-  }
-
-  /** Total number of free seats. */
-  totalFree() {
-    return this.free.reduce((sum, free) => sum + free, 0);
   }
 
   /** Whether a seat is free that is neither a wheelchair space nor a companion seat. @param {ArrayLike<number>} kinds by seat */

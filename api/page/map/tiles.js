@@ -18,8 +18,10 @@ export class Tiles {
   /**
    * @param {import("./model.js").SeatModel} model
    * @param {Uint8Array} states
+   * @param {number} radius of a free seat, as a share of the distance between seats
    */
-  constructor(model, states) {
+  constructor(model, states, radius) {
+    this.radius = radius;
     this.model = model;
     this.states = states;
     /** @type {Map<number, Tile>} */
@@ -104,7 +106,7 @@ export class Tiles {
     const x = (model.x[seat] - section.box.x0) * tile.step;
     const y = (model.y[seat] - section.box.y0) * tile.step;
     const shape = { state: this.states[seat], level: model.level[seat], kind: model.kind[seat] };
-    paintSeat(tile.ctx, x, y, model.pitch * 0.4 * tile.step, shape, look);
+    paintSeat(tile.ctx, x, y, model.pitch * this.radius * tile.step, shape, look);
   }
 
   /** @param {number} index */

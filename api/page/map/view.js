@@ -1,5 +1,9 @@
 // The viewport of the map: scale and offset, zooming around a point, fitting a box. Pure.
 
+/** From this many pixels between seats, the map shows seats. Below, it shows sections. */
+export const SEATS_SHOWN = 3.5;
+/** From this many pixels between seats, a finger selects a seat. Below, it zooms in. */
+export const SEAT_TOUCH = 36;
 /** From this many pixels between seats, a click selects a seat. Below, it zooms to the section. */
 export const SEAT_CLICK = 8;
 

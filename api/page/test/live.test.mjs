@@ -18,12 +18,11 @@ test("a delta is applied only without a gap", () => {
 
 /** A connection whose socket and timers the test controls. */
 function connect(start = 0) {
-  const state = { rev: start, sent: [], applied: [], waits: [], sockets: [], statuses: [] };
+  const state = { rev: start, sent: [], applied: [], waits: [], sockets: [] };
   const handlers = {
     rev: () => state.rev,
     snapshot: (message) => ((state.rev = message.rev), state.applied.push(`snapshot ${message.rev}`)),
     delta: (message) => ((state.rev = message.rev), state.applied.push(`delta ${message.rev}`)),
-    status: (status) => state.statuses.push(status),
   };
   const open = () => {
     const socket = { send: (text) => state.sent.push(JSON.parse(text)), close: () => {} };
@@ -50,7 +49,6 @@ test("after a gap, the client requests a delta once, then a snapshot", () => {
 test("after a resync, the next snapshot is applied regardless of its revision", () => {
   const state = connect(100);
   state.sockets[0].onopen();
-  assert.equal(state.statuses.at(-1), "live", "the status is live before the first message");
   state.give({ type: "resync" });
   state.give({ type: "delta", prev: 120, rev: 121 });
   state.give({ type: "snapshot", rev: 98 });
@@ -81,7 +79,6 @@ test("a draining node sets the reconnect delay, and some close codes are final",
   state.waits[0].run();
   state.sockets[1].onclose({ code: 4404 });
   assert.equal(state.waits.length, 1);
-  assert.equal(state.statuses.at(-1), "lost");
 });
 
 test("delays double with jitter and are bounded", () => {

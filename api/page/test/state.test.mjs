@@ -17,7 +17,7 @@ test("too few bytes are an error", () => {
 
 test("free counts follow every change", () => {
   const seats = new SeatStates(Uint16Array.of(0, 0, 0, 1, 1), 2);
-  assert.equal(seats.totalFree(), 0);
+  assert.equal(seats.free.reduce((sum, free) => sum + free), 0);
   assert.deepEqual(seats.replace(Uint8Array.of(0, 0, 2, 0, 1), 10), [0, 1, 2, 3, 4]);
   assert.deepEqual([[...seats.free], seats.rev], [[2, 1], 10]);
   assert.deepEqual(seats.apply([[0, 1], [1, 0], [4, 0]], 12), [0, 4]);
@@ -30,7 +30,7 @@ test("seats that the layout does not have are ignored", () => {
   const seats = new SeatStates(Uint16Array.of(0), 1);
   seats.replace(Uint8Array.of(0), 1);
   assert.deepEqual(seats.apply([[7, 2], [-1, 2]], 2), []);
-  assert.equal(seats.totalFree(), 1);
+  assert.equal(seats.free.reduce((sum, free) => sum + free), 1);
 });
 
 test("a snapshot with all later deltas equals the later snapshot", () => {

@@ -1,0 +1,69 @@
+// Offers, and the seat rules.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { findOffers, keepPositions, orphans, withoutCompanion } from "../offers.js";
+import { hall } from "./plans.mjs";
+
+const offered = ({ model, states }, wish) =>
+  findOffers(model, states, [100, 50], { quantity: 2, maxPrice: Infinity, accessible: false, ...wish }).map(({ seats }) => seats);
+
+test("a single seat may be left only if every choice leaves one", () => {
+  for (const [row, chosen, alone] of [
+    [".....", [1, 2], [0]],
+    [".....", [0, 1], []],
+    [".....", [0, 2], [1]],
+    ["....", [2, 1], [0, 3]],
+    ["x...x", [1, 2], []],
+    ["C.....", [2, 3], [1]],
+  ]) {
+    const { model, states } = hall(row);
+    assert.deepEqual(orphans(model, states, new Set(chosen)), alone, `${row} ${chosen}`);
+  }
+});
+
+test("a free wheelchair space keeps a companion seat", () => {
+  for (const [rows, chosen, alone] of [
+    [["WC."], [1], [0]],
+    [["WC."], [0, 1], []],
+    [["CWC"], [0], []],
+    [["CWC"], [0, 2], [1]],
+    [["WCW"], [0, 1], []],
+    [["..W", "C.."], [3], []],
+  ]) {
+    const { model, states } = hall(...rows);
+    assert.deepEqual(withoutCompanion(model, states, new Set(chosen)), alone, `${rows} ${chosen}`);
+  }
+});
+
+test("offers are near the stage, include the cheapest seats, and follow the wish", () => {
+  const rows = ["RRxxWC", ...Array(8).fill("......"), "111111"];
+  const all = offered(hall(...rows));
+  assert.deepEqual([all.length, all[0], all.at(-1)], [6, [8, 9], [56, 57]]);
+  assert.deepEqual(offered(hall(...rows), { maxPrice: 50 }), [[56, 57]]);
+  assert.deepEqual(offered(hall(...rows), { accessible: true }), [[4, 5]]);
+  assert.deepEqual(offered(hall(...rows), { accessible: true, quantity: 1 }), [[4]]);
+  assert.deepEqual(offered(hall(...rows), { quantity: 7 }), []);
+  const firsts = new Set([1, 2, 3, 4, 5, 6, 7, 8].map((seed) => `${offered(hall(...rows), { seed })[0]}`));
+  assert.ok(firsts.size > 1, "a crowd gets different offers");
+});
+
+test("in every row of eight seats, an offer exists if seats are adjacent, and breaks no rule", () => {
+  for (let bits = 0; bits < 256; bits++) {
+    const row = bits.toString(2).padStart(8, "0").replaceAll("0", ".").replaceAll("1", "x");
+    const plan = hall(row);
+    for (const quantity of [1, 2, 3]) {
+      const [seats] = offered(plan, { quantity });
+      assert.equal(seats !== undefined, row.includes(".".repeat(quantity)), row);
+      assert.ok((seats ?? []).every((seat) => row[seat] === "."), row);
+      assert.deepEqual(orphans(plan.model, plan.states, new Set(seats)), [], row);
+    }
+  }
+});
+
+test("when an offer is taken, the others keep their position", () => {
+  const [a, b, c, d] = [0, 10, 20, 30].map((seat) => ({ seats: [seat, seat + 1], level: 0 }));
+  assert.deepEqual(keepPositions([a, b, c], () => [{ seats: [11, 12], level: 0 }, c, d], (offer) => offer !== a), [d, b, c]);
+  assert.deepEqual(keepPositions([a, b], () => [b], (offer) => offer !== a), [b]);
+});

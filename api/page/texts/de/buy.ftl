@@ -1,0 +1,200 @@
+## Seats
+
+seats-title = Plätze wählen
+row = Reihe { $row }
+seat = Platz { $seat }
+row-seats = Reihe { $row }, { $count ->
+    [one] Platz
+   *[other] Plätze
+} { $seats }
+seat-held = reserviert
+seat-sold = verkauft
+seat-blocked = nicht im Verkauf
+kind-accessible = Rollstuhlplatz
+kind-companion = Begleitplatz
+kind-restricted = eingeschränkte Sicht
+accessible = barrierefrei
+unreserved = Freie Platzwahl
+free-from = { $count } frei, ab { $price }
+
+## The map and the seat list
+
+stage = Bühne
+pitch = Spielfeld
+map-label = Saalplan. Verschiebe ihn mit den Pfeiltasten, und zoome mit Plus und Minus. Mit der Tastatur wählst du in der Platzliste.
+legend = Legende
+zoom-in = Vergrößern
+zoom-out = Verkleinern
+show-list = Platzliste
+show-map = Saalplan
+sections = Bereiche
+all-sections = Alle Bereiche
+all-rows = Alle Reihen
+
+## Offers and the selection
+
+together = { $count ->
+    [one] 1 Platz
+   *[other] { $count } Plätze
+}
+change = Ändern
+done = Fertig
+people = Personen
+fewer = Weniger
+more = Mehr
+max-price = Höchstpreis
+max-price-any = Egal
+want-accessible = Rollstuhlplatz
+offers = Vorschläge
+each = je Platz
+no-offers = { $count ->
+    [one] So ein Platz ist nicht frei. Ändere deine Suche.
+   *[other] Es sind keine { $count } Plätze nebeneinander frei. Wähle im Saalplan, oder ändere deine Suche.
+}
+picked = Deine Auswahl
+remove = Entfernen
+none-seats = Noch keine Plätze
+none-tickets = Noch keine Tickets
+count-seats = { $count } Plätze
+count-tickets = { $count ->
+    [one] 1 Ticket
+   *[other] { $count } Tickets
+}
+count-in-row = { $count ->
+    [one] 1 Platz
+   *[other] { $count } Plätze
+}, Reihe { $row }
+continue = Weiter
+find-seats = Plätze finden
+holding = Moment …
+queue-first = Mit Warteschlange
+queue-go = Anstellen
+
+## Advice while choosing
+
+dismiss = Jetzt nicht
+advice-taken = { $places } { $count ->
+    [one] wurde
+   *[other] wurden
+} gerade vergeben.
+advice-instead = { $places } { $count ->
+    [one] ist
+   *[other] sind
+} frei, für { $price }.
+advice-choose = { $count ->
+    [one] Wähle einen anderen.
+   *[other] Wähle andere.
+}
+advice-alone = So { $count ->
+    [one] bleibt Platz
+   *[other] bleiben die Plätze
+} { $seats } einzeln frei.
+advice-take-too = { $count ->
+    [one] Nimmst du ihn dazu?
+   *[other] Nimmst du sie dazu?
+}
+advice-take = { $count ->
+    [one] Platz nehmen
+   *[other] Plätze nehmen
+}
+advice-move = Rücke einen Platz weiter.
+advice-wheelchair = Platz { $seats } ist ein Stellplatz für einen Rollstuhl, ohne Sitz. Brauchst du ihn?
+advice-companion = Das ist der Begleitplatz zum Rollstuhlplatz { $seats }. Nimm beide, oder wähle einen anderen Platz.
+advice-need = Ich brauche den Platz
+advice-held = Deine Tickets sind reserviert. Bezahle sie, oder gib sie frei, um andere zu wählen.
+limit = Es gibt höchstens { $limit } pro Person. Entferne ein Ticket, um ein anderes zu wählen.
+area-short = { $available ->
+    [0] { $area } ist jetzt ausverkauft. Wähle etwas anderes.
+   *[other] { $area }: nur noch { $available } frei. Wir haben deine Auswahl angepasst. Prüfe sie, bevor du weitergehst.
+}
+repriced = Der Preis hat sich gerade geändert. Prüfe die neue Summe, bevor du weitergehst.
+retrying = Das dauert länger als sonst. Wir versuchen es weiter …
+
+## A guest's details, and promo codes
+
+details-title = Wer geht hin?
+details-email = E-Mail für deine Tickets
+to-payment = Weiter zur Zahlung
+code = Aktionscode
+code-add = Code eingeben
+code-change = Code ändern
+
+## The waiting list
+
+wait-title = Warteliste
+wait-how = Trag dich in die Warteliste ein. Kommen Tickets zurück, reservieren wir sie der Reihe nach und schicken eine E-Mail.
+wait-log-in = Anmelden und eintragen
+wait-account = Konto anlegen und eintragen
+wait-join = In die Warteliste eintragen
+wait-change = Änderungen speichern
+wait-position = Du bist Nummer { $position } auf der Liste, für { $count ->
+    [one] 1 Ticket
+   *[other] { $count } Tickets
+}. Wir schicken eine E-Mail, wenn du dran bist.
+wait-offer = Du bist dran. { $count ->
+    [one] 1 Ticket ist
+   *[other] { $count } Tickets sind
+} für dich reserviert.
+
+## The checkout
+
+pay-title = Bezahlen
+time-left = noch { $time }
+discount = Code { $code } spart { $amount }
+pay-mail = Die Tickets gehen an
+pay-total = { $total } bezahlen
+pay-instead = Stattdessen { $total } mit dieser Karte bezahlen
+pay-free = Kostenlose Tickets holen
+paying = Zahlung läuft …
+pay-waiting = Wir warten auf deine Bank …
+pay-age = Mindestalter: { $age }.
+release = Plätze freigeben
+release-tickets = Tickets freigeben
+test-mode = Testmodus. Es wird nichts abgebucht.
+test-card = Karte { $digits }
+card-pm_test_ok = zahlt
+card-pm_test_declined = wird abgelehnt
+card-pm_test_3ds = fragt die Bank
+card-pm_test_lost_answer = zahlt langsam
+card-incomplete = Prüfe oben deine Kartendaten, und versuche es noch einmal.
+card-not-loaded = Das Kartenformular wurde nicht geladen. Deine Tickets bleiben reserviert. Prüfe dein Netz und deinen Werbeblocker.
+card-not-sent = Wir konnten deine Kartendaten nicht senden. Es wurde nichts abgebucht. Prüfe dein Netz, und versuche es noch einmal.
+bank-asks = Deine Bank bittet dich, diese Zahlung zu bestätigen.
+bank-open = Bei der Bank bestätigen
+pay-failed = Die Zahlung hat nicht geklappt. Deine Tickets bleiben reserviert. Versuche es noch einmal, oder nimm eine andere Karte.
+pay-unavailable = { error-payments_unavailable }
+pay-impossible = Dieser Shop nimmt keine Zahlungen an. Frag den Veranstalter, wie du diese Tickets kaufen kannst.
+pay-declined-last = Zu viele Zahlungen wurden abgelehnt, deshalb ist deine Reservierung beendet.
+pay-log-in = Melde dich mit dem Konto an, das diese Tickets reserviert hat.
+hold-over = Deine Zeit ist um.
+still-free = { $places } { $count ->
+    [one] ist
+   *[other] sind
+} noch frei.
+maybe-free = Es wurde nichts abgebucht. Du kannst versuchen, dieselben Tickets wieder zu reservieren.
+hold-again = Wieder reservieren
+hold-lost = Wir konnten dieselben Tickets nicht wieder reservieren. Es wurde nichts abgebucht. Wähle andere.
+hold-unknown = Diese Tickets sind nicht mehr für dich reserviert. Wähle neu.
+choose-again = Neu wählen
+
+## Refused holds and payments, by the code of the problem and its reason
+
+error-seat_unavailable = Einige dieser Plätze sind nicht verfügbar. Wähle andere.
+error-nothing_fits = Es sind nicht genug Plätze frei. Versuche es mit weniger Personen oder einem höheren Preis.
+error-orphan_seats = So bleibt ein Platz einzeln frei. Nimm ihn dazu, oder rücke einen Platz weiter.
+error-sold_out = Gerade ist nichts frei. Oft kommen nach wenigen Minuten Plätze zurück. Versuche es gleich noch einmal.
+error-sale_not_on = Der Verkauf läuft gerade nicht. Versuche es später noch einmal.
+error-price_changed = { repriced }
+error-admission_required = Deine Zeit zum Auswählen ist um. Stell dich wieder an.
+error-address_limit = Aus deinem Netz sind zu viele Tickets reserviert. Versuche es in ein paar Minuten noch einmal.
+error-promo_refused = Diesen Code kennen wir nicht. Prüfe oder entferne ihn.
+error-promo_refused-expired = Dieser Code ist abgelaufen. Entferne ihn, oder nimm einen anderen.
+error-promo_refused-used_up = Dieser Code ist aufgebraucht. Entferne ihn, oder nimm einen anderen.
+error-promo_refused-not_for_these_seats = Dieser Code gilt für andere Plätze. Entferne deine Auswahl, dann suchen wir sie. Oder entferne den Code.
+error-payment_declined = Deine Karte wurde abgelehnt. Deine Tickets bleiben reserviert. Nimm eine andere Karte.
+error-payment_declined-insufficient_funds = Deine Karte ist nicht gedeckt. Deine Tickets bleiben reserviert. Nimm eine andere Karte.
+error-payment_declined-expired_card = Deine Karte ist abgelaufen. Deine Tickets bleiben reserviert. Nimm eine andere Karte.
+error-card_limit = Mit dieser Karte wurden schon zu viele Tickets für dieses Event bezahlt. Deine bleiben reserviert. Nimm eine andere Karte.
+error-payments_unavailable = Wir können gerade keine Zahlungen annehmen. Nichts wurde abgebucht, und deine Tickets bleiben reserviert. Versuche es gleich noch einmal.
+error-payment_in_progress = Deine Zahlung läuft noch. Warte einen Moment.
+invalid-payment_method = Wir konnten diese Karte nicht verwenden. Es wurde nichts abgebucht. Versuche es noch einmal.

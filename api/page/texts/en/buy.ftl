@@ -1,0 +1,203 @@
+## Seats
+
+seats-title = Choose seats
+row = Row { $row }
+seat = Seat { $seat }
+row-seats = Row { $row }, { $count ->
+    [one] seat
+   *[other] seats
+} { $seats }
+seat-held = on hold
+seat-sold = sold
+seat-blocked = not for sale
+kind-accessible = wheelchair space
+kind-companion = companion seat
+kind-restricted = restricted view
+accessible = accessible
+unreserved = No seat numbers
+free-from = { $count } free, from { $price }
+
+## The map and the seat list
+
+stage = Stage
+pitch = Pitch
+map-label = Seat map. Move with the arrow keys, and zoom with plus and minus. To choose with the keyboard, open the seat list.
+legend = Legend
+zoom-in = Zoom in
+zoom-out = Zoom out
+show-list = Seat list
+show-map = Map
+sections = Sections
+all-sections = All sections
+all-rows = All rows
+
+## Offers and the selection
+
+together = { $count ->
+    [one] 1 seat
+   *[other] { $count } together
+}
+change = Change
+done = Done
+people = People
+fewer = Fewer
+more = More
+max-price = Highest price
+max-price-any = Any
+want-accessible = Wheelchair space
+offers = Offers
+each = each
+no-offers = { $count ->
+    [one] No such seat is free. Change what you are looking for.
+   *[other] No { $count } seats are free together. Choose on the map, or change what you are looking for.
+}
+picked = Your choice
+remove = Remove
+none-seats = No seats yet
+none-tickets = No tickets yet
+count-seats = { $count } seats
+count-tickets = { $count ->
+    [one] 1 ticket
+   *[other] { $count } tickets
+}
+count-in-row = { $count ->
+    [one] 1 seat
+   *[other] { $count } seats
+}, row { $row }
+continue = Continue
+find-seats = Find seats
+holding = Holding …
+queue-first = This sale has a queue
+queue-go = Join the queue
+
+## Advice while choosing
+
+dismiss = Not now
+advice-taken = { $places } { $count ->
+    [one] was
+   *[other] were
+} just taken.
+advice-instead = { $places } { $count ->
+    [one] is
+   *[other] are
+} free, for { $price }.
+advice-choose = { $count ->
+    [one] Choose another one.
+   *[other] Choose others.
+}
+advice-alone = This leaves { $count ->
+    [one] seat
+   *[other] seats
+} { $seats } alone.
+advice-take-too = { $count ->
+    [one] Take it too?
+   *[other] Take them too?
+}
+advice-take = { $count ->
+    [one] Take it
+   *[other] Take them
+}
+advice-move = Move over by one seat.
+advice-wheelchair = Seat { $seats } is a space for a wheelchair, without a chair. Do you need it?
+advice-companion = This is the companion seat of wheelchair space { $seats }. Take both, or choose another seat.
+advice-need = I need the space
+advice-held = Your tickets are held. Pay for them, or release them to choose others.
+limit = The limit is { $limit } per person. Remove a ticket to choose another.
+area-short = { $available ->
+    [0] { $area } has just sold out. Choose something else.
+   *[other] { $area } has only { $available } left, so we changed your choice. Check it and continue.
+}
+repriced = The price has just changed. Check the new total before you continue.
+retrying = This takes longer than usual. Still trying …
+
+## A guest's details, and promo codes
+
+details-title = Who’s going?
+details-email = E-mail for your tickets
+to-payment = Continue to payment
+code = Promo code
+code-add = Add a code
+code-change = Change code
+
+## The waiting list
+
+wait-title = Waiting list
+wait-how = Join the waiting list. When tickets come back, we hold them for the first in line and send an e-mail.
+wait-log-in = Log in to join
+wait-account = Create an account to join
+wait-join = Join the waiting list
+wait-change = Save changes
+wait-position = You are number { $position } in line, for { $count ->
+    [one] 1 ticket
+   *[other] { $count } tickets
+}. We’ll send an e-mail when it’s your turn.
+wait-offer = It’s your turn. { $count ->
+    [one] 1 ticket is
+   *[other] { $count } tickets are
+} held for you.
+
+## The checkout
+
+pay-title = Pay
+time-left = { $time } left
+discount = Code { $code } saves { $amount }
+pay-mail = Tickets go to
+pay-total = Pay { $total }
+pay-instead = Pay { $total } with this card instead
+pay-free = Get free tickets
+paying = Paying …
+pay-waiting = Waiting for your bank …
+pay-age = Minimum age: { $age }.
+release = Release seats
+release-tickets = Release tickets
+test-mode = Test mode. You will not be charged.
+test-card = Card { $digits }
+card-pm_test_ok = pays
+card-pm_test_declined = is declined
+card-pm_test_3ds = asks the bank
+card-pm_test_lost_answer = pays slowly
+card-incomplete = Check your card details above, and try again.
+card-not-loaded = The card form did not load. Your tickets are still held. Check your network and any content blocker.
+card-not-sent = We could not send your card details, and nothing was charged. Check your network and try again.
+bank-asks = Your bank asks you to confirm this payment.
+bank-open = Confirm with your bank
+pay-failed = The payment did not go through. Your tickets are still held. Try again, or use another card.
+pay-unavailable = { error-payments_unavailable }
+pay-impossible = This shop cannot take payments. Ask the organiser how to buy these tickets.
+pay-declined-last = Too many payments were declined, so your hold has ended.
+pay-log-in = Log in with the account that holds these tickets.
+hold-over = Your time is up.
+still-free = { $places } { $count ->
+    [one] is
+   *[other] are
+} still free.
+maybe-free = Nothing was charged. You can try to hold the same tickets again.
+hold-again = { $count ->
+    [one] Hold it again
+   *[other] Hold them again
+}
+hold-lost = We could not hold the same tickets again. Nothing was charged. Choose others.
+hold-unknown = These tickets are no longer held for you. Choose again.
+choose-again = Choose again
+
+## Refused holds and payments, by the code of the problem and its reason
+
+error-seat_unavailable = Some of these seats are not available. Choose others.
+error-nothing_fits = Not enough seats are free. Try fewer people or a higher price.
+error-orphan_seats = This leaves a single seat alone. Take it too, or move over by one.
+error-sold_out = Nothing is free right now. Seats often come back within minutes, so try again soon.
+error-sale_not_on = Tickets are not on sale right now. Try again later.
+error-price_changed = { repriced }
+error-admission_required = Your time to choose is over. Join the queue again.
+error-address_limit = Too many tickets are held from your network. Try again in a few minutes.
+error-promo_refused = We don’t know this code. Check it, or remove it.
+error-promo_refused-expired = This code has expired. Remove it, or try another.
+error-promo_refused-used_up = This code is used up. Remove it, or try another.
+error-promo_refused-not_for_these_seats = This code is for other seats. Remove your choice and we’ll find them, or remove the code.
+error-payment_declined = Your card was declined. Your tickets are still held. Try another card.
+error-payment_declined-insufficient_funds = Your card has insufficient funds. Your tickets are still held. Try another card.
+error-payment_declined-expired_card = Your card has expired. Your tickets are still held. Try another card.
+error-card_limit = This card has paid for too many tickets to this event. Your tickets are still held. Try another card.
+error-payments_unavailable = We cannot take payments right now. Nothing was charged, and your tickets are still held. Try again in a moment.
+error-payment_in_progress = Your payment is still running. Wait a moment.
+invalid-payment_method = We could not use this card. Nothing was charged. Try again.

@@ -1,0 +1,34 @@
+// Tickets for an event without seats: a stepper for each area.
+
+import { money } from "../../format.js";
+import { t } from "../../texts.js";
+import { Failure } from "../../ui.js";
+import { html } from "../../vendor/preact.js";
+import { Bar, useSale } from "./bar.js";
+import { Message, Stepper } from "./parts.js";
+
+export const assets = ["buy.css", "buy.ftl"];
+
+/** With this many places or fewer, an area says how many are left. */
+const FEW = 20;
+
+/** @param {{event: import("../../types.js").FullEvent}} props */
+export function Areas({ event }) {
+  const { sale, error, load } = useSale(event);
+  if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
+  const { model, selection, checkout, prices } = sale;
+  const line = (/** @type {import("../../map/model.js").Area} */ { name, level }, /** @type {number} */ area) => {
+    const [free, value] = [sale.freeIn(area), selection.areas.get(area) ?? 0];
+    const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
+    const note = free === 0 ? t("sale-sold-out") : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
+    return html`<li class="line">
+      <span><b>${name}</b><small class="figures">${money(prices.of(level))}${note && html`, ${note}`}</small></span>
+      <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : free} set=${set} />
+    </li>`;
+  };
+  return html`<div class="areas">
+    <ul>${model.areas.map(line)}</ul>
+    <${Message} notice=${checkout.notice} />
+    <${Bar} sale=${sale} />
+  </div>`;
+}

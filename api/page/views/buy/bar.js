@@ -1,0 +1,139 @@
+// From a selection to the checkout: the bar with the total, and the dialog for a guest's details and a promo code.
+
+import { countdown, money, saleNote, saleState } from "../../format.js";
+import { navigate } from "../../router.js";
+import { Sale } from "../../sale.js";
+import { api, session, useNow, useUser } from "../../shop.js";
+import { t } from "../../texts.js";
+import { Dialog, Field, Form } from "../../ui.js";
+import { html, useEffect, useLayoutEffect, useState } from "../../vendor/preact.js";
+import { noticeText, useRedraw } from "./parts.js";
+
+/** @import { FullEvent, Schema } from "../../types.js" */
+
+/** Loads an event's sale, keeps it up to date, and redraws the component after each change. @param {FullEvent | undefined} event */
+export function useSale(event) {
+  const [state, setState] = useState(/** @type {{sale?: Sale, error?: unknown}} */ ({}));
+  const redraw = useRedraw();
+  const load = () => {
+    if (event) Sale.load(api, event).then((sale) => setState({ sale }), (error) => setState({ error }));
+  };
+  useLayoutEffect(load, [event?.id]);
+  const { sale } = state;
+  useLayoutEffect(() => {
+    if (!sale) return;
+    sale.listeners.add(redraw);
+    if (sale.checkout.hold) session.ready.then(() => sale.checkout.look());
+    // The browser may keep this page while the checkout changes the hold.
+    const onShow = (/** @type {PageTransitionEvent} */ { persisted }) => persisted && location.reload();
+    addEventListener("pageshow", onShow);
+    const stop = sale.watch();
+    return () => {
+      stop();
+      sale.checkout.isWatched = false;
+      removeEventListener("pageshow", onShow);
+    };
+  }, [sale]);
+  if (sale && event) sale.event = { ...event, layout: sale.event.layout };
+  return { ...state, load };
+}
+
+/** Why no seats can be held now; null if they can. @param {Sale} sale @param {number} now */
+function closedText({ event, state }, now) {
+  const live = { ...event, sale: event.sale && { ...event.sale, state } };
+  return saleState(live, now) === "on_sale" ? null : (saleNote(live, now)?.text ?? null);
+}
+
+/** `2 seats, row 6`. @param {Sale} sale */
+function summary({ selection, model }) {
+  const count = selection.quantity();
+  const rows = new Set([...selection.chosen].map((seat) => model.row[seat]));
+  if (selection.areas.size > 0) return t("count-tickets", { count });
+  return rows.size === 1 ? t("count-in-row", { count, row: model.rows[[...rows][0]].name }) : t("count-seats", { count });
+}
+
+/**
+ * The selection's total and the button to continue, or the running hold. Its height never changes.
+ * @param {{sale: Sale, best?: Schema<"BestBody">}} props `best` is what to ask the server for if nothing is selected
+ */
+export function Bar({ sale, best = { quantity: 1 } }) {
+  const { checkout, selection, event } = sale;
+  const now = useNow();
+  const user = useUser();
+  const [dialog, setDialog] = useState(/** @type {"" | "details" | "code"} */ (""));
+  const { hold } = checkout;
+  const left = hold && countdown(Date.parse(hold.expires_at), now);
+  useEffect(() => void (left?.over && checkout.expired()));
+
+  /** @returns {Promise<string>} why the promo code was refused, or empty */
+  const send = async () => {
+    const refusal = await sale.hold(selection.quantity() > 0 ? undefined : best);
+    if (checkout.hold) navigate(`/checkout/${event.id}/${checkout.hold.id}`);
+    if (refusal?.code === "unauthenticated") setDialog("details");
+    return refusal?.code === "promo_refused" ? noticeText({ error: refusal }) : "";
+  };
+  const draw = (/** @type {unknown} */ title, /** @type {unknown} */ line, /** @type {unknown} */ action) =>
+    html`<div class="bar">
+      <div><b>${title}</b><p class="soft figures">${line}</p></div>
+      ${action}
+      ${dialog && html`<${Details} sale=${sale} hasCode=${dialog === "code"} send=${send} close=${() => setDialog("")} />`}
+    </div>`;
+
+  if (hold && left) {
+    const pay = html`<a class="button" href="/checkout/${event.id}/${hold.id}">${t("pay-now")}</a>`;
+    return draw(t("held-label"), t("time-left", { time: left.text }), pay);
+  }
+  const closed = closedText(sale, now);
+  if (event.sale?.queue && !checkout.pass() && !["closed", "cancelled"].includes(sale.state)) {
+    return draw(t("queue-first"), closed, html`<a class="button" href="/event/${event.id}/wait">${t("queue-go")}</a>`);
+  }
+  if (closed) return draw(closed, selection.quantity() > 0 && summary(sale), null);
+
+  const isEmpty = selection.quantity() === 0;
+  const code = selection.promo.trim();
+  const isOff = checkout.phase !== "choosing" || (isEmpty && !code && !best.split);
+  const onClick = () => isOff || (user ? send() : setDialog("details"));
+  const line = html`${!isEmpty && html`<span>${money(sale.total(), { exact: true })}</span>`}
+    <button type="button" class="link" onClick=${() => setDialog("code")}>${code ? t("code-change") : t("code-add")}</button>`;
+  const label = t(checkout.phase === "holding" ? "holding" : isEmpty && !isOff ? "find-seats" : "continue");
+  const title = html`<span aria-live="polite">${isEmpty ? t(sale.model.count > 0 ? "none-seats" : "none-tickets") : summary(sale)}</span>`;
+  return draw(title, line, html`<button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>`);
+}
+
+/** What was typed into the dialog, in case it is closed and opened again. */
+const typed = { email: "", name: "" };
+
+/** @param {{sale: Sale, hasCode: boolean, send: () => Promise<string>, close: () => void}} props */
+function Details({ sale: { selection, checkout }, hasCode, send, close }) {
+  const user = useUser();
+  const [showsCode, setShowsCode] = useState(hasCode || selection.promo !== "");
+  const submit = async () => {
+    if (!session.user) await session.asGuest(typed.email.trim(), typed.name.trim());
+    const refused = await send();
+    if (!checkout.hold && !refused) close();
+    if (!refused) return;
+    checkout.tell(null);
+    throw new Error(refused);
+  };
+  const bind = (/** @type {string} */ value, /** @type {(value: string) => void} */ set) => ({
+    value,
+    onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => set(currentTarget.value),
+  });
+  const email = bind(typed.email, (value) => (typed.email = value));
+  const name = bind(typed.name, (value) => (typed.name = value));
+  const code = bind(selection.promo, (value) => ((selection.promo = value), selection.save()));
+  useEffect(() => void (showsCode && !hasCode && document.getElementsByName("promo")[0]?.focus()), [showsCode]);
+  return html`<${Dialog} title=${t(user ? "code-add" : "details-title")} close=${close}>
+    <${Form} submit=${t(selection.quantity() > 0 ? "to-payment" : "find-seats")} send=${submit}>
+      ${!user &&
+      html`<${Field} label=${t("details-email")} name="email" type="email" autocomplete="email" maxlength="254" ...${email} />
+        <${Field} label=${t("field-name")} name="name" autocomplete="name" maxlength="120" ...${name} />`}
+      ${showsCode && html`<${Field} label=${t("code")} name="promo" required=${false} autocomplete="off" maxlength="40" ...${code} />`}
+    <//>
+    ${!user &&
+    html`<p class="details-links">
+      <a class="link" href="/login?next=${encodeURIComponent(location.pathname)}">${t("log-in")}</a>
+      ${!showsCode && html`<button type="button" class="link" onClick=${() => setShowsCode(true)}>${t("code-add")}</button>`}
+    </p>`}
+  <//>`;
+}

@@ -1,0 +1,65 @@
+// The waiting list of a sold-out event: joining it, and the user's position.
+
+import { Checkout } from "../../checkout.js";
+import { money } from "../../format.js";
+import { api, useGet, useUser } from "../../shop.js";
+import { t } from "../../texts.js";
+import { useAction } from "../../ui.js";
+import { html, useId, useMemo, useState } from "../../vendor/preact.js";
+import { Message, Stepper, useRedraw } from "./parts.js";
+
+/** @import { List, Schema } from "../../types.js" */
+
+export const assets = ["buy.css", "buy.ftl"];
+
+const QUANTITY_MAX = 8;
+
+/** @param {{event: Schema<"Event">}} props */
+export function Waitlist({ event }) {
+  const user = useUser();
+  const hasAccount = user !== null && user.role !== "guest";
+  const redraw = useRedraw();
+  const checkout = useMemo(() => Object.assign(new Checkout(api, event, localStorage), { changed: redraw }), [event.id]);
+  /** @type {{data?: List<Schema<"WaitlistEntry">>}} */
+  const { data: entries } = useGet(hasAccount ? "/user/waitlist" : null);
+  const entry = checkout.waiting ?? entries?.data.find((one) => one.event === event.id);
+  const [changes, setChanges] = useState(/** @type {Partial<Schema<"WaitlistBody">>} */ ({}));
+  const { isBusy, run } = useAction();
+  const id = useId();
+
+  if (entry?.offer) {
+    return html`<div class="waitlist">
+      <p>${t("wait-offer", { count: entry.quantity })}</p>
+      <a class="button wide" href="/checkout/${event.id}/${entry.offer.id}">${t("pay-now")}</a>
+    </div>`;
+  }
+  if (!hasAccount) {
+    return html`<div class="waitlist">
+      <p>${t("wait-how")}</p>
+      <a class="button wide" href=${user ? "/account" : `/login?next=/e/${event.id}`}>${t(user ? "wait-account" : "wait-log-in")}</a>
+    </div>`;
+  }
+  const max = Math.min(event.per_user_limit || QUANTITY_MAX, QUANTITY_MAX);
+  const wanted = { quantity: entry?.quantity ?? Math.min(2, max), max_price: entry?.max_price, ...changes };
+  const prices = [...new Map(event.prices.map((price) => [price.amount, price])).values()].sort((a, b) => b.amount - a.amount).slice(1);
+  const onPrice = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } }) =>
+    setChanges({ ...changes, max_price: value ? Number(value) : undefined });
+  const onCount = (/** @type {number} */ quantity) => setChanges({ ...changes, quantity });
+  const join = () => run(() => checkout.joinWaitlist(wanted));
+  return html`<div class="waitlist">
+    <p role="status">${entry?.position ? t("wait-position", { count: entry.quantity, position: entry.position }) : t("wait-how")}</p>
+    <div class="line"><b>${t("people")}</b><${Stepper} label=${t("people")} value=${wanted.quantity} min=${1} max=${max} set=${onCount} /></div>
+    ${prices.length > 0 &&
+    html`<div class="line">
+      <label for=${id}>${t("max-price")}</label>
+      <select id=${id} value=${wanted.max_price ?? ""} onChange=${onPrice}>
+        <option value="">${t("max-price-any")}</option>
+        ${prices.map((price) => html`<option value=${price.amount}>${money(price)}</option>`)}
+      </select>
+    </div>`}
+    <${Message} notice=${checkout.notice} />
+    <button type="button" class=${entry ? "button outline wide" : "button wide"} aria-disabled=${isBusy} onClick=${join}>
+      ${t(entry ? "wait-change" : "wait-join")}
+    </button>
+  </div>`;
+}

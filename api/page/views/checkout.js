@@ -1,0 +1,207 @@
+// The checkout: what is held and for how long, the way to pay, and one button. The card's form stays in place whatever happens to the hold.
+
+import { ApiError } from "../api.js";
+import { Checkout } from "../checkout.js";
+import { announcement, countdown, money, refundText, shortDate, venueText } from "../format.js";
+import { decodeStates, FREE } from "../map/state.js";
+import { colorsOf, Poster } from "../poster.js";
+import { navigate } from "../router.js";
+import { api, session, site, useEvent, useGet, useInterval, useNow, useTitle, useUser } from "../shop.js";
+import { t } from "../texts.js";
+import { announce, Failure, useAction } from "../ui.js";
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
+import { StripeCard, TestCards } from "./buy/methods.js";
+import { Message, placesText, rowsOf, useRedraw } from "./buy/parts.js";
+
+/** @import { FullEvent, Schema, ViewProps } from "../types.js" */
+/** @import { Hold } from "../checkout.js" */
+
+export const assets = ["buy.css", "buy.ftl"];
+export const isBare = () => true;
+
+/** After the return from the bank, its answer may take this long to arrive, in milliseconds. Until then, its page is not offered again. */
+const BANK_ANSWER_MS = 6000;
+
+/** @param {Hold} hold */
+const placesOf = (hold) => hold.seats.map(({ section, row, name }) => ({ section, row, seat: name }));
+
+/** The checkout of a hold, and the error while its state is not known. @param {string} event @param {string} id */
+function useCheckout(event, id) {
+  const redraw = useRedraw();
+  const checkout = useMemo(() => Object.assign(new Checkout(api, { id: event }, localStorage), { changed: redraw }), []);
+  const [error, setError] = useState(/** @type {unknown} */ (null));
+  const look = (hold = checkout.hold?.id ?? id) => checkout.look(hold).then(setError);
+  useMemo(() => checkout.expect(id), []);
+  useLayoutEffect(() => {
+    session.ready.then(() => look(id));
+    // Another tab may have paid or released the hold.
+    const again = () => document.hidden || checkout.phase !== "held" || checkout.look();
+    document.addEventListener("visibilitychange", again);
+    return () => document.removeEventListener("visibilitychange", again);
+  }, []);
+  const { phase, hold, order } = checkout;
+  useLayoutEffect(() => {
+    if (phase === "done") navigate(order ? `/tickets?order=${order}&event=${event}` : "/tickets", { replace: true });
+    else if (hold) history.replaceState(history.state, "", `/checkout/${event}/${hold.id}`);
+  }, [phase, hold?.id]);
+  return { checkout, error, look: () => look() };
+}
+
+/** @param {ViewProps} props */
+export default function Pay({ params }) {
+  const { data: event, error: eventError, reload } = useEvent(params.event);
+  /** @type {ReturnType<typeof useGet<Schema<"Provider">>>} */
+  const provider = useGet("/payment/provider");
+  const { checkout, error, look } = useCheckout(params.event, params.hold);
+  const user = useUser();
+  useTitle(t("pay-title"));
+  useLayoutEffect(() => {
+    if (event) checkout.event = event;
+    if (checkout.hold) checkout.keep(checkout.hold);
+  }, [event]);
+  // The last hold stays on the screen while the next page loads.
+  const last = useRef(/** @type {Hold | null} */ (null));
+  const hold = (last.current = checkout.hold ?? checkout.ended ?? last.current);
+  const seats = `/e/${params.event}/seats`;
+
+  let content = html`<${Failure} error=${eventError ?? error} retry=${() => (reload(), look())} />`;
+  if (!user && error instanceof ApiError && error.status === 401) {
+    content = html`<p>${t("pay-log-in")}</p><a class="button" href="/login?next=${location.pathname}">${t("log-in")}</a>`;
+  } else if (event && hold) {
+    content = html`<${Summary} event=${event} hold=${hold} /><${Payment} event=${event} hold=${hold} checkout=${checkout} provider=${provider} />`;
+  } else if (!hold && checkout.notice) {
+    content = html`<p role="alert">${t("hold-unknown")}</p><a class="button" href=${seats}>${t("seats-title")}</a>`;
+  }
+  return html`<div class="checkout" style=${event && colorsOf(event)}>
+    <header class="buy-top">
+      <h1>${t("pay-title")}</h1>
+      <${Clock} checkout=${checkout} />
+      <a class="plain" href="/e/${params.event}">${t("close")}</a>
+    </header>
+    <main id="main" tabindex="-1" class=${event && hold && user ? "" : "is-empty"}>${content}</main>
+  </div>`;
+}
+
+/** @param {{checkout: Checkout}} props */
+function Clock({ checkout }) {
+  const now = useNow(500);
+  // The seats stay held while a payment runs.
+  const left = checkout.hold && checkout.phase === "held" ? countdown(Date.parse(checkout.hold.expires_at), now) : null;
+  const before = useRef(left?.seconds ?? 0);
+  useEffect(() => {
+    if (!left) return;
+    if (announcement(before.current, left.seconds)) announce(t("time-left", { time: left.text }));
+    before.current = left.seconds;
+  });
+  useInterval(() => checkout.expired(), left?.over ? 500 : null);
+  if (!left) return null;
+  return html`<b role="timer" class=${left.seconds <= 60 ? "figures signal" : "figures"}>${t("time-left", { time: left.text })}</b>`;
+}
+
+/** @param {{event: FullEvent, hold: Hold}} props */
+function Summary({ event, hold }) {
+  return html`<section class="summary">
+    <${Poster} event=${event} />
+    <div>
+      <h2>${event.name}</h2>
+      <p>${shortDate(event.starts_at, event.time_zone)}<span class="venue">, ${venueText(event.venue)}</span></p>
+      <ul>
+        ${rowsOf(placesOf(hold)).map(({ section, text }) => html`<li>${text}, ${section}</li>`)}
+        ${hold.areas?.map(({ area, quantity }) => html`<li>${quantity} × ${area}</li>`)}
+      </ul>
+      ${hold.discount?.amount ? html`<p>${t("discount", { code: hold.promo ?? "", amount: money(hold.discount, { exact: true }) })}</p>` : null}
+      <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
+    </div>
+  </section>`;
+}
+
+/**
+ * Opens the bank's page when a payment that was made here asks for it.
+ * @param {Checkout} checkout
+ * @returns {{expect: () => void, link: string | null}} `link` is the bank's page, for a buyer who came back without confirming
+ */
+function useBank(checkout) {
+  const isExpected = useRef(false);
+  const [isOverdue, setIsOverdue] = useState(false);
+  useInterval(() => setIsOverdue(true), isOverdue ? null : BANK_ANSWER_MS);
+  const page = checkout.bankPage();
+  useLayoutEffect(() => {
+    if (!page || !isExpected.current) return;
+    isExpected.current = false;
+    location.assign(page);
+  }, [page]);
+  return { expect: () => (isExpected.current = true), link: isOverdue ? page : null };
+}
+
+/** @param {{event: FullEvent, hold: Hold, checkout: Checkout, provider: ReturnType<typeof useGet<Schema<"Provider">>>}} props */
+function Payment({ event, hold, checkout, provider }) {
+  const [method, setMethod] = useState(/** @type {{getToken: import("./buy/methods.js").GetToken} | null} */ (null));
+  const { isBusy, error, run } = useAction();
+  const bank = useBank(checkout);
+  const user = useUser();
+  const isFree = hold.total.amount === 0;
+  const isOff = isBusy || !(checkout.phase === "held" || bank.link) || (!isFree && !method);
+  const pay = async () => {
+    const token = isFree ? undefined : await method?.getToken(checkout.intent !== null);
+    if (token === "") return checkout.tell({ id: "card-incomplete" });
+    bank.expect();
+    await checkout.pay(token);
+  };
+  const onSubmit = (/** @type {Event} */ submit) => (submit.preventDefault(), isOff || run(pay));
+  const release = () => isBusy || checkout.release().then(() => checkout.hold || checkout.phase === "done" || navigate(`/e/${event.id}`, { replace: true }));
+  const { name, publishable_key: key } = provider.data ?? {};
+  const offer = isFree ? t("pay-free") : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
+  const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : "pay-waiting" }[String(checkout.phase)];
+  return html`<form class="payment" onSubmit=${onSubmit}>
+    <p class="mail-to"><span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b></p>
+    <div hidden=${isFree}>
+      ${!isFree && name === "stripe" && html`<${StripeCard} publishableKey=${key} total=${hold.total} onReady=${setMethod} />`}
+      ${name === "sandbox" && html`<${TestCards} onReady=${setMethod} />`}
+      ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
+      ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}
+    </div>
+    <div class="pay-action">
+      ${checkout.ended
+        ? html`<${Ended} checkout=${checkout} hold=${checkout.ended} />`
+        : html`${error ? html`<${Failure} error=${error} />` : html`<${Message} notice=${checkout.notice} />`}
+            ${bank.link && html`<p role="alert">${t("bank-asks")}</p><a class="button wide" href=${bank.link}>${t("bank-open")}</a>`}
+            <button class=${bank.link ? "button outline wide" : "button wide"} aria-disabled=${isOff} aria-live="polite">
+              ${waiting ? t(waiting) : offer}
+            </button>`}
+    </div>
+    <${Terms} event=${event} isFree=${isFree} />
+    ${checkout.mayAct() && html`<button type="button" class="link release" onClick=${release}>${t(hold.seats.length > 0 ? "release" : "release-tickets")}</button>`}
+  </form>`;
+}
+
+/** @param {{event: FullEvent, isFree: boolean}} props */
+function Terms({ event: { refunds, time_zone, min_age, organiser }, isFree }) {
+  const link = (/** @type {string | undefined} */ href, /** @type {string} */ text) =>
+    href && html` <a class="link" href=${href} target="_blank" rel="noopener">${text}</a>`;
+  return html`<p class="hint terms">
+    ${!isFree && refundText(refunds, time_zone, api.now())} ${min_age ? t("pay-age", { age: min_age }) : ""}
+    ${organiser && link(`mailto:${organiser.email}`, organiser.name)}${link(site.terms_url, t("site-terms"))}${link(site.privacy_url, t("site-privacy"))}
+  </p>`;
+}
+
+/** After a hold has ended: whether its seats are free, and the button to hold them again. @param {{checkout: Checkout, hold: Hold}} props */
+function Ended({ checkout, hold }) {
+  const { id } = checkout.event;
+  /** @type {ReturnType<typeof useGet<Schema<"SeatMap">>>} */
+  const { data: map, reload } = useGet(`/event/${id}/seat`);
+  useInterval(reload, 5000);
+  const states = useMemo(() => map && decodeStates(map.states, map.seats), [map]);
+  const areFree = hold.seats.length > 0 && hold.seats.every(({ index }) => states?.[index] === FREE);
+  const { notice, phase } = checkout;
+  const code = notice && "error" in notice && notice.error instanceof ApiError ? notice.error.code : "";
+  const isLost = ["seat_unavailable", "sold_out", "orphan_seats", "promo_refused", "admission_required"].includes(code) && !(areFree && code === "sold_out");
+  const why = notice && "id" in notice && notice.id !== "retrying" ? t(notice.id) : "";
+  const free = areFree ? t("still-free", { places: placesText(placesOf(hold)), count: hold.seats.length }) : t("maybe-free");
+  if (isLost) {
+    return html`<p class="notice error" role="alert">${t("hold-lost")}</p><a class="button wide" href="/e/${id}/seats">${t("choose-again")}</a>`;
+  }
+  return html`${why ? html`<p class="notice error" role="alert">${why} ${free}</p>` : html`<${Message} notice=${notice} />`}
+    <button type="button" class="button wide" aria-disabled=${phase === "holding"} onClick=${() => checkout.holdAgain()}>
+      ${t("hold-again", { count: hold.areas?.length ? 2 : hold.seats.length })}
+    </button>`;
+}

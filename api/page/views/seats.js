@@ -1,0 +1,100 @@
+// Choosing seats: the map fills the screen, with offers next to it and one bar to continue. Nothing on this page changes the map's size.
+
+import { shortDate, venueText } from "../format.js";
+import { INKS, levelColors } from "../map/paint.js";
+import { useEvent, useTitle } from "../shop.js";
+import { t } from "../texts.js";
+import { Failure, Lazy } from "../ui.js";
+import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
+import { Bar, useSale } from "./buy/bar.js";
+import { MapCanvas, MapFoot } from "./buy/map.js";
+import { Advice, adviceOf, areasFor, Filters, Offers, Picked, useOffers } from "./buy/panel.js";
+import { useRedraw } from "./buy/parts.js";
+
+/** @import { Sale } from "../sale.js" */
+/** @import { Wish } from "../offers.js" */
+
+export const assets = ["buy.css", "buy.ftl"];
+export const isBare = () => true;
+
+const DARK = matchMedia("(prefers-color-scheme: dark)");
+
+/** @param {import("../types.js").ViewProps} props */
+export default function Seats({ params }) {
+  const { data: event, error, reload } = useEvent(params.id);
+  const { sale, error: saleError, load } = useSale(event);
+  const [isList, setIsList] = useState(false);
+  useTitle(event && `${t("seats-title")}: ${event.name}`);
+  const hasMap = sale !== undefined && sale.model.count > 0;
+  return html`<div class="picker">
+    <header class="buy-top">
+      <h1>${event?.name ?? t("seats-title")}</h1>
+      <p class="soft">${event && `${shortDate(event.starts_at, event.time_zone)}, ${venueText(event.venue)}`}</p>
+      ${hasMap && html`<button type="button" class="plain" onClick=${() => setIsList(!isList)}>${t(isList ? "show-map" : "show-list")}</button>`}
+      <a class="plain" href="/e/${params.id}">${t("close")}</a>
+    </header>
+    <main id="main" tabindex="-1" class=${hasMap ? "" : "without-map"} aria-busy=${!sale && !error && !saleError}>
+      ${hasMap && html`<${Picker} sale=${sale} isList=${isList} />`}
+      ${sale && !hasMap && html`<${Lazy} load=${() => import("./buy/areas.js")} name="Areas" event=${event} />`}
+      ${!sale && html`<${Failure} error=${event ? saleError : error} retry=${event ? load : reload} />`}
+    </main>
+  </div>`;
+}
+
+/** The map's colours, which follow the prices, the wish and the device's dark mode. @param {Sale} sale @param {Wish} wish */
+function useLook(sale, { maxPrice }) {
+  const redraw = useRedraw();
+  useLayoutEffect(() => {
+    DARK.addEventListener("change", redraw);
+    return () => DARK.removeEventListener("change", redraw);
+  }, []);
+  const [ink, amounts] = [DARK.matches ? INKS.dark : INKS.light, sale.amounts()];
+  return { ink, colors: levelColors(amounts, ink.ramp), dimmed: amounts.map((amount) => amount > maxPrice) };
+}
+
+/** @param {{sale: Sale, isList: boolean}} props */
+function Picker({ sale, isList }) {
+  const { selection, event } = sale;
+  const [wish, setWish] = useState(() => ({
+    quantity: selection.quantity() || Math.min(2, selection.limit),
+    maxPrice: Infinity,
+    accessible: false,
+    seed: event.sale?.queue ? Math.random() : 0,
+  }));
+  const [isOpen, setIsOpen] = useState(false);
+  const control = useRef(/** @type {import("../map/input.js").MapInput | null} */ (null));
+  const look = useLook(sale, wish);
+  const offers = useOffers(sale, wish);
+  const take = (/** @type {number[]} */ seats, /** @type {Map<number, number> | undefined} */ areas) => {
+    selection.take(seats, areas);
+    setIsOpen(false);
+    if (!isList) control.current?.showSeats([...selection.chosen]);
+  };
+  const advice = adviceOf(sale, take);
+  const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold;
+  const { quantity, accessible, maxPrice } = wish;
+  const split = !isSoldOut && !accessible && quantity > 1 && offers.length + areasFor(sale, wish).length === 0;
+  const best = { quantity, accessible, split, max_price: maxPrice < Infinity ? maxPrice : undefined };
+  const onKeyDown = (/** @type {KeyboardEvent} */ { key }) => key === "Escape" && setIsOpen(false);
+  return html`<div class="plan" hidden=${isList}>
+      <div class="map-box" onPointerDown=${() => setIsOpen(false)}><${MapCanvas} sale=${sale} look=${look} control=${control} /></div>
+      <${MapFoot} sale=${sale} look=${look} control=${control} />
+    </div>
+    ${isList && html`<${Lazy} load=${() => import("./buy/list.js")} name="SeatList" sale=${sale} look=${look} />`}
+    <div class="side">
+      <section class=${isOpen ? "panel is-open" : "panel"} onKeyDown=${onKeyDown}>
+        <div class="panel-head">
+          <h2>${isSoldOut ? t("sale-sold-out") : t("together", { count: quantity })}</h2>
+          <button type="button" class="link" aria-expanded=${isOpen} onClick=${() => setIsOpen(!isOpen)}>
+            ${t(isOpen ? "done" : isSoldOut ? "wait-title" : "change")}
+          </button>
+        </div>
+        ${isSoldOut && html`<${Lazy} load=${() => import("./buy/waitlist.js")} name="Waitlist" event=${event} />`}
+        <${Filters} sale=${sale} wish=${wish} setWish=${setWish} isSoldOut=${isSoldOut} />
+        ${!isSoldOut && html`<${Offers} sale=${sale} look=${look} wish=${wish} offers=${offers} take=${take} />`}
+        <${Picked} sale=${sale} />
+      </section>
+      ${advice && html`<${Advice} sale=${sale} advice=${advice} />`}
+      <${Bar} sale=${sale} best=${best} />
+    </div>`;
+}
