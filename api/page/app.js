@@ -25,7 +25,7 @@ async function show() {
   const draw = () => {
     if (mine !== turn) return;
     const props = { params, query: new URLSearchParams(search), fragment: hash.slice(1) };
-    const page = html`<${view.default} key=${name === "tickets" ? name : pathname} ...${props} />`;
+    const page = html`<${view.default} key=${pathname} ...${props} />`;
     render(html`<${Shell} name=${name} query=${props.query} isBare=${view.isBare?.(props) ?? false}>${page}<//>`, root);
     if (shownPath && shownPath !== pathname) arrive();
     shownPath = pathname;

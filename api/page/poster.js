@@ -45,6 +45,25 @@ export function Poster({ event, width = 640, isBanner = false, isDrawn = false }
   </div>`;
 }
 
+/**
+ * An event's title and `children` on its ground, beside its picture.
+ * @param {{event: Pictured, children: import("./vendor/preact.js").ComponentChildren}} props
+ */
+export function Band({ event, children }) {
+  const { name } = event;
+  // The size at which the longest word fits the column, and the whole name about three lines, in percent of the column's width.
+  const longest = Math.max(...name.split(/[\s-]/).map((word) => word.length));
+  const fit = Math.min(200 / longest, 92 / Math.sqrt(name.length));
+  const isLatin = !/[^\p{Script=Latin}\P{L}]/u.test(name);
+  return html`<div class="band tinted" style=${colorsOf(event)}>
+    <div class="band-text">
+      <h1 class=${isLatin ? "" : "other-script"} style=${{ "--fit": isLatin ? fit : fit / 1.6 }}>${name}</h1>
+      ${children}
+    </div>
+    <${Poster} event=${event} width=${1280} isBanner />
+  </div>`;
+}
+
 /** Numbers from 0 to 1 that depend only on the text. @param {string} text */
 function randomOf(text) {
   let state = [...text].reduce((hash, letter) => Math.imul(hash ^ (letter.codePointAt(0) ?? 0), 16777619), 2166136261);
@@ -57,12 +76,12 @@ function randomOf(text) {
 /** Arcs of seats around a stage at the bottom edge. @param {Canvas} canvas */
 function seats({ width, random, isBanner }) {
   const gap = isBanner ? 21 : 19 + random() * 9;
-  const [centreX, centreY] = isBanner ? [width / 2, HEIGHT + 10] : [width * [0.5, 0.5, 0.15, 0.85][Math.floor(random() * 4)], HEIGHT + 20];
-  // A banner has no edge beside its text, so its outermost arc is whole.
-  const reach = isBanner ? Math.max(width / 2 - gap, 200) : Math.hypot(width, HEIGHT);
+  const [centreX, centreY] = isBanner ? [width * 0.84, HEIGHT + 10] : [width * [0.5, 0.5, 0.15, 0.85][Math.floor(random() * 4)], HEIGHT + 20];
+  // A banner has no edge beside its text, so its arcs end before that side.
+  const reach = isBanner ? centreX - gap / 2 : Math.hypot(width, HEIGHT);
   const aisle = 0.25 + random() * 0.25;
   const paths = ["", ""];
-  for (let radius = isBanner ? 90 : 130; radius < reach; radius += gap * 1.15) {
+  for (let radius = 130; radius < reach; radius += gap * 1.15) {
     const last = Math.floor((Math.PI / 2) * (radius / gap));
     for (let seat = -last; seat <= last; seat++) {
       const angle = (seat * gap) / radius;
@@ -120,8 +139,8 @@ function stack(lines, { width, isBanner }) {
     return html`<text x=${left} y=${baseline} font-size=${sizes[index] * scale} fill=${index % 2 ? "var(--ink)" : "var(--shape)"}>${line}</text>`;
   });
   // Staves fill what short names leave empty.
-  const staves = isBanner ? [] : Array.from({ length: Math.floor((HEIGHT - margin - baseline - 12) / 18) }, (_, line) => HEIGHT - margin - line * 18);
-  return html`${texts}<path d=${staves.slice(0, 5).map((y) => `M${margin} ${y}H${width - margin}`).join("")} stroke="var(--ink)" stroke-width="3" />`;
+  const staves = isBanner || HEIGHT - margin - baseline < 100 ? [] : [0, 1, 2, 3, 4].map((line) => HEIGHT - margin - line * 18);
+  return html`${texts}<path d=${staves.map((y) => `M${margin} ${y}H${width - margin}`).join("")} stroke="var(--ink)" stroke-width="3" />`;
 }
 
 /** The three longest words of the name, which are usually its composers. @param {Canvas} canvas */

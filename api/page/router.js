@@ -36,6 +36,23 @@ export function mailedLink(hash) {
   return token ? `/account#${kind}/${token}` : "/account";
 }
 
+/**
+ * The token of the last mailed link of a kind. It gives access, so it moves from the URL and the history to the tab's storage, where it
+ * survives a login.
+ * @param {string} kind
+ */
+export function mailedToken(kind) {
+  const [name, token] = location.hash.slice(1).split("/");
+  if (name === kind && token) {
+    sessionStorage.setItem(`boxoffice.link.${kind}`, token);
+    history.replaceState(history.state, "", `#${kind}`);
+  }
+  return sessionStorage.getItem(`boxoffice.link.${kind}`) ?? "";
+}
+
+/** The URL of the login, which then returns to this page. */
+export const loginUrl = () => `/login?next=${encodeURIComponent(location.pathname + location.search + location.hash.split("/")[0])}`;
+
 /** `target` if it is a page of this shop, so that a link to the login cannot send people elsewhere. @param {string | null} target */
 export const ownPage = (target) => (target && match(target.split(/[?#]/)[0]) ? target : null);
 
@@ -51,7 +68,7 @@ export function navigate(target, { replace = false } = {}) {
   if (replace) history.replaceState(history.state, "", url);
   else {
     history.replaceState({ ...history.state, scroll: scrollY }, "");
-    history.pushState({ isInner: true }, "", url);
+    history.pushState({}, "", url);
   }
   dispatchEvent(new Event("navigated"));
 }

@@ -1,7 +1,7 @@
 // What surrounds every view: the header with the search field, the running hold, and the footer.
 
 import { countdown } from "./format.js";
-import { navigate } from "./router.js";
+import { loginUrl, navigate } from "./router.js";
 import { site, useGet, useNow, useUser } from "./shop.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
 import { html, useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
@@ -42,7 +42,7 @@ export function Unavailable() {
 function Header({ name, text }) {
   const user = useUser();
   const current = (/** @type {string} */ page) => (page === name ? "page" : undefined);
-  const login = ["login", "account", "home"].includes(name) ? "/login" : `/login?next=${encodeURIComponent(location.pathname + location.search)}`;
+  const login = ["login", "account", "home"].includes(name) ? "/login" : loginUrl();
   return html`<header class="top ${name === "search" ? "is-searching" : ""}">
     <a class="brand" href="/">${site.name}</a>
     <${SearchField} text=${text} isWanted=${name === "search" && !location.search} />

@@ -72,9 +72,9 @@ export async function createPerson({ isGuest = false } = {}) {
   return { email: person.email, token: session.access_token };
 }
 
-/** Buys seats by their indexes. Returns the order. */
+/** Buys seats by their indexes, or what the body of a hold asks for. Returns the order. */
 export async function buy({ token }, event, seats) {
-  const hold = await call("POST", `/event/${event.id}/hold`, { body: { seats }, token });
+  const hold = await call("POST", `/event/${event.id}/hold`, { body: Array.isArray(seats) ? { seats } : seats, token });
   return call("POST", `/event/${event.id}/hold/${hold.id}/pay`, { body: { payment_method: "pm_test_ok" }, token });
 }
 

@@ -5,6 +5,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 
+import jsQR from "jsqr";
+import { PNG } from "pngjs";
+
 import { launch, openPage } from "./devices.mjs";
 
 export { DESKTOP, PHONE } from "./devices.mjs";
@@ -54,4 +57,17 @@ export async function assertAccessible(page) {
   assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)), []);
   const width = await page.evaluate(() => document.documentElement.scrollWidth);
   assert.ok(width <= page.viewportSize().width, `${page.url()} scrolls sideways`);
+}
+
+/** Waits for a heading that contains a text. */
+export const heading = (page, name) => page.locator("h1, h2", { hasText: name }).first().waitFor();
+
+/** Clicks the button or link with exactly this text. */
+export const press = (page, name) => page.locator("main, dialog").getByText(name, { exact: true }).and(page.locator("a, button")).last().click();
+
+/** What a scanner reads from the screen. */
+export async function scan(page) {
+  await page.locator(".pass:not([aria-hidden=true]) .code svg").waitFor();
+  const { data, width, height } = PNG.sync.read(await page.screenshot());
+  return jsQR(new Uint8ClampedArray(data), width, height)?.data;
 }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Api, ApiError, backoff, explain, newKey } from "../api.js";
+import "./english.mjs";
 
 /** An API client with scripted responses: a status with a body, or an error to throw. */
 function scripted(...answers) {
@@ -63,6 +64,7 @@ test("problems become readable messages", () => {
   assert.match(explain(402, { code: "payment_declined" }), /still held/);
   const errors = [{ pointer: "/terms/sales_end", detail: "must be in the future" }, { pointer: "/seats/0", detail: "is sold." }, { detail: "too short" }];
   assert.equal(explain(422, { code: "validation_failed", errors }), "Sales end: must be in the future. Seats: is sold. too short.");
+  assert.match(explain(422, { code: "validation_failed", errors: [{ pointer: "/password", code: "too_common" }] }), /too easy to guess/);
   assert.match(explain(409, { code: "limit_reached", limit: 6, have: 6 }), /6 tickets/);
   assert.equal(explain(418, { code: "new_code", detail: "Because." }), "Because.");
   assert.match(explain(502, {}), /try again/i);

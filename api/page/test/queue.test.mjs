@@ -6,14 +6,16 @@ import { test } from "node:test";
 
 process.env.TZ = "America/New_York";
 
-const { BEACON, figures, PROOFS, proposedEnd, stage, termsOf } = await import("../queue.js");
+await import("./english.mjs");
+const { PROOFS, proposedEnd, stage, termsOf } = await import("../views/queue/terms.js");
+
+const BEACON = "drand quicknet";
 
 const { schemas } = JSON.parse(readFileSync(new URL("../../../docs/openapi.json", import.meta.url), "utf8")).components;
 
-test("every proof of identity can be chosen, with what it costs", () => {
-  assert.deepEqual(PROOFS.map(({ name }) => name), schemas.QueueBody.properties.identities.items.enum);
-  assert.ok(PROOFS.every(({ label, cost }) => label && cost));
-  assert.deepEqual(PROOFS.filter(({ usual }) => usual).map(({ name }) => name), ["account", "mail"], "the defaults of the API");
+test("every proof of identity can be chosen", () => {
+  assert.deepEqual(Object.keys(PROOFS), schemas.QueueBody.properties.identities.items.enum);
+  assert.deepEqual(Object.keys(PROOFS).filter((name) => PROOFS[name]), ["account", "mail"], "the defaults of the API");
 });
 
 test("the form becomes the terms of a queue", () => {
@@ -39,13 +41,8 @@ test("each state is explained", () => {
   const terms = { closes_at: "2026-12-18T19:50:00Z", beacon: BEACON };
   const titles = schemas.Queue.properties.state.enum.map((state) => stage({ state }, terms));
   assert.ok(titles.length > 5 && titles.every(([title, text]) => title.includes(" ") && text));
-  assert.match(stage({ state: "joining" }, terms)[1], /before 18 December at 14:50 takes part/);
+  assert.match(stage({ state: "joining" }, terms)[1], /before Fri 18 Dec( 2026)?, 14:50 takes part/);
   assert.match(stage({ state: "drawing" }, terms)[1], /\(drand quicknet\), which is published about a minute/);
   assert.deepEqual(stage({ state: "drawing", beacon_late: true }, terms), ["The draw is waiting", "It needs a public random number (drand quicknet), which is late. Nobody enters before the draw."]);
   assert.match(stage({ state: "drawing" }, { ...terms, beacon: undefined })[1], /^It takes some seconds/);
-});
-
-test("the numbers are those of the state and of the status for staff", () => {
-  const shown = figures({ count: 12_345, per_minute: 60, free: 400 }, { entered: 3, holding: 2 });
-  assert.deepEqual(shown.map(([, value]) => value), ["12,345", "3", "60", "400", "2"]);
 });

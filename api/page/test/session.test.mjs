@@ -1,34 +1,39 @@
+// The session across reloads, outages and changes of the user.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ApiError } from "../api.js";
+import { Api } from "../api.js";
 import { Session } from "../session.js";
+import "./english.mjs";
+import { Store } from "./store.mjs";
 
-/** A session with scripted responses, and the requests that it sent. */
+const [ADA, BEN] = [{ id: "usr_1" }, { id: "usr_2" }];
+const sessionOf = (user) => [200, { access_token: "new", user }];
+
+/** Ada's device after a reload, with scripted responses. */
 function scripted(...answers) {
-  const stored = new Map([["boxoffice.known", "1"]]);
-  globalThis.localStorage = { getItem: (key) => stored.get(key) ?? null, setItem: (key, value) => stored.set(key, value), removeItem: (key) => stored.delete(key) };
+  const store = new Store({ "boxoffice.user": JSON.stringify(ADA), "boxoffice.tickets": "{}", "boxoffice.hold.evt_1": "{}", "boxoffice.language": "de" });
   const asked = [];
-  const api = {
-    token: "old",
-    request: async (method, path) => {
-      asked.push(`${method} ${path} ${api.token}`);
-      const next = answers.shift();
-      if (next instanceof Error) throw next;
-      return next;
-    },
+  const fetch = async (path, { method, headers }) => {
+    asked.push(`${method} ${path} ${headers.Authorization ?? "-"}`);
+    const [status, body] = await answers.shift();
+    return Response.json(body, { status });
   };
-  return { session: new Session(api), api, asked, stored };
+  const api = new Api({ fetch, attempts: 1 });
+  return { session: new Session(api, store), api, asked, store };
 }
 
-test("after a reload, the cookie restores the session, and the old token is not sent", async () => {
-  const { session, api, asked } = scripted({ access_token: "new", user: { id: "usr_1" } });
+test("the user is known before the server responds, and the old token is not sent", async () => {
+  const { session, api, asked } = scripted(sessionOf(ADA));
+  assert.deepEqual(session.user, ADA);
+  api.token = "old";
   await session.restore();
-  assert.deepEqual([asked, api.token, session.user.id], [["POST /session/refresh null"], "new", "usr_1"]);
+  assert.deepEqual([asked, api.token], [["POST /session/refresh -"], "new"]);
 });
 
 test("concurrent callers share one refresh", async () => {
-  const { session, asked } = scripted({ access_token: "new", user: { id: "usr_1" } });
+  const { session, asked } = scripted(sessionOf(ADA));
   assert.deepEqual(await Promise.all([session.renew(), session.renew(), session.renew()]), [true, true, true]);
   assert.equal(asked.length, 1);
 });
@@ -40,11 +45,31 @@ test("only organisers are staff", () => {
   assert.deepEqual(isStaff, [false, false, false, false, true, true, true]);
 });
 
-test("an ended session is forgotten, but a lost response does not log out", async () => {
-  const over = scripted(new ApiError("over", { status: 401 }));
-  assert.equal(await over.session.renew(), false);
-  assert.equal(over.stored.has("boxoffice.known"), false);
-  const lost = scripted(new ApiError("lost", { status: 0 }));
-  assert.equal(await lost.session.renew(), false);
-  assert.equal(lost.stored.has("boxoffice.known"), true);
+test("without a quorum the user stays logged in, and is not asked to log in", async () => {
+  const down = [503, { code: "no_quorum" }];
+  const { session, api, store } = scripted(down, [401, { code: "unauthenticated" }], down);
+  await session.restore();
+  await assert.rejects(api.get("/user/ticket"), { code: "no_quorum" });
+  assert.deepEqual([session.user, store.getItem("boxoffice.tickets")], [ADA, "{}"]);
+});
+
+test("tickets and holds leave the device with their owner", async () => {
+  const ended = scripted([401, {}]);
+  await ended.session.restore();
+  const unreachable = scripted([500, {}]);
+  await unreachable.session.logOut();
+  for (const { store, session } of [ended, unreachable]) assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
+  const other = scripted(sessionOf(BEN));
+  await other.session.logIn("ben@example.com", "secret");
+  assert.deepEqual(Object.keys(other.store).sort(), ["boxoffice.language", "boxoffice.user"]);
+});
+
+test("a late refresh does not undo a logout", async () => {
+  let respond;
+  const { session, api } = scripted(new Promise((done) => (respond = done)), [200, {}]);
+  session.restore();
+  await session.logOut();
+  respond(sessionOf(ADA));
+  await session.ready;
+  assert.deepEqual([session.user, api.token], [null, null]);
 });

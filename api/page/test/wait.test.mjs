@@ -107,7 +107,7 @@ test("prices are written with the decimals of the currency", () => {
 });
 
 const now = Date.parse("2026-12-18T20:10:00Z");
-const event = { object: "event", name: "Midnight Radio", on_sale_at: "2026-12-18T20:00:00Z", starts_at: "2027-03-01T19:00:00Z", time_zone: "Europe/Berlin", venue: { name: "Arena", city: "Hamburg" }, prices: [{ decimals: 2 }], per_user_limit: 8 };
+const event = { colors: { ground: "#141414", text: "#ffffff" }, object: "event", name: "Midnight Radio", on_sale_at: "2026-12-18T20:00:00Z", starts_at: "2027-03-01T19:00:00Z", time_zone: "Europe/Berlin", venue: { name: "Arena", city: "Hamburg" }, prices: [{ decimals: 2 }], per_user_limit: 8 };
 const queue = {
   object: "queue", state: "open", sale: "on_sale", count: 10_000_000, early: 9_900_000, distinct: 9_899_870, threshold: "0000000000000000",
   per_minute: 1800, free: 94_000, price: { min: 4500, max: 18_900, currency: "EUR" }, incarnation: 0, kept: 0, as_of: new Date().toISOString(),
@@ -252,7 +252,7 @@ test("a person joins with a mailed code, finds the place again, and enters as a 
   const answers = {
     "POST /event/evt_1/queue/enter": inTurn(unknown, unknown, session),
     "POST /session/refresh": unknown,
-    "POST /user/guest": [201, { object: "session" }],
+    "POST /user/guest": [201, { object: "session", user: { id: "usr_1" } }],
   };
   const later = await visit(serverOf(state, answers), first.stored);
   assert.equal(later.shown("title"), "You are in the queue");
@@ -260,9 +260,9 @@ test("a person joins with a mailed code, finds the place again, and enters as a 
   await later.later();
   assert.deepEqual([later.shown("title"), later.shown("live").split(".")[0]], ["It is your turn", "It is your turn"]);
   await later.submit();
-  assert.deepEqual([later.went, later.shown("error")], [["/#/event/evt_1"], ""]);
+  assert.deepEqual([later.went, later.shown("error")], [["/e/evt_1/seats"], ""]);
   assert.deepEqual(later.sent.find(([name]) => name === "POST /user/guest"), ["POST /user/guest", { email: "ada@example.com" }]);
-  assert.deepEqual([JSON.parse(later.stored.get("boxoffice.queue.evt_1")).session.pass, later.stored.get("boxoffice.known")], ["inside", "1"]);
+  assert.deepEqual([JSON.parse(later.stored.get("boxoffice.queue.evt_1")).session.pass, later.stored.get("boxoffice.user")], ["inside", '{"id":"usr_1"}']);
   later.close();
 });
 
@@ -349,7 +349,7 @@ test("during a pause, only a person who has entered continues on another device"
   const inside = await open(session);
   assert.deepEqual([inside.shown("title"), inside.shown("go")], ["The queue is paused", "Enter and choose seats"]);
   await inside.submit();
-  assert.deepEqual([inside.went, inside.shown("error")], [["/#/event/evt_1"], ""]);
+  assert.deepEqual([inside.went, inside.shown("error")], [["/e/evt_1/seats"], ""]);
   inside.close();
 
   const outside = await open(refused(409, "not_your_turn", { reason: "paused" }));
@@ -362,7 +362,7 @@ test("during a pause, only a person who has entered continues on another device"
 });
 
 test("an account joins without a code, unless it is logged out", async () => {
-  const known = () => new Map([["boxoffice.known", "1"]]);
+  const known = () => new Map([["boxoffice.user", "{}"]]);
   const answers = { "POST /event/evt_1/queue/pass": [200, { object: "queue_pass", pass: "ada" }], "POST /event/evt_1/queue": place(5) };
   const state = { state: "joining", distinct: 0 };
   const logIn = (role) => ({ ...answers, "POST /session/refresh": [200, { object: "session", user: { email: "ada@example.com", role } }] });
@@ -406,8 +406,8 @@ test("when no ordinary seats are left, the page says so and leads to the waiting
   seen.close();
 });
 
-test("an event without a queue shows its seats", async () => {
+test("an event without a queue shows its page", async () => {
   const seen = await visit((name) => (name.includes("queue") ? refused(404, "not_found") : [200, event]));
-  assert.deepEqual(seen.went, ["/#/event/evt_1"]);
+  assert.deepEqual(seen.went, ["/e/evt_1"]);
   seen.close();
 });

@@ -94,3 +94,41 @@ error-link_over = Dieser Link ist abgelaufen oder wurde schon benutzt. Fordere e
 error-limit = Pro Person gibt es höchstens { $limit } Tickets, und du hast schon { $have }. Wähle weniger.
 invalid-email = Gib eine E-Mail-Adresse wie ada@example.com ein.
 invalid-password-too_common = Dieses Passwort ist zu leicht zu erraten. Nimm zum Beispiel drei Wörter, die nichts miteinander zu tun haben.
+
+## Home and search
+
+row-popular = Sehr gefragt
+row-weekend = Dieses Wochenende
+row-soon = Bald im Verkauf
+row-upcoming = Alle Veranstaltungen
+see-all = Alle
+show-more = Mehr anzeigen
+get-tickets = Tickets kaufen
+price-from = ab { $price }
+rescheduled = verlegt
+filters = Filter
+when-tonight = Heute Abend
+when-weekend = Dieses Wochenende
+when-dates = Datum wählen
+dates-from = Von
+dates-to = Bis
+all-cities = Alle Städte
+category-concert = Konzerte
+category-theatre = Theater
+category-classical = Klassik
+category-sport = Sport
+category-conference = Konferenzen
+category-club = Clubs
+quoted = „{ $text }“
+events-shown = { $count ->
+    [one] 1 Veranstaltung
+   *[other] { $count } Veranstaltungen
+}
+partial-match = Keine Veranstaltung passt zu allen Wörtern. Diese passen zu einigen.
+nothing-for = Nichts zu „{ $text }“.
+nothing-found = Nichts im Programm.
+check-spelling = Prüfe die Schreibweise oder suche nach Künstler, Team, Spielstätte oder Stadt.
+remove-filters = Filter entfernen
+nothing-on-sale = Gerade gibt es keine Tickets.
+come-back = Neue Veranstaltungen erscheinen hier, sobald sie angekündigt sind.
+add-to-calendar = In den Kalender

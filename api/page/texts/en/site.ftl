@@ -94,3 +94,41 @@ error-link_over = This link has expired or was already used. Ask for a new one.
 error-limit = The limit is { $limit } tickets per person, and you already have { $have }. Choose fewer.
 invalid-email = Enter an e-mail address such as ada@example.com.
 invalid-password-too_common = This password is too easy to guess. Try three unrelated words.
+
+## Home and search
+
+row-popular = Selling fast
+row-weekend = This weekend
+row-soon = On sale soon
+row-upcoming = All events
+see-all = See all
+show-more = Show more
+get-tickets = Get tickets
+price-from = from { $price }
+rescheduled = rescheduled
+filters = Filters
+when-tonight = Tonight
+when-weekend = This weekend
+when-dates = Pick dates
+dates-from = From
+dates-to = Until
+all-cities = All cities
+category-concert = Concerts
+category-theatre = Theatre
+category-classical = Classical
+category-sport = Sport
+category-conference = Conferences
+category-club = Clubs
+quoted = “{ $text }”
+events-shown = { $count ->
+    [one] 1 event
+   *[other] { $count } events
+}
+partial-match = No event matches all your words. These match some of them.
+nothing-for = Nothing for “{ $text }”.
+nothing-found = Nothing on.
+check-spelling = Check the spelling, or try an artist, team, venue or city.
+remove-filters = Remove the filters
+nothing-on-sale = No tickets on sale right now.
+come-back = New events appear here as soon as they are announced.
+add-to-calendar = Add to calendar

@@ -1,0 +1,60 @@
+// The Fluent files: every language has every text, and the code uses exactly those.
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { LANGUAGES } from "../texts.js";
+import { FluentResource } from "../vendor/fluent.js";
+
+const page = new URL("../", import.meta.url);
+const read = (path) => readFileSync(new URL(path, page), "utf8");
+const files = readdirSync(new URL("texts/en", page));
+const english = files.flatMap((file) => new FluentResource(read(`texts/en/${file}`)).body.map(({ id }) => id));
+const code = readdirSync(page, { recursive: true }).filter((path) => path.endsWith(".js") && !/^(vendor|docs)/.test(path)).map(read).join("\n");
+const { schemas } = JSON.parse(read("../../docs/openapi.json")).components;
+
+/** The names of the arguments of each text in a file, by its id. */
+function outline(path) {
+  const { body } = new FluentResource(read(path));
+  assert.equal(body.length, read(path).match(/^[a-z][\w-]* *=/gm).length, `${path} has a syntax error`);
+  return new Map(body.map(({ id, value }) => [id, JSON.stringify(value).match(/(?<="type":"var","name":")\w+/g) ?? []]));
+}
+
+test("all languages have the same texts, and need no arguments that English lacks", () => {
+  for (const language of Object.keys(LANGUAGES)) {
+    for (const file of files) {
+      const [own, original] = [outline(`texts/${language}/${file}`), outline(`texts/en/${file}`)];
+      assert.deepEqual([...own.keys()], [...original.keys()]);
+      assert.deepEqual([...own].filter(([id, names]) => names.some((name) => !original.get(id).includes(name))), []);
+    }
+  }
+  assert.deepEqual(english.filter((id, index) => english.indexOf(id) !== index), [], "ids in two files");
+});
+
+test("every text that the code names exists", () => {
+  const named = [...code.matchAll(/\bt\("([\w-]+)"/g)].map(([, id]) => id);
+  assert.deepEqual(named.filter((id) => !english.includes(id)), []);
+});
+
+test("every text is used", () => {
+  const patterns = [...code.matchAll(/`((?:[\w-]|\$\{[^}`]*\})*)`/g)].map(([, id]) => id.replace(/\$\{[^}]*\}/g, ".+")).filter((id) => /\w/.test(id));
+  const isUsed = (id) => code.includes(`"${id}"`) || patterns.some((pattern) => new RegExp(`^${pattern}$`).test(id));
+  assert.deepEqual(english.filter((id) => !isUsed(id)), []);
+});
+
+test("every problem that a fan can meet has a text", () => {
+  // Only staff, other programs or a bug in the shop cause these.
+  const others = `amount_mismatch bad_signature changes_gone cross_site field_frozen idempotency_key_required idempotency_key_reused
+    malformed_request payload_too_large precondition_required revision_gone sale_move_refused ticket_refused unsupported_media_type
+    uri_too_long version_mismatch`;
+  // These are explained from their fields or by a page of their own, repeated without a message, or belong to the waiting page.
+  const handled = "validation_failed limit_reached hold_ended hold_expired sale_round_changed join_again not_your_turn";
+  const codes = Object.keys(schemas).flatMap((name) => name.match(/(?<=^problem\.)\w+/) ?? []);
+  const exempt = `${others} ${handled}`.split(/\s+/);
+  assert.deepEqual(codes.filter((code) => !exempt.includes(code) && !english.includes(`error-${code}`)), []);
+});
+
+test("every state of a ticket has a text", () => {
+  assert.deepEqual(schemas.Ticket.properties.state.enum.filter((state) => !english.includes(`ticket-${state}`)), []);
+});

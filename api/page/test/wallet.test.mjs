@@ -1,0 +1,63 @@
+// The tickets on the device.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { byEvent, fetchTickets, mayTransfer, refundOf, storedTickets, storeTickets } from "../views/tickets/wallet.js";
+import { Store } from "./store.mjs";
+
+const euros = (amount) => ({ amount, currency: "EUR", decimals: 2 });
+const eventOn = (day, more) => ({ id: day, starts_at: `${day}T20:00:00Z`, entry: { doors_close_at: `${day}T23:00:00Z`, transfer: true }, ...more });
+const ticket = (id, event = eventOn("2031-05-01"), more = {}) => ({ id, event, state: "issued", price: euros(999), ...more });
+const apiOf = (...pages) => ({ paths: [], async get(path) { return this.paths.push(path), pages.shift(); } });
+const ids = (tickets) => tickets.map(({ id }) => id);
+
+test("stored tickets are only shown to their owner", () => {
+  const store = new Store();
+  assert.equal(storeTickets(store, "usr_1", [ticket("a")]), true);
+  assert.deepEqual([ids(storedTickets(store, "usr_1")), storedTickets(store, "usr_2")], [["a"], undefined]);
+  store.setItem = () => assert.fail("the device is full");
+  assert.equal(storeTickets(store, "usr_1", []), false);
+});
+
+test("a complete list replaces the stored one, page by page", async () => {
+  const api = apiOf({ data: [ticket("a")], next_cursor: "x" }, { data: [ticket("b")] });
+  const { tickets, isComplete } = await fetchTickets(api, [ticket("gone")]);
+  assert.deepEqual([ids(tickets), isComplete], [["a", "b"], true]);
+  assert.match(api.paths[1], /cursor=x$/);
+});
+
+test("a list with gaps removes no ticket from the device", async () => {
+  const known = [ticket("a", undefined, { code: "old" }), ticket("b", undefined, { code: "kept" })];
+  const fresh = ticket("a", undefined, { code: "new" });
+  for (const page of [{ data: [fresh], complete: false }, { data: [fresh, ticket("b", "evt_1")] }]) {
+    const { tickets, isComplete } = await fetchTickets(apiOf(page), known);
+    assert.deepEqual([tickets.map(({ code }) => code), isComplete], [["new", "kept"], false]);
+  }
+});
+
+test("the next event comes first, also after its start, and past events last", () => {
+  const tickets = ["2031-04-01", "2031-06-01", "2031-04-20", "2031-05-01"].map((day) => ticket(day, eventOn(day)));
+  const groups = byEvent([...tickets, ticket("0", undefined, { state: "void" })], Date.parse("2031-05-01T21:00:00Z"));
+  assert.deepEqual(groups.map(({ tickets, isPast }) => [...ids(tickets), isPast]), [
+    ["2031-05-01", "0", false],
+    ["2031-06-01", false],
+    ["2031-04-20", true],
+    ["2031-04-01", true],
+  ]);
+});
+
+test("the promised refund is the ledger's: what is kept rounds up", () => {
+  const refund = (terms, more, now = 0) => {
+    const refunds = { who: "buyer", until: "2031-04-01T00:00:00Z", keep_bps: 0, keep_fixed: euros(0), ...terms };
+    return refundOf(ticket("a", eventOn("2031-05-01", { refunds }), more), now)?.amount;
+  };
+  assert.deepEqual([refund({}), refund({ keep_bps: 1000, keep_fixed: euros(50) }), refund({ keep_fixed: euros(5000) })], [999, 849, 0]);
+  assert.deepEqual([refund({ who: "staff" }), refund({}, { state: "checked_in" }), refund({}, {}, Date.parse("2031-04-01"))], [undefined, undefined, undefined]);
+});
+
+test("transfers follow the event's rules", () => {
+  const may = (entry, now = 0) => mayTransfer(ticket("a", { entry }), now);
+  const limited = { transfer: true, transfer_until: "2031-04-01T00:00:00Z" };
+  assert.deepEqual([may({ transfer: true }), may({ transfer: false }), may(limited), may(limited, Date.parse("2031-04-01"))], [true, false, true, false]);
+});

@@ -1,0 +1,54 @@
+## The next step
+
+choose-seats = Plätze wählen
+join-queue = In die Warteschlange
+about-queue = Viele wollen diese Tickets, deshalb geht es der Reihe nach.
+opens-in = Verkauf in { $time }
+opens-in-days = Verkauf in { $days } Tagen
+opens-at = Der Verkauf beginnt am { $date }.
+next-published = Der Verkaufsstart steht noch nicht fest. Schau später wieder vorbei.
+next-paused = Bleib auf dieser Seite. Sie zeigt an, wenn der Verkauf weitergeht.
+next-closed = Tickets, die du schon hast, bleiben gültig.
+next-cancelled = Wenn du Tickets gekauft hast, bekommst du dein Geld zurück. Du musst nichts tun.
+moved-from = Verlegt vom { $date }. Tickets bleiben gültig.
+no-such-event = Diese Veranstaltung finden wir nicht.
+manage-queue = Warteschlange verwalten
+create-queue = Warteschlange anlegen
+
+## Facts
+
+good-to-know = Gut zu wissen
+fact-performers = Mit
+fact-doors = Einlass
+fact-starts = Beginn
+fact-ends = Ende
+fact-venue = Ort
+fact-age = Alter
+fact-limit = Limit
+fact-refunds = Erstattung
+fact-transfer = Weitergabe
+fact-organiser = Veranstalter
+about-time = etwa { $time }
+min-age = ab { $age } Jahren
+per-person = { $count ->
+    [one] 1 Ticket pro Person
+   *[other] { $count } Tickets pro Person
+}
+transfer-free = Die Weitergabe an Freunde ist kostenlos.
+transfer-until = Die Weitergabe an Freunde ist bis { $date } kostenlos möglich.
+transfer-never = Tickets können nicht weitergegeben werden.
+
+## Dynamic prices
+
+price-range = Schwankt zwischen { $floor } und { $ceiling }
+price-moves-demand = Dieser Preis folgt der Nachfrage
+price-moves-tiers = Dieser Preis ändert sich in Stufen
+price-promise = Er bleibt zwischen { $floor } und { $ceiling } und ist für alle gleich. Sobald du Tickets reservierst, steht dein Preis fest.
+price-ceiling = Nie über { $price }
+price-floor = Nie unter { $price }
+price-now = Jetzt
+price-since = { $count ->
+    [one] Er lag bei { $first } und hat sich am { $date } geändert.
+   *[other] Er lag bei { $first } und hat sich seit { $date } { $count }-mal geändert.
+}
+price-unmoved = Bisher hat er sich nicht geändert.

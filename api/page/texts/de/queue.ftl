@@ -1,0 +1,75 @@
+queue-title = Warteschlange
+staff-only = Nur Veranstalter können Warteschlangen verwalten.
+
+## Creating a queue
+
+creation = Warteschlange anlegen
+creation-text = Wenn weit mehr Menschen Tickets wollen, als es Plätze gibt, hilft eine Warteschlange. Das Los bestimmt die Reihenfolge, und es kommen so viele hinein, wie Plätze verkauft werden.
+creation-warning = Danach kann nur reservieren, wer an der Reihe war. Du kannst die Warteschlange weder entfernen noch ändern, aber alle hineinlassen.
+creation-submit = Warteschlange anlegen
+terms-closes_at = Ende der frühen Anmeldung
+terms-closes_at-text = In deiner Zeitzone, einige Minuten vor dem Verkaufsstart. Wer bis dahin kommt, hat dieselbe Chance. Wer später kommt, steht dahinter.
+terms-active_max = Personen, die gleichzeitig Plätze wählen dürfen
+terms-active_max-text = Die anderen warten, bis jemand bezahlt hat oder gegangen ist. Für ein Stadion sind 5.000 üblich.
+terms-rate_max = Personen, die pro Sekunde hineindürfen
+terms-rate_max-text = Dein Zahlungsanbieter muss das bewältigen können.
+proofs = Wie man sich ausweist
+choice-account = Ein Konto mit bestätigter E-Mail-Adresse
+choice-account-text = Ein zweiter Platz kostet eine weitere Adresse und ein weiteres Konto.
+choice-mail = Ein Code, den wir per E-Mail schicken
+choice-mail-text = Ein zweiter Platz kostet eine weitere Adresse.
+choice-work = Eine Berechnung auf dem Gerät
+choice-work-text = Ein zweiter Platz kostet ein Handy wenige Sekunden und einen schnellen Rechner weniger als eine.
+choice-partner = Die Einladung eines Partners, etwa eines Fanclubs
+choice-partner-text = Ein zweiter Platz kostet, was der Partner verlangt.
+choice-beacon = Mit einer öffentlichen Zufallszahl losen
+choice-beacon-text = Sonst muss man dir glauben, dass du nicht Namen ergänzt hast, bis dir das Ergebnis passte. Die Auslosung findet eine Minute später statt.
+
+## Watching it
+
+stage-joining = Die Anmeldung läuft
+stage-joining-text = Wer vor { $end } kommt, nimmt an der Auslosung teil. Vorher kommt niemand hinein.
+stage-drawing = Gleich wird gelost
+stage-drawing-text = Das dauert einige Sekunden. Vorher kommt niemand hinein.
+stage-beacon = Gleich wird gelost
+stage-beacon-text = Dafür braucht es eine öffentliche Zufallszahl ({ $beacon }), die etwa eine Minute nach dem Ende der frühen Anmeldung erscheint. Vorher kommt niemand hinein.
+stage-late = Die Auslosung wartet
+stage-late-text = Die öffentliche Zufallszahl ({ $beacon }) verspätet sich. Vor der Auslosung kommt niemand hinein.
+stage-ready = Die Reihenfolge steht fest
+stage-ready-text = Der Einlass beginnt mit dem Verkauf.
+stage-open = Der Einlass läuft
+stage-open-text = Es kommen so viele hinein, wie Plätze verkauft werden.
+stage-paused = Die Warteschlange ist angehalten
+stage-paused-text = Niemand kommt hinein. Wer drin ist, kann reservieren und bezahlen. Niemand verliert seinen Platz.
+stage-drained = Alle können hinein
+stage-drained-text = Niemand muss mehr warten.
+open-waiting-page = Warteseite öffnen
+number-joined = Angemeldet
+number-entered = Eingelassen
+number-rate = Aufrufe pro Minute
+number-free = Freie Plätze
+number-holding = Personen mit Reservierung
+keys = Für die Ankündigung und für Partner
+keys-commitment = Veröffentliche das vor der Anmeldung. Es beweist später, dass niemand das Geheimnis der Auslosung geändert hat.
+keys-partner = Geheimer Schlüssel, mit dem der Partner Einladungen signiert
+
+## Controlling it
+
+command-done = Erledigt.
+command-beacon = Zufallszahl eingeben
+beacon-known = Die Knoten konnten sie noch nicht abrufen. Sie steht im Feld „randomness“ von
+beacon-round = Runde { $round }
+beacon-unknown = Es ist der erste Wert von { $beacon }, der mindestens eine Minute nach dem Ende der frühen Anmeldung erschienen ist.
+command-pause = Warteschlange anhalten
+command-pause-text = Niemand kommt hinein, bis du sie fortsetzt. Wer drin ist, kann den Kauf abschließen.
+command-resume = Warteschlange fortsetzen
+command-resume-text = Der Einlass geht weiter.
+command-bypass = Eine Person ohne Warten hineinlassen
+command-bypass-text = Für Menschen, die nicht warten oder sich nicht beeilen können. Sie bekommen einen Code per E-Mail und dreimal so viel Zeit für die Platzwahl.
+command-drain = Alle hineinlassen
+command-drain-text = Für den Fall, dass die Plätze für alle reichen.
+choice-sure = Ich weiß, dass das endgültig ist
+choice-sure-text = Die Reihenfolge spielt dann keine Rolle mehr.
+input-value = Zufallszahl
+input-reason = Grund, für das Protokoll
+input-email = E-Mail-Adresse der Person

@@ -1,0 +1,105 @@
+## The list
+
+your-tickets = Deine Tickets
+no-tickets = Noch keine Tickets.
+no-such-ticket = Dieses Ticket ist nicht hier.
+past-events = Vergangene Veranstaltungen
+bought-as-guest = Als Gast gekauft?
+send-link-again = Wir schicken dir den Link noch einmal.
+remove-from-device = Abmelden und die Tickets von diesem Gerät entfernen
+works-offline = Auf diesem Gerät gespeichert. Sie funktionieren auch ohne Netz.
+not-updated = Wir können gerade nicht nach Änderungen sehen. Deine Tickets funktionieren trotzdem.
+maybe-missing = Einige Tickets fehlen vielleicht noch. Bleib auf dieser Seite, dann erscheinen sie.
+event-cancelled = Abgesagt. Du bekommst dein Geld zurück.
+open-tickets = { $count ->
+    [one] Ticket anzeigen
+   *[other] { $count } Tickets anzeigen
+}
+visitor-logged-out = Deine Tickets
+visitor-logged-out-text = Melde dich an, um sie zu sehen. Danach funktionieren sie auf diesem Gerät auch ohne Netz.
+visitor-offered = Ein Ticket für dich
+visitor-offered-text = Um das Ticket anzunehmen, melde dich mit der Adresse an, die die E-Mail bekommen hat, oder erstelle damit ein Konto.
+visitor-by-mail = Sieh in dein Postfach
+visitor-by-mail-text = Deine Tickets kommen per E-Mail, sobald deine Bank die Zahlung bestätigt hat.
+visitor-unpaid = Die Zahlung hat nicht geklappt.
+visitor-unpaid-text = Es wurde nichts abgebucht. Versuche es noch einmal in dem Browser, in dem du die Plätze gewählt hast.
+
+## One ticket
+
+place-seat = { $section }, Reihe { $row }, Platz { $seat }
+general-admission = Freie Platzwahl
+place-label-section = Block
+place-label-row = Reihe
+place-label-seat = Platz
+place-label-area = Bereich
+code-of = Einlasscode für { $place }
+date-and-doors = { $date }, Einlass { $doors }
+ticket-number = { $number } von { $count }
+ticket-previous = Zurück
+ticket-next = Weiter
+ticket-pending = Unterwegs
+ticket-issued = Gültig
+ticket-offered = An { $to } geschickt
+ticket-checked_in = Eingelassen
+ticket-checked_out = Ausgecheckt
+ticket-void = Nicht mehr gültig
+ticket-transferred = Weitergegeben
+ticket-past = Vorbei
+
+## Actions
+
+action-transfer = Weitergeben
+action-withdraw = Zurückholen
+action-refund = Zurückgeben
+action-reissue = Neuer Code
+action-pdf = PDF
+action-print = Drucken
+about-transfer = { $place }. Wir schicken einen Link per E-Mail. Bis das Ticket angenommen ist, gilt es nicht am Einlass, und du kannst es zurückholen.
+friend-email = E-Mail der anderen Person
+send-ticket = Ticket senden
+offered = Wir haben { $to } eine E-Mail geschickt.
+withdrawn = Das Ticket gehört wieder dir.
+about-refund = { $place }. Du hast { $paid } bezahlt und bekommst { $amount } zurück. Das Ticket wird sofort ungültig.
+about-return = { $place }. Das Ticket wird sofort ungültig, und jemand anderes kann es bekommen.
+refund-amount = { $amount } erstatten
+refunded = { $amount } gehen zurück auf deine Karte. Das kann ein paar Tage dauern.
+returned = Du hast dieses Ticket zurückgegeben.
+about-reissue = Hat jemand deinen Code gesehen? Ersetze ihn. Ausdrucke, E-Mails und Screenshots mit dem alten Code gelten dann nicht mehr.
+replace-code = Code ersetzen
+reissued = Der alte Code gilt nicht mehr.
+error-wrong_state = Das ist nicht mehr möglich. Lade die Seite neu, um zu sehen, was sich geändert hat.
+invalid-to = Gib eine E-Mail-Adresse wie ada@example.com ein.
+invalid-to-own_address = Das ist deine eigene Adresse. Gib die der anderen Person ein.
+
+## After a purchase
+
+order-paid = Du bist dabei!
+order-paid-text = Deine Tickets erscheinen gleich hier und kommen auch per E-Mail.
+order-waiting = Einen Moment
+order-waiting-text = Deine Tickets erscheinen hier und kommen per E-Mail, sobald die Zahlung bestätigt ist.
+order-over = Diese Bestellung hat sich geändert.
+order-over-text = Ihre Tickets wurden zurückgegeben oder storniert. Näheres steht in deinen E-Mails.
+sent-to = Deine Tickets sind auch unterwegs an { $email }.
+paid-total = { $total } bezahlt
+wrong-address = Falsche Adresse?
+send-tickets-here = Tickets hierhin schicken
+offer-account = Konto erstellen
+why-account = Mit einem Konto hast du deine Tickets auf allen Geräten und kannst sie an Freunde weitergeben.
+transfer-needs-account = Zum Weitergeben brauchst du ein Konto. Dafür fehlt nur ein Passwort.
+send-account-link = Link per E-Mail schicken
+account-link-sent = Öffne den Link, den wir an { $email } geschickt haben, und wähle „Konto erstellen“.
+
+## Offers and waiting lists
+
+offer-title = Jemand hat dir ein Ticket für { $event } geschickt
+accept-ticket = Ticket annehmen
+wait-position = { $count ->
+    [one] Du bist Nummer { $position } auf der Warteliste, für 1 Ticket.
+   *[other] Du bist Nummer { $position } auf der Warteliste, für { $count } Tickets.
+}
+wait-offer = { $count ->
+    [one] 1 Ticket ist bis { $until } für dich reserviert.
+   *[other] { $count } Tickets sind bis { $until } für dich reserviert.
+}
+wait-release = Tickets freigeben
+wait-leave = Warteliste verlassen

@@ -1,0 +1,54 @@
+## The next step
+
+choose-seats = Choose seats
+join-queue = Join the queue
+about-queue = Many people want these tickets, so everyone takes turns.
+opens-in = On sale in { $time }
+opens-in-days = On sale in { $days } days
+opens-at = Sales open on { $date }.
+next-published = The organiser has not set a date for the sale. Check again later.
+next-paused = Stay on this page. It updates when sales continue.
+next-closed = Tickets that you already have stay valid.
+next-cancelled = If you bought tickets, you get your money back. You do not need to do anything.
+moved-from = Rescheduled from { $date }. Tickets stay valid.
+no-such-event = We can’t find this event.
+manage-queue = Manage the queue
+create-queue = Create a queue
+
+## Facts
+
+good-to-know = Good to know
+fact-performers = With
+fact-doors = Doors
+fact-starts = Starts
+fact-ends = Ends
+fact-venue = Venue
+fact-age = Age
+fact-limit = Limit
+fact-refunds = Refunds
+fact-transfer = Transfer
+fact-organiser = Organiser
+about-time = about { $time }
+min-age = { $age } and over
+per-person = { $count ->
+    [one] 1 ticket per person
+   *[other] { $count } tickets per person
+}
+transfer-free = Transfer to friends is free.
+transfer-until = Transfer to friends is free until { $date }.
+transfer-never = Tickets cannot be transferred.
+
+## Dynamic prices
+
+price-range = Moves between { $floor } and { $ceiling }
+price-moves-demand = This price follows demand
+price-moves-tiers = This price changes as tickets sell
+price-promise = It stays between { $floor } and { $ceiling }, and is the same for everyone. Once you hold tickets, your price is fixed.
+price-ceiling = Never above { $price }
+price-floor = Never below { $price }
+price-now = Now
+price-since = { $count ->
+    [one] It was { $first }, and changed on { $date }.
+   *[other] It was { $first }, and has changed { $count } times since { $date }.
+}
+price-unmoved = It has not changed yet.

@@ -1,0 +1,75 @@
+queue-title = Queue
+staff-only = Only organisers can manage queues.
+
+## Creating a queue
+
+creation = Create a queue
+creation-text = If far more people want tickets than there are seats, let them join a queue. A draw decides the order, and people enter as fast as seats are sold.
+creation-warning = From then on, only people who have entered can hold seats. You cannot remove the queue or change its terms, but you can let everyone enter.
+creation-submit = Create queue
+terms-closes_at = Early joining ends
+terms-closes_at-text = In your time zone, some minutes before the sale opens. Everyone who joins by then has the same chance. People who join later are placed behind them.
+terms-active_max = People who may choose seats at a time
+terms-active_max-text = Others wait until some of them have paid or left. For a stadium, 5,000 is usual.
+terms-rate_max = People who may enter per second
+terms-rate_max-text = Your payment provider must be able to handle it.
+proofs = How people prove who they are
+choice-account = An account with a confirmed e-mail address
+choice-account-text = A second place costs another e-mail address and account.
+choice-mail = A code that we send by e-mail
+choice-mail-text = A second place costs another e-mail address.
+choice-work = A calculation by the person’s device
+choice-work-text = A second place costs a few seconds on a phone, and less than one on a fast computer.
+choice-partner = An invitation by a partner, such as a fan club
+choice-partner-text = A second place costs whatever the partner requires.
+choice-beacon = Use a public random number in the draw
+choice-beacon-text = Otherwise, people must trust that you did not add names until the result suited you. The draw takes place a minute later.
+
+## Watching it
+
+stage-joining = People can join
+stage-joining-text = Everyone who joins before { $end } takes part in the draw. Nobody enters before that.
+stage-drawing = The draw comes next
+stage-drawing-text = It takes some seconds. Nobody enters before the draw.
+stage-beacon = The draw comes next
+stage-beacon-text = It needs a public random number ({ $beacon }), which is published about a minute after early joining has ended. Nobody enters before the draw.
+stage-late = The draw is waiting
+stage-late-text = It needs a public random number ({ $beacon }), which is late. Nobody enters before the draw.
+stage-ready = The order is decided
+stage-ready-text = People enter as soon as the sale is open.
+stage-open = People are entering
+stage-open-text = They enter as fast as seats are sold.
+stage-paused = The queue is paused
+stage-paused-text = Nobody enters. People who have entered can hold seats and pay. Nobody loses their place.
+stage-drained = Everyone can enter
+stage-drained-text = Nobody has to wait any more.
+open-waiting-page = Open the waiting page
+number-joined = Joined
+number-entered = Entered
+number-rate = Turns per minute
+number-free = Free seats
+number-holding = People holding seats
+keys = For the announcement and for partners
+keys-commitment = Publish this before people join. It proves later that nobody changed the secret of the draw.
+keys-partner = Secret key with which the partner signs invitations
+
+## Controlling it
+
+command-done = Done.
+command-beacon = Enter the random number
+beacon-known = The nodes could not fetch it yet. It is the field “randomness” of
+beacon-round = round { $round }
+beacon-unknown = It is the first value of { $beacon } that was published at least a minute after early joining had ended.
+command-pause = Pause the queue
+command-pause-text = Nobody enters until you resume it. People who have entered can finish.
+command-resume = Resume the queue
+command-resume-text = People enter again.
+command-bypass = Let a person enter without waiting
+command-bypass-text = For people who cannot wait or be quick. We e-mail them a code, and they have three times as long to choose seats.
+command-drain = Let everyone enter
+command-drain-text = For the case that there are enough seats for everyone.
+choice-sure = I know that this cannot be undone
+choice-sure-text = The order of the queue no longer matters.
+input-value = Random number
+input-reason = Reason, for the audit trail
+input-email = Their e-mail address

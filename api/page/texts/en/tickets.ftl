@@ -1,0 +1,105 @@
+## The list
+
+your-tickets = Your tickets
+no-tickets = No tickets yet.
+no-such-ticket = This ticket is not here.
+past-events = Past events
+bought-as-guest = Bought as a guest?
+send-link-again = We’ll send your link again.
+remove-from-device = Log out and remove the tickets from this device
+works-offline = Saved on this device. They work without a connection.
+not-updated = We can’t check for changes right now. Your tickets still work.
+maybe-missing = Some tickets may be missing for a moment. Stay on this page, and they will appear.
+event-cancelled = Cancelled. You get your money back.
+open-tickets = { $count ->
+    [one] Show ticket
+   *[other] Show { $count } tickets
+}
+visitor-logged-out = Your tickets
+visitor-logged-out-text = Log in to see them. After that, they work on this device without a connection.
+visitor-offered = A ticket for you
+visitor-offered-text = To accept the ticket, log in or create an account with the address that received the e-mail.
+visitor-by-mail = Check your e-mail
+visitor-by-mail-text = Your tickets come by e-mail as soon as your bank has confirmed the payment.
+visitor-unpaid = The payment did not go through.
+visitor-unpaid-text = You were not charged. Go back to the browser in which you chose your seats, and try again.
+
+## One ticket
+
+place-seat = { $section }, row { $row }, seat { $seat }
+general-admission = General admission
+place-label-section = Section
+place-label-row = Row
+place-label-seat = Seat
+place-label-area = Area
+code-of = Entry code for { $place }
+date-and-doors = { $date }, doors { $doors }
+ticket-number = { $number } of { $count }
+ticket-previous = Previous
+ticket-next = Next
+ticket-pending = On its way
+ticket-issued = Valid
+ticket-offered = Offered to { $to }
+ticket-checked_in = Checked in
+ticket-checked_out = Checked out
+ticket-void = No longer valid
+ticket-transferred = Transferred
+ticket-past = Event is over
+
+## Actions
+
+action-transfer = Transfer
+action-withdraw = Take it back
+action-refund = Return ticket
+action-reissue = New code
+action-pdf = PDF
+action-print = Print
+about-transfer = { $place }. We e-mail your friend a link. Until they accept, the ticket does not admit anyone, and you can take it back.
+friend-email = Your friend’s e-mail
+send-ticket = Send ticket
+offered = We have e-mailed { $to }.
+withdrawn = The ticket is yours again.
+about-refund = { $place }. You paid { $paid } and get { $amount } back. The ticket stops working at once.
+about-return = { $place }. The ticket stops working at once, and someone else can have it.
+refund-amount = Refund { $amount }
+refunded = { $amount } is on its way to your card. That can take a few days.
+returned = You have returned this ticket.
+about-reissue = Has someone else seen your code? Replace it. Printouts, e-mails and screenshots of the old code stop working.
+replace-code = Replace the code
+reissued = The old code no longer works.
+error-wrong_state = That is no longer possible. Reload the page to see what has changed.
+invalid-to = Enter an e-mail address such as ada@example.com.
+invalid-to-own_address = That is your own address. Enter your friend’s.
+
+## After a purchase
+
+order-paid = You’re going!
+order-paid-text = Your tickets appear here in a moment, and come by e-mail, too.
+order-waiting = One moment
+order-waiting-text = Your tickets appear here and come by e-mail as soon as the payment is confirmed.
+order-over = This order has changed.
+order-over-text = Its tickets were returned or cancelled. Your e-mails have the details.
+sent-to = Your tickets are also on their way to { $email }.
+paid-total = Paid { $total }
+wrong-address = Wrong address?
+send-tickets-here = Send my tickets here
+offer-account = Create an account
+why-account = With an account, your tickets are on all your devices, and you can transfer them to friends.
+transfer-needs-account = To transfer tickets, you need an account. All it takes is a password.
+send-account-link = E-mail me a link
+account-link-sent = Open the link that we sent to { $email }, and choose “Create an account”.
+
+## Offers and waiting lists
+
+offer-title = Someone sent you a ticket for { $event }
+accept-ticket = Accept ticket
+wait-position = { $count ->
+    [one] You are number { $position } on the waiting list, for 1 ticket.
+   *[other] You are number { $position } on the waiting list, for { $count } tickets.
+}
+wait-offer = { $count ->
+    [one] 1 ticket is held for you until { $until }.
+   *[other] { $count } tickets are held for you until { $until }.
+}
+wait-release = Release tickets
+wait-leave = Leave the list

@@ -1,0 +1,22 @@
+// The layout and the fields that the forms about accounts share.
+
+import { t } from "../../texts.js";
+import { Field } from "../../ui.js";
+import { html } from "../../vendor/preact.js";
+
+/** @param {{title: string, lead: string, children: import("../../vendor/preact.js").ComponentChildren}} props */
+export const FormPage = ({ title, lead, children }) =>
+  html`<div class="page form-page"><div><h1>${title}</h1><p>${lead}</p></div><div>${children}</div></div>`;
+
+/** @param {{defaultValue?: string}} props */
+export const NameField = (props) => html`<${Field} label=${t("field-name")} name="name" autocomplete="name" maxlength="120" ...${props} />`;
+
+/** @param {{label?: string}} props */
+export const EmailField = ({ label = t("field-email") }) => html`<${Field} label=${label} name="email" type="email" autocomplete="email" maxlength="254" />`;
+
+/** @param {{label?: string}} props */
+export const NewPasswordField = ({ label = t("new-password") }) =>
+  html`<${Field} label=${label} hint=${t("password-hint")} name="password" type="password" autocomplete="new-password" minlength="8" maxlength="128" />`;
+
+export const CurrentPasswordField = () =>
+  html`<${Field} label=${t("current-password")} name="current" type="password" autocomplete="current-password" maxlength="128" />`;

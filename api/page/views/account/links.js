@@ -1,0 +1,87 @@
+// The forms that mailed links open, and the one that asks for such a link. A link does nothing until the user confirms it.
+
+import { ApiError } from "../../api.js";
+import { loginUrl, mailedToken, navigate } from "../../router.js";
+import { api, session, useTitle } from "../../shop.js";
+import { t } from "../../texts.js";
+import { announce, Form } from "../../ui.js";
+import { html, useState } from "../../vendor/preact.js";
+import { EmailField, FormPage, NameField, NewPasswordField } from "./fields.js";
+
+/**
+ * The texts of a form are `{kind}-title`, `-text`, `-submit` and `-done`.
+ * @typedef {object} Link
+ * @property {unknown[]} fields components
+ * @property {(values: Record<string, string>, token: string) => Promise<unknown>} send
+ * @property {string} [token] the kind of link whose token it uses, if not its own
+ * @property {boolean} [needsAccount]
+ * @property {"/login" | "/tickets"} [next] where the user goes afterwards
+ */
+
+/** @type {Record<string, Link>} */
+const LINKS = {
+  forgot: { fields: [EmailField], send: ({ email }) => session.askReset(email) },
+  reset: { fields: [NewPasswordField], next: "/login", send: ({ password }, token) => endsSessions("/user/password/reset/confirm", { token, password }) },
+  undo: { fields: [NewPasswordField], next: "/login", send: ({ password }, token) => endsSessions("/user/email/undo", { token, password }) },
+  email: {
+    fields: [],
+    needsAccount: true,
+    next: "/tickets",
+    send: async (_, token) => session.set(await api.post("/user/email/confirm", { token })),
+  },
+  guest: { fields: [], send: async (_, token) => (await session.openGuest(token), navigate("/tickets")) },
+  keep: { fields: [NewPasswordField], token: "guest", next: "/login", send: ({ password }, token) => endsSessions("/user/guest/claim", { token, password }) },
+  join: { fields: [], token: "guest", needsAccount: true, next: "/tickets", send: (_, token) => api.post("/user/guest/hand-over", { token }) },
+  claim: {
+    fields: [NameField, EmailField, NewPasswordField],
+    send: async ({ name, email, password }, token) => {
+      await api.post("/admin/claim", { token, name, email, password });
+      await session.logIn(email, password);
+    },
+  },
+};
+
+/** Sends a request that ends the sessions of an account. This device's may be one of them. @param {string} path @param {object} body */
+async function endsSessions(path, body) {
+  await api.post(path, body);
+  await session.restore();
+}
+
+/** @param {string} kind */
+export const isLink = (kind) => Object.hasOwn(LINKS, kind);
+
+/** @param {{kind: string}} props */
+export function LinkPage({ kind }) {
+  const { fields, send, needsAccount, next, token: source = kind } = LINKS[kind];
+  const [token] = useState(() => mailedToken(source));
+  const [state, setState] = useState(/** @type {"open" | "done" | "over"} */ (token || kind === "forgot" ? "open" : "over"));
+  const title = t(`${kind}-title`);
+  useTitle(title);
+  const page = (/** @type {string} */ lead, /** @type {unknown} */ content) => html`<${FormPage} title=${title} lead=${lead}>${content}<//>`;
+  const button = (/** @type {string} */ href, /** @type {string} */ label) => html`<a class="button" href=${href}>${label}</a>`;
+
+  if (state === "done") return page(t(`${kind}-done`), button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")));
+  if (state === "over") {
+    const renewal = { email: "/account", claim: "" }[kind] ?? "/account#forgot";
+    return page(t("error-link_over"), renewal && button(renewal, t("ask-new-link")));
+  }
+  if (needsAccount && (session.user?.role ?? "guest") === "guest") return page(t("log-in-for-link"), button(loginUrl(), t("log-in")));
+  const submit = async (/** @type {Record<string, string>} */ values) => {
+    try {
+      await send(values, token);
+      setState("done");
+      announce(t(`${kind}-done`));
+    } catch (error) {
+      if (!(error instanceof ApiError && error.code === "link_over")) throw error;
+      setState("over");
+      announce(error.message);
+    }
+    document.getElementById("main")?.focus();
+  };
+  return page(
+    t(`${kind}-text`, { email: session.user?.email ?? "" }),
+    html`<${Form} submit=${t(`${kind}-submit`)} send=${submit}>${fields.map((field) => html`<${field} />`)}<//>
+      ${kind === "guest" && html`<p><a class="link" href="/account#keep">${t("keep-title")}</a></p>`}
+      ${(kind === "guest" || kind === "keep") && html`<p><a class="link" href="/account#join">${t("join-title")}</a></p>`}`,
+  );
+}

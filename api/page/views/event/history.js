@@ -1,0 +1,67 @@
+// How a dynamic price has moved between its floor and its ceiling.
+
+import { money, shortDate } from "../../format.js";
+import { api } from "../../shop.js";
+import { t } from "../../texts.js";
+import { Failure, useAction } from "../../ui.js";
+import { html, useEffect, useState } from "../../vendor/preact.js";
+
+/** @import { List, Schema } from "../../types.js" */
+
+/** @param {{event: string, levels: Schema<"LevelPrice">[]}} props the levels whose price can move */
+export function PriceHistory({ event, levels }) {
+  const [chosen, choose] = useState(() => [...levels].sort((a, b) => b.version - a.version)[0].level);
+  const level = levels.find((one) => one.level === chosen) ?? levels[0];
+  const tab = (/** @type {Schema<"LevelPrice">} */ one) =>
+    html`<button type="button" class="plain" aria-pressed=${one === level} onClick=${() => choose(one.level)}>${one.name}</button>`;
+  return html`<section class="history">
+    <h2>${t(`price-moves-${level.policy.type}`)}</h2>
+    <p>${t("price-promise", { floor: money(level.floor), ceiling: money(level.ceiling) })}</p>
+    ${levels.length > 1 && html`<div class="history-levels">${levels.map(tab)}</div>`}
+    <${Chart} key=${level.level} event=${event} level=${level} />
+  </section>`;
+}
+
+/** All changes of a level, oldest first. After a change, only the last page is read again. @param {string} event @param {Schema<"LevelPrice">} level */
+function useChanges(event, { level, version }) {
+  const [read, setRead] = useState({ full: /** @type {Schema<"PriceChange">[]} */ ([]), last: /** @type {Schema<"PriceChange">[]} */ ([]), cursor: "" });
+  const { error, run } = useAction();
+  const load = () =>
+    run(async () => {
+      for (let { full, cursor } = read; ; ) {
+        /** @type {List<Schema<"PriceChange">>} */
+        const page = await api.get(`/event/${event}/price/history?level=${level}&limit=100${cursor && `&cursor=${encodeURIComponent(cursor)}`}`);
+        if (!page.next_cursor) return setRead({ full, last: page.data, cursor });
+        [full, cursor] = [[...full, ...page.data], page.next_cursor];
+      }
+    });
+  useEffect(() => void load(), [version]);
+  return { changes: [...read.full, ...read.last], error, load };
+}
+
+/** @param {{event: string, level: Schema<"LevelPrice">}} props */
+function Chart({ event, level }) {
+  const { changes, error, load } = useChanges(event, level);
+  const { price, floor, ceiling } = level;
+  const first = changes[0]?.from ?? price.amount;
+  // The organiser may have moved the bounds since.
+  const amounts = [floor.amount, ceiling.amount, first, ...changes.map(({ to }) => to)];
+  const [low, high, now] = [Math.min(...amounts), Math.max(...amounts), api.now()];
+  const since = changes[0] ? Date.parse(changes[0].at) : now;
+  const x = (/** @type {string} */ at) => 5 + Math.min(1, (Date.parse(at) - since) / Math.max(1, now - since)) * 95;
+  const y = (/** @type {number} */ amount) => 100 - ((amount - low) / (high - low)) * 100;
+  const line = `M0 ${y(first)}${changes.map(({ at, to }) => `H${x(at)}V${y(to)}`).join("")}H100V${y(price.amount)}`;
+  const summary = changes[0] ? t("price-since", { count: changes.length, date: shortDate(since), first: money({ ...price, amount: first }) }) : t("price-unmoved");
+  return html`<figure class="chart">
+    <p class="hint">${t("price-ceiling", { price: money(ceiling) })}</p>
+    <div class="plot">
+      <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+        <path class="bounds" d="M0 ${y(ceiling.amount)}H100M0 ${y(floor.amount)}H100" />
+        <path d=${line} />
+      </svg>
+      <b class="headline" style=${{ top: `${y(price.amount)}%` }}><span class="hidden">${t("price-now")}</span> ${money(price)}</b>
+    </div>
+    <p class="hint">${t("price-floor", { price: money(floor) })}</p>
+    <figcaption>${error ? html`<${Failure} error=${error} retry=${load} />` : summary}</figcaption>
+  </figure>`;
+}

@@ -1,0 +1,50 @@
+// The home page: one lead event, the filters, and rows of posters.
+
+import { Cards, Filters, LoadedRow, priceText, Row, rowPath } from "../cards.js";
+import { longDate, venueText } from "../format.js";
+import { Band } from "../poster.js";
+import { rememberEvent, useGet, useTitle } from "../shop.js";
+import { t } from "../texts.js";
+import { Failure } from "../ui.js";
+import { html } from "../vendor/preact.js";
+
+/** @import { FullEvent, List, ViewProps } from "../types.js" */
+
+/** @param {ViewProps} props */
+export default function Home({ query }) {
+  useTitle(undefined);
+  /** @type {ReturnType<typeof useGet<List<FullEvent>>>} */
+  const { data, error, reload } = useGet(rowPath("popular"));
+  if (!data && error) return html`<${Unreachable} error=${error} retry=${reload} />`;
+  if (!data) return html`<div class="band"></div><div class="filters"></div><div class="row"><div class="row-head"></div><${Cards} isRow /></div>`;
+  const popular = data.data.filter(({ sale }) => sale && sale.available > 0);
+  const lead = popular[0];
+  return html`
+    ${lead ? html`<${Lead} event=${lead} />` : html`<div class="page empty"><h1>${t("nothing-on-sale")}</h1><p>${t("come-back")}</p></div>`}
+    <${Filters} query=${query} />
+    <${Row} row="popular" events=${data.data.filter((event) => event !== lead)} />
+    <${LoadedRow} row="weekend" />
+    <${LoadedRow} row="soon" />
+    <p class="page more"><a class="button outline" href="/search?show=all">${t("all-events")}</a></p>
+  `;
+}
+
+/** @param {{event: FullEvent}} props */
+function Lead({ event }) {
+  return html`<${Band} event=${event}>
+    <p class="band-facts"><b>${longDate(event.starts_at, event.time_zone)}</b> ${venueText(event.venue)}</p>
+    <p class="band-action">
+      <a class="button" href="/e/${event.id}" onClick=${() => rememberEvent(event)}>${t("get-tickets")}</a>
+      <b>${priceText(event)}</b>
+    </p>
+  <//>`;
+}
+
+/** @param {{error: Error, retry: () => void}} props */
+function Unreachable({ error, retry }) {
+  return html`<div class="page empty">
+    <h1>${t(navigator.onLine ? "unavailable" : "offline")}</h1>
+    <${Failure} error=${error} retry=${retry} />
+    <p><a class="button" href="/tickets">${t("show-tickets")}</a></p>
+  </div>`;
+}

@@ -1,0 +1,36 @@
+// Logging in, and at /login#register creating an account. Both then go to the page in `?next=`.
+
+import { navigate, ownPage } from "../router.js";
+import { session, useTitle } from "../shop.js";
+import { t } from "../texts.js";
+import { announce, Field, Form } from "../ui.js";
+import { html } from "../vendor/preact.js";
+import { EmailField, FormPage, NameField, NewPasswordField } from "./account/fields.js";
+
+/** @import { ViewProps } from "../types.js" */
+
+export const assets = ["views/account/account.css", "account.ftl"];
+
+/** @param {ViewProps} props */
+export default function Login({ query, fragment }) {
+  const isNew = fragment === "register";
+  const title = t(isNew ? "create-account" : "log-in");
+  useTitle(title);
+  const send = async (/** @type {Record<string, string>} */ { name, email, password }) => {
+    await (isNew ? session.register(name.trim(), email, password) : session.logIn(email, password));
+    announce(t("logged-in-as", { email }));
+    navigate(ownPage(query.get("next")) ?? "/tickets", { replace: true });
+  };
+  const other = `/login${location.search}${isNew ? "" : "#register"}`;
+  return html`<${FormPage} title=${title} lead=${t("why-log-in")}>
+    <${Form} submit=${title} send=${send}>
+      ${isNew && html`<${NameField} />`}
+      <${EmailField} />
+      ${isNew
+        ? html`<${NewPasswordField} label=${t("field-password")} />`
+        : html`<${Field} label=${t("field-password")} name="password" type="password" autocomplete="current-password" maxlength="128" />`}
+    <//>
+    <p>${t(isNew ? "have-account" : "new-here")} <a class="link" href=${other}>${t(isNew ? "log-in" : "create-account")}</a></p>
+    ${!isNew && html`<p><a class="link" href="/account#forgot">${t("forgot-title")}</a></p>`}
+  <//>`;
+}

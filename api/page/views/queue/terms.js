@@ -1,0 +1,43 @@
+// What organisers choose for the queue of an event, and what they read about it. Pure functions.
+
+import { shortDate } from "../../format.js";
+import { t } from "../../texts.js";
+
+/** The public random number that the nodes can fetch by themselves. */
+const BEACON = "drand quicknet";
+
+/** How people can prove that they are one person, and whether the form proposes it. */
+export const PROOFS = { account: true, mail: true, work: false, partner: false };
+
+const MINUTE = 60_000;
+
+/**
+ * A proposal for the end of early joining: ten minutes before the sale opens, or in ten minutes if that is over.
+ * @param {{on_sale_at?: string}} event
+ * @param {number} now milliseconds since the epoch, by the server's clock
+ * @returns {string} in the format of date inputs, which use the browser's time zone
+ */
+export function proposedEnd({ on_sale_at }, now) {
+  const before = Date.parse(on_sale_at ?? "") - 10 * MINUTE;
+  const end = before > now ? before : now + 10 * MINUTE;
+  return new Date(end - new Date(end).getTimezoneOffset() * MINUTE).toISOString().slice(0, 16);
+}
+
+/** The body of the request that creates a queue. @param {FormData} form */
+export const termsOf = (form) => ({
+  closes_at: new Date(String(form.get("closes_at"))).toISOString(),
+  identities: form.getAll("identities"),
+  active_max: Number(form.get("active_max")),
+  rate_max: Number(form.get("rate_max")),
+  beacon: form.has("beacon") ? BEACON : undefined,
+});
+
+/**
+ * What happens in a queue now: a title and a text.
+ * @param {{state: string, beacon_late?: boolean}} queue
+ * @param {{closes_at: string, beacon?: string}} terms
+ */
+export function stage({ state, beacon_late: isLate }, { closes_at: end, beacon = "" }) {
+  const name = state === "drawing" && beacon ? (isLate ? "late" : "beacon") : state;
+  return [t(`stage-${name}`), t(`stage-${name}-text`, { end: shortDate(end), beacon })];
+}

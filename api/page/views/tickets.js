@@ -1,0 +1,117 @@
+// The user's tickets: a list by event at /tickets, and one ticket on the whole screen at /tickets/{id}.
+
+import { longDate, money, venueText } from "../format.js";
+import { Poster } from "../poster.js";
+import { loginUrl, mailedToken } from "../router.js";
+import { api, session, useTitle, useUser } from "../shop.js";
+import { t } from "../texts.js";
+import { Failure, Lazy } from "../ui.js";
+import { html, useState } from "../vendor/preact.js";
+import { useTickets } from "./tickets/load.js";
+import { byEvent, isOwned } from "./tickets/wallet.js";
+
+/** @import { Schema, ViewProps } from "../types.js" */
+/** @import { Wallet } from "./tickets/load.js" */
+/** @import { Group, Ticket } from "./tickets/wallet.js" */
+
+export const assets = ["views/tickets/tickets.css", "tickets.ftl"];
+
+/** @param {ViewProps} props */
+export const isBare = ({ params }) => Boolean(params.id);
+
+/** @param {ViewProps} props */
+export default function Tickets(props) {
+  const user = useUser();
+  const [offer] = useState(() => mailedToken("offer"));
+  useTitle(t("your-tickets"));
+  if (user) return html`<${Own} key=${user.id} user=${user} offer=${offer} ...${props} />`;
+  const page = html`<${LoggedOut} query=${props.query} hasOffer=${Boolean(offer)} />`;
+  return isBare(props) ? html`<main id="main" tabindex="-1">${page}</main>` : page;
+}
+
+/** @param {{query: URLSearchParams, hasOffer: boolean}} props */
+function LoggedOut({ query, hasOffer }) {
+  // A bank's app may open the return address in another browser.
+  const afterBank = query.has("order") && (query.get("redirect_status") === "failed" ? "unpaid" : "by-mail");
+  const state = afterBank || (hasOffer ? "offered" : "logged-out");
+  return html`<div class="page empty">
+    <h1>${t(`visitor-${state}`)}</h1>
+    <p>${t(`visitor-${state}-text`)}</p>
+    <p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>
+    ${!hasOffer && html`<${GuestHint} />`}
+  </div>`;
+}
+
+const GuestHint = () => html`<p>${t("bought-as-guest")} <a class="link" href="/account#forgot">${t("send-link-again")}</a></p>`;
+
+/** @param {ViewProps & {user: Schema<"Account">, offer: string}} props */
+function Own({ user, offer, params, query }) {
+  const wallet = useTickets(user.id);
+  const groups = byEvent(wallet.tickets ?? [], api.now());
+  if (params.id) {
+    const group = groups.find(({ tickets }) => tickets.some(({ id }) => id === params.id));
+    if (group) return html`<${Lazy} load=${() => import("./tickets/pass.js")} name="Passes" group=${group} first=${params.id} wallet=${wallet} />`;
+    return html`<main id="main" tabindex="-1" class="page empty">
+      ${(wallet.isFresh || wallet.error) && html`<h1>${t("no-such-ticket")}</h1><${Failure} error=${wallet.error} retry=${wallet.reload} />`}
+      <p><a class="button" href="/tickets">${t("show-tickets")}</a></p>
+    </main>`;
+  }
+  const order = query.get("order");
+  const isEmpty = wallet.isFresh && wallet.isComplete && groups.length === 0 && !order;
+  const title = t(isEmpty ? "no-tickets" : "your-tickets");
+  const [coming, past] = [groups.filter(({ isPast }) => !isPast), groups.filter(({ isPast }) => isPast)];
+  return html`
+    ${order && html`<${Lazy} load=${() => import("./tickets/order.js")} name="Order" id=${order} event=${query.get("event")} wallet=${wallet} />`}
+    <div class="page wallet">
+      <div class="wallet-head">
+        <${order ? "h2" : "h1"}>${title}<//>
+        <${Status} wallet=${wallet} />
+        ${isEmpty && html`<${GuestHint} />`}
+        ${user.role === "guest" && html`<p><button type="button" class="link" onClick=${() => session.logOut()}>${t("remove-from-device")}</button></p>`}
+      </div>
+      ${(user.role !== "guest" || offer) && html`<${Lazy} load=${() => import("./tickets/inbox.js")} name="Inbox" user=${user} token=${offer} wallet=${wallet} />`}
+      ${coming.map((group, index) => html`<${EventTickets} key=${group.event.id} group=${group} isNext=${index === 0 && !order} />`)}
+      ${past.length > 0 && html`<h2 class="soft">${t("past-events")}</h2>`}
+      ${past.map((group) => html`<${EventTickets} key=${group.event.id} group=${group} />`)}
+    </div>
+    ${isEmpty && html`<${Lazy} load=${() => import("../cards.js")} name="LoadedRow" row="weekend" />`}
+  `;
+}
+
+/** @param {{wallet: Wallet}} props */
+function Status({ wallet: { tickets, error, reload, isComplete, worksOffline } }) {
+  if (error && !tickets?.length) return html`<${Failure} error=${error} retry=${reload} />`;
+  const trouble = error ? (navigator.onLine ? "not-updated" : "offline") : !isComplete && "maybe-missing";
+  return html`<p role="status" class=${trouble ? "notice" : "soft"}>${trouble ? t(trouble) : worksOffline && t("works-offline")}</p>`;
+}
+
+/** `Stalls, row 6, seat 14`. @param {Pick<Ticket, "seat" | "area">} ticket */
+export const placeOf = ({ seat, area }) =>
+  seat ? t("place-seat", { section: seat.section ?? "", row: seat.row ?? "", seat: seat.name ?? "" }) : (area?.area ?? t("general-admission"));
+
+/** @param {Ticket} ticket */
+export const stateOf = ({ pending, state, offer }) => (pending ? t("ticket-pending") : t(`ticket-${state}`, { to: offer?.to ?? "" }));
+
+/** @param {{group: Group, isNext?: boolean}} props */
+function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
+  const owned = tickets.filter(isOwned);
+  const line = (/** @type {Ticket} */ ticket) =>
+    html`<li key=${ticket.id}>
+      <a href="/tickets/${ticket.id}">
+        <b>${placeOf(ticket)}</b> <span class="soft figures">${money(ticket.price)}</span>
+        <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>${stateOf(ticket)}</span>
+      </a>
+    </li>`;
+  return html`<section class="stub">
+    <${Poster} event=${event} width=${640} />
+    <div class="stub-head">
+      <h2><a href="/e/${event.id}">${event.name}</a></h2>
+      <p><b>${longDate(event.starts_at, event.time_zone)}</b>${event.status === "postponed" && `, ${t("rescheduled")}`}</p>
+      ${summary && html`<p class="soft">${venueText({ name: summary.venue, city: summary.city })}</p>`}
+      ${event.status === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
+    </div>
+    <ul>${tickets.map(line)}</ul>
+    ${owned.length > 0 && !isPast &&
+    html`<a class=${isNext ? "button" : "button outline"} href="/tickets/${owned[0].id}">${t("open-tickets", { count: owned.length })}</a>`}
+  </section>`;
+}

@@ -1,0 +1,73 @@
+// What the user can do with a ticket: transfer it, return it, save it, or replace its code.
+
+import { newKey } from "../../api.js";
+import { money } from "../../format.js";
+import { api, session } from "../../shop.js";
+import { t } from "../../texts.js";
+import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../ui.js";
+import { html, useState } from "../../vendor/preact.js";
+import { placeOf } from "../tickets.js";
+import { AccountOffer } from "./guest.js";
+import { isOwned, mayTransfer, refundOf } from "./wallet.js";
+
+/** @import { Schema } from "../../types.js" */
+/** @import { Wallet } from "./load.js" */
+/** @import { Ticket } from "./wallet.js" */
+
+/** @param {{ticket: Ticket, wallet: Wallet}} props */
+export function Actions({ ticket, wallet }) {
+  // A dialog keeps its key, so that a second attempt after a lost response has no second effect.
+  const [open, setOpen] = useState(/** @type {{name: string, key: string} | null} */ (null));
+  const [said, setSaid] = useState("");
+  const { error, run } = useAction();
+  const { id, state, code, event } = ticket;
+  const [path, refund, close] = [`/user/ticket/${id}`, refundOf(ticket, api.now()), () => setOpen(null)];
+
+  const changed = (/** @type {string} */ text) => {
+    close();
+    setSaid(text);
+    announce(text);
+    wallet.expect((tickets) => !tickets.some((one) => one.id === id && one.state === state && one.code === code));
+  };
+  const button = (/** @type {string} */ label, /** @type {() => unknown} */ action) =>
+    html`<button type="button" class="link" onClick=${() => (setSaid(""), run(action))}>${label}</button>`;
+  const opener = (/** @type {string} */ name) => button(t(`action-${name}`), () => setOpen({ name, key: newKey() }));
+  const withdraw = async () => (await api.request("DELETE", `${path}/transfer`, { key: newKey() }), changed(t("withdrawn")));
+  const savePdf = async () => download(await api.file(`${path}.pdf`), `${id}.pdf`);
+
+  /** @type {Record<string, (key: string) => unknown>} */
+  const dialogs = {
+    transfer: (key) => {
+      if (session.user?.role === "guest") return html`<${AccountOffer} why=${t("transfer-needs-account")} />`;
+      const send = async (/** @type {Record<string, string>} */ { to }) => (await api.post(`${path}/transfer`, { to }, { key: key + encodeURIComponent(to).slice(0, 200) }), changed(t("offered", { to })));
+      return html`<p>${t("about-transfer", { place: placeOf(ticket) })}</p>
+        <${Form} submit=${t("send-ticket")} send=${send}><${Field} label=${t("friend-email")} name="to" type="email" maxlength="254" autocomplete="off" /><//>`;
+    },
+    refund: (key) => {
+      const send = async () => {
+        /** @type {Schema<"Refund">} */
+        const { amount } = await api.post(`${path}/refund`, {}, { key });
+        changed(amount.amount > 0 ? t("refunded", { amount: money(amount, { exact: true }) }) : t("returned"));
+      };
+      const amounts = { place: placeOf(ticket), paid: money(ticket.price, { exact: true }), amount: money(refund, { exact: true }) };
+      return html`<p>${t(ticket.price.amount > 0 ? "about-refund" : "about-return", amounts)}</p>
+        <${Form} submit=${refund?.amount ? t("refund-amount", amounts) : t("action-refund")} send=${send} />`;
+    },
+    reissue: (key) => {
+      const send = async () => (await api.request("POST", `${path}/reissue`, { key }), changed(t("reissued")));
+      return html`<p>${t("about-reissue")}</p><${Form} submit=${t("replace-code")} send=${send} />`;
+    },
+  };
+  const admits = isOwned(ticket) && state !== "offered" && code;
+  return html`<div class="pass-actions">
+    ${said && html`<p class="notice">${said}</p>`}
+    <${Failure} error=${error} />
+    <div>
+      ${mayTransfer(ticket, api.now()) && opener("transfer")} ${state === "offered" && button(t("action-withdraw"), withdraw)}
+      ${refund && opener("refund")} ${isOwned(ticket) && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`}
+      ${admits && ticket.has_pdf && button(t("action-pdf"), savePdf)} ${admits && button(t("action-print"), () => print())}
+      ${admits && state === "issued" && opener("reissue")}
+    </div>
+    ${open && html`<${Dialog} title=${t(`action-${open.name}`)} close=${close}>${dialogs[open.name](open.key)}<//>`}
+  </div>`;
+}

@@ -1,0 +1,66 @@
+// Keeps the tickets on the screen and on the device up to date.
+
+import { api, session, useInterval } from "../../shop.js";
+import { useEffect, useRef, useState } from "../../vendor/preact.js";
+import { fetchTickets, storedTickets, storeTickets } from "./wallet.js";
+
+/** @import { Ticket } from "./wallet.js" */
+/** @typedef {ReturnType<typeof useTickets>} Wallet */
+
+/** The pause between reads, in milliseconds: while something is about to change, and otherwise. */
+const [SOON, LATER] = [1200, 15_000];
+
+/** How long a change is awaited at the quick rate, in milliseconds. */
+const PATIENCE = 60_000;
+
+/**
+ * The stored tickets at once, and the server's as soon as it responds.
+ * @param {string} user
+ */
+export function useTickets(user) {
+  /** @type {{tickets: Ticket[] | undefined, isComplete: boolean, isStored: boolean, isFresh?: boolean, error?: unknown}} */
+  const first = { tickets: storedTickets(localStorage, user), isComplete: true, isStored: true };
+  const [state, setState] = useState(first);
+  const [awaited, setAwaited] = useState(/** @type {{isDone: (tickets: Ticket[]) => boolean, until: number} | null} */ (null));
+  const isLoading = useRef(false);
+  const reload = async () => {
+    if (isLoading.current) return;
+    isLoading.current = true;
+    try {
+      await session.ready;
+      const { tickets, isComplete } = await fetchTickets(api, storedTickets(localStorage, user) ?? []);
+      if (session.user?.id === user) setState({ tickets, isComplete, isStored: storeTickets(localStorage, user, tickets), isFresh: true });
+    } catch (error) {
+      setState((last) => ({ ...last, error }));
+    }
+    isLoading.current = false;
+  };
+  useEffect(() => {
+    reload();
+    addEventListener("online", reload);
+    return () => removeEventListener("online", reload);
+  }, []);
+  const { tickets = [] } = state;
+  const isChanging = !state.isComplete || tickets.some(({ pending }) => pending) || (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
+  useInterval(() => void (document.hidden || reload()), isChanging && !state.error ? SOON : LATER);
+
+  /** A change reaches the list a moment after it was made. @param {(tickets: Ticket[]) => boolean} isDone */
+  const expect = (isDone) => {
+    setAwaited({ isDone, until: Date.now() + PATIENCE });
+    reload();
+  };
+  const hasShell = useOfflineShell(tickets.length > 0);
+  return { ...state, worksOffline: state.isStored && hasShell, reload, expect };
+}
+
+/** Installs the service worker, which stores the shop's files. Returns whether it has done so. @param {boolean} isWanted */
+function useOfflineShell(isWanted) {
+  const [isReady, setReady] = useState(false);
+  useEffect(() => {
+    // Browsers only have service workers with HTTPS, and on localhost.
+    if (!isWanted || !("serviceWorker" in navigator)) return;
+    navigator.serviceWorker.register("/sw.js").catch(() => {});
+    navigator.serviceWorker.ready.then(() => setReady(true));
+  }, [isWanted]);
+  return isReady;
+}

@@ -1,0 +1,70 @@
+// What the user sees after paying, or on their return from the bank.
+
+import { ApiError } from "../../api.js";
+import { longDate, money } from "../../format.js";
+import { colorsOf, Poster } from "../../poster.js";
+import { navigate } from "../../router.js";
+import { storedHolds } from "../../shell.js";
+import { session, useGet, useInterval } from "../../shop.js";
+import { t } from "../../texts.js";
+import { announce, Dialog, Failure } from "../../ui.js";
+import { html, useEffect, useState } from "../../vendor/preact.js";
+import { AccountOffer, AddressForm } from "./guest.js";
+import { isOwned } from "./wallet.js";
+
+/** @import { Schema } from "../../types.js" */
+/** @import { Wallet } from "./load.js" */
+/** @import { Ticket } from "./wallet.js" */
+
+/** @param {{id: string, event: string | null, wallet: Wallet}} props `event` is in the return address of the bank */
+export function Order({ id, event, wallet }) {
+  /** @type {ReturnType<typeof useGet<Schema<"Order">>>} */
+  const { data: order, error, reload } = useGet(`/order/${encodeURIComponent(id)}`);
+  const isUnknown = error instanceof ApiError && error.status === 404;
+  const isUnpaid = order ? ["awaiting_payment", "failed"].includes(order.state) : isUnknown;
+  const tickets = wallet.tickets?.filter((ticket) => ticket.order === id && isOwned(ticket)) ?? [];
+  useInterval(reload, isUnknown ? 3000 : null);
+  useEffect(() => {
+    const stored = storedHolds().find((one) => (order ? one.hold.id === order.hold : one.event === event));
+    const [eventId, hold] = order ? [order.event, order.hold] : [event, stored?.hold.id];
+    // The checkout waits for the bank, and explains a payment that failed.
+    if (isUnpaid && hold) navigate(`/checkout/${eventId}/${hold}`, { replace: true });
+    if (!order || isUnpaid) return;
+    if (stored) localStorage.removeItem(`boxoffice.hold.${stored.event}`);
+    wallet.expect((all) => order.tickets.every((ticket) => all.some((one) => one.id === ticket)));
+  }, [order?.state, isUnpaid]);
+
+  if (tickets.length > 0) return html`<${Going} order=${order} tickets=${tickets} />`;
+  const state = order?.state === "confirmed" ? "paid" : order && !isUnpaid ? "over" : "waiting";
+  return html`<div class="page empty order-waiting">
+    <h1>${t(`order-${state}`)}</h1>
+    ${error && !isUnknown ? html`<${Failure} error=${error} retry=${reload} />` : html`<p>${t(`order-${state}-text`)}</p>`}
+  </div>`;
+}
+
+/** @param {{order: Schema<"Order"> | undefined, tickets: Ticket[]}} props */
+function Going({ order, tickets }) {
+  const [open, setOpen] = useState("");
+  const [{ id, event }] = tickets;
+  const [{ email = "", role = "" } = {}, close] = [session.user ?? undefined, () => setOpen("")];
+  useEffect(() => announce(t("order-paid")), []);
+  return html`<div class="going">
+      <div class="band tinted" style=${colorsOf(event)}>
+        <div class="band-text">
+          <h1>${t("order-paid")}</h1>
+          <p class="band-facts"><b>${event.name}</b> ${longDate(event.starts_at, event.time_zone)}</p>
+          <p class="band-action"><a class="button" href="/tickets/${id}">${t("open-tickets", { count: tickets.length })}</a></p>
+        </div>
+        <${Poster} event=${event} width=${1280} isBanner />
+      </div>
+    </div>
+    <div class="page receipt">
+      <p>
+        ${t("sent-to", { email })} ${role === "guest" && html`${" "}<button type="button" class="link" onClick=${() => setOpen("address")}>${t("wrong-address")}</button>`}
+      </p>
+      ${order && order.total.amount > 0 && html`<p class="good"><b>${t("paid-total", { total: money(order.total, { exact: true }) })}</b></p>`}
+      ${role === "guest" && html`<p><button type="button" class="link" onClick=${() => setOpen("account")}>${t("offer-account")}</button></p>`}
+      ${open === "address" && html`<${Dialog} title=${t("wrong-address")} close=${close}><${AddressForm} done=${close} /><//>`}
+      ${open === "account" && html`<${Dialog} title=${t("offer-account")} close=${close}><${AccountOffer} why=${t("why-account")} /><//>`}
+    </div>`;
+}

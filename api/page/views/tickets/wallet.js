@@ -1,0 +1,77 @@
+// The user's tickets on this device, so that they open without a network or a quorum. Does not use the DOM.
+
+/** @import { List, Schema } from "../../types.js" */
+/** A ticket with `?expand=event`. @typedef {Omit<Schema<"Ticket">, "event"> & {event: Schema<"Event">}} Ticket */
+/** @typedef {{event: Schema<"Event">, summary: Schema<"EventSummary"> | undefined, tickets: Ticket[], isPast: boolean}} Group */
+
+/** `Session` deletes it when the user logs out. */
+const KEY = "boxoffice.tickets";
+
+/** The tickets that were last stored for a user; undefined if none were. @param {Storage} store @param {string} user @returns {Ticket[] | undefined} */
+export function storedTickets(store, user) {
+  const stored = JSON.parse(store.getItem(KEY) ?? "null");
+  return stored?.user === user ? stored.tickets : undefined;
+}
+
+/** @param {Storage} store @param {string} user @param {Ticket[]} tickets @returns {boolean} whether the device had room */
+export function storeTickets(store, user, tickets) {
+  const small = tickets.map((ticket) => ({ ...ticket, event: { ...ticket.event, description: "" } }));
+  try {
+    store.setItem(KEY, JSON.stringify({ user, tickets: small }));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Reads all tickets. If a part of the cluster did not respond, the tickets that it would know stay as they were.
+ * @param {import("../../api.js").Api} api
+ * @param {Ticket[]} known
+ * @returns {Promise<{tickets: Ticket[], isComplete: boolean}>}
+ */
+export async function fetchTickets(api, known) {
+  /** @type {Ticket[]} */
+  const fresh = [];
+  let [cursor, isComplete] = ["", true];
+  do {
+    /** @type {List<Ticket> & {complete?: boolean}} */
+    const page = await api.get(`/user/ticket?limit=100&expand=event${cursor && `&cursor=${encodeURIComponent(cursor)}`}`, { attempts: 2 });
+    // A node that does not know an event yet sends only its id.
+    const whole = page.data.filter(({ event }) => typeof event === "object");
+    fresh.push(...whole);
+    isComplete &&= page.complete !== false && whole.length === page.data.length;
+    cursor = page.next_cursor ?? "";
+  } while (cursor);
+  const kept = isComplete ? [] : known.filter(({ id }) => !fresh.some((ticket) => ticket.id === id));
+  return { tickets: [...fresh, ...kept], isComplete };
+}
+
+/** Whether the ticket is still the user's, and not refunded. @param {Ticket} ticket */
+export const isOwned = ({ state }) => state !== "void" && state !== "transferred";
+
+/** Tickets by event: the next event first, and past events last, newest first. @param {Ticket[]} tickets @param {number} now @returns {Group[]} */
+export function byEvent(tickets, now) {
+  /** @type {Map<string, Group>} */
+  const groups = new Map();
+  const inOrder = [...tickets].sort((a, b) => Number(isOwned(b)) - Number(isOwned(a)) || (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id));
+  for (const ticket of inOrder) {
+    const { event, event_summary: summary } = ticket;
+    const isPast = [event.entry.doors_close_at, event.ends_at ?? event.starts_at].every((end) => Date.parse(end) < now);
+    const group = groups.get(event.id) ?? { event, summary, tickets: [], isPast };
+    group.tickets.push(ticket);
+    groups.set(event.id, group);
+  }
+  const start = (/** @type {Group} */ group) => Date.parse(group.event.starts_at) * (group.isPast ? -1 : 1);
+  return [...groups.values()].sort((a, b) => Number(a.isPast) - Number(b.isPast) || start(a) - start(b));
+}
+
+/** What the user gets back for a ticket now, by the rule of the ledger; null if they cannot return it. @param {Ticket} ticket @param {number} now */
+export function refundOf({ price, state, event: { refunds } }, now) {
+  if (state !== "issued" || refunds.who !== "buyer" || (refunds.until && Date.parse(refunds.until) <= now)) return null;
+  const kept = Math.ceil((price.amount * refunds.keep_bps) / 10_000) + refunds.keep_fixed.amount;
+  return { ...price, amount: Math.max(0, price.amount - kept) };
+}
+
+/** @param {Ticket} ticket @param {number} now */
+export const mayTransfer = ({ state, event: { entry } }, now) => state === "issued" && entry.transfer && !(Date.parse(entry.transfer_until ?? "") <= now);

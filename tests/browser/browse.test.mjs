@@ -1,0 +1,57 @@
+// Finding an event, and reading about it.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+
+import { asStaff, call, createEvent, eventually } from "./cluster.mjs";
+import { assertAccessible, heading, PHONE, scenario } from "./harness.mjs";
+
+/** A word that no other event has. */
+const newWord = () => `Z${randomUUID().replace(/[^a-f]/g, "").padEnd(6, "k").slice(0, 8)}`;
+
+scenario("a fan finds an event with the keyboard, and sees its price move", async (device) => {
+  const name = `${newWord()} Quartet`;
+  const pricing = [{ type: "tiers", tiers: [{ places: 10, price: 8500 }, { price: 9900 }] }];
+  const event = await createEvent({ name, description: "Four strings.", pricing });
+  await eventually("the suggestion", async () => (await call("GET", `/event/suggest?q=${name.slice(0, 6)}`)).data.length > 0);
+  const page = await device();
+  await page.goto("/");
+  await page.locator(".band h1").waitFor();
+  await assertAccessible(page);
+
+  for (const key of ["Tab", "Tab", "Tab"]) await page.keyboard.press(key);
+  await page.keyboard.type(name.slice(0, 6));
+  await page.getByRole("option", { name }).waitFor();
+  await page.keyboard.press("ArrowDown");
+  await assertAccessible(page);
+  await page.keyboard.press("Enter");
+  await page.locator(".card", { hasText: name }).press("Enter");
+  await page.getByText("It stays between €85 and €99").waitFor();
+  assert.equal(await page.title(), `${name} – boxoffice`);
+  assert.equal(await page.evaluate(() => document.activeElement.id), "main");
+
+  await asStaff("POST", `/event/${event.id}/hold`, { best: { quantity: 10 } });
+  await page.getByText("It was €85, and changed on").waitFor();
+  await assertAccessible(page);
+  await page.goBack();
+  await heading(page, `“${name}”`);
+});
+
+scenario("filters live in the URL, in German and in the dark", async (device) => {
+  const city = newWord();
+  await createEvent({ name: "Der Kirschgarten", category: "theatre", city });
+  const page = await device({ ...PHONE, locale: "de-DE", colorScheme: "dark" });
+  await page.goto(`/search?city=${city}&category=theatre&when=tonight`);
+  await heading(page, "Nichts im Programm.");
+  await page.getByRole("link", { name: "Heute Abend" }).click();
+  await heading(page, `Theater, ${city}`);
+  await page.getByText("ab 55 €").waitFor();
+  await assertAccessible(page);
+
+  await page.locator(".card").click();
+  await page.getByText("Plätze wählen").waitFor();
+  await assertAccessible(page);
+  await page.getByRole("button", { name: "English" }).click();
+  await page.getByText("Choose seats").waitFor();
+  assert.equal(await page.getAttribute("html", "lang"), "en");
+});

@@ -1,0 +1,126 @@
+// Tickets after the purchase, and the accounts that own them.
+
+import assert from "node:assert/strict";
+
+import { buy, call, createEvent, createPerson, eventually, mailedLink, newEmail, PASSWORD } from "./cluster.mjs";
+import { logIn } from "./devices.mjs";
+import { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } from "./harness.mjs";
+
+const codeOf = async (person, id) => (await call("GET", `/user/ticket/${id}`, person)).code;
+
+for (const [name, options] of Object.entries({ phone: PHONE, desktop: { ...DESKTOP, colorScheme: "dark" } })) {
+  scenario(`a guest's codes scan offline after a reload, on a ${name}`, async (device) => {
+    const [event, guest] = [await createEvent(), await createPerson({ isGuest: true })];
+    const { tickets } = await buy(guest, event, [0, 1]);
+    const page = await device(options);
+    await page.goto(await mailedLink(guest.email, "guest"));
+    await heading(page, "Your tickets");
+    assert.equal(new URL(page.url()).hash, "#guest", "the token does not stay in the address");
+    await press(page, "Show my tickets");
+    await page.getByText("Saved on this device").waitFor();
+    await page.getByText("Valid").nth(1).waitFor();
+    await assertAccessible(page);
+
+    await goOffline(page);
+    await page.reload();
+    await page.getByText("You’re offline. Your tickets still work.").waitFor();
+    await press(page, "Show 2 tickets");
+    assert.equal(await scan(page), await codeOf(guest, tickets[0]));
+    await press(page, "Next");
+    await page.waitForURL(`/tickets/${tickets[1]}`);
+    await page.reload();
+    assert.equal(await scan(page), await codeOf(guest, tickets[1]));
+    await assertAccessible(page);
+    await press(page, "PDF");
+    await page.getByText("No connection. Check your network").waitFor();
+
+    await page.goto("/");
+    await heading(page, "You’re offline");
+    await press(page, "Show my tickets");
+    await press(page, "Log out and remove the tickets from this device");
+    await page.getByText("Log in to see them").waitFor();
+    assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
+  });
+}
+
+/** Also for the service worker, and without the HTTP cache, which browsers empty at will. */
+async function goOffline(page) {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Network.clearBrowserCache");
+  await page.context().route("**", (route) => route.abort("internetdisconnected"));
+  await page.context().setOffline(true);
+}
+
+scenario("a fan replaces a code, transfers one ticket and returns another", async (device) => {
+  const [event, ada, friend] = [await createEvent({ refunds: { who: "buyer", keep_bps: 1000 } }), await createPerson(), newEmail("ben")];
+  const { tickets } = await buy(ada, event, [0, 1]);
+  const page = await device();
+  await logIn(page, ada);
+  await page.getByText("Valid").nth(1).waitFor();
+  await press(page, "Show 2 tickets");
+  const first = await scan(page);
+  await press(page, "New code");
+  await press(page, "Replace the code");
+  await page.locator(".notice", { hasText: "The old code no longer works" }).waitFor();
+  const second = await codeOf(ada, tickets[0]);
+  assert.notEqual(second, first);
+  await eventually("the new code", async () => (await scan(page)) === second);
+
+  await press(page, "Transfer");
+  await page.fill("input[name=to]", ada.email);
+  await press(page, "Send ticket");
+  await page.getByText("That is your own address").waitFor();
+  await assertAccessible(page);
+  await page.fill("input[name=to]", friend);
+  await press(page, "Send ticket");
+  await page.getByText(`Offered to ${friend}`).waitFor();
+
+  await press(page, "Next");
+  await press(page, "Return ticket");
+  await press(page, "Refund €76.50");
+  await page.locator(".notice", { hasText: "€76.50 is on its way" }).waitFor();
+  await page.getByText("No longer valid").waitFor();
+
+  const phone = await device(PHONE);
+  await phone.goto(await mailedLink(friend, "tickets"));
+  await press(phone, "Log in");
+  await press(phone, "Create an account");
+  for (const [name, value] of Object.entries({ name: "Ben", email: friend, password: PASSWORD })) await phone.fill(`input[name=${name}]`, value);
+  await assertAccessible(phone);
+  await press(phone, "Create an account");
+  await press(phone, "Accept ticket");
+  await press(phone, "Show ticket");
+  assert.ok(![undefined, first, second].includes(await scan(phone)));
+});
+
+scenario("a guest creates an account, and later resets its password", async (device) => {
+  const guest = await createPerson({ isGuest: true });
+  await buy(guest, await createEvent(), [0]);
+  const page = await device();
+  await page.goto(await mailedLink(guest.email, "guest"));
+  await press(page, "Create an account");
+  await page.fill("input[name=password]", "password1");
+  await press(page, "Create account");
+  await page.getByText("too easy to guess").waitFor();
+  await page.fill("input[name=password]", "a forgotten phrase");
+  await press(page, "Create account");
+  await press(page, "Log in");
+  await press(page, "Lost your password or tickets?");
+  await heading(page, "Lost your password");
+  await page.fill("input[name=email]", guest.email);
+  await press(page, "Send link");
+  await page.locator("main").getByText("Check your e-mail").waitFor();
+
+  await page.goto(await mailedLink(guest.email, "reset"));
+  await page.fill("input[name=password]", PASSWORD);
+  await press(page, "Set password");
+  await page.locator("main").getByText("Your password is set").waitFor();
+  await logIn(page, guest);
+  await heading(page, "Midnight Radio");
+  await page.getByRole("link", { name: "Account" }).click();
+  await page.getByText("This device").waitFor();
+  await assertAccessible(page);
+  await press(page, "Log out everywhere");
+  await page.waitForURL("/");
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
+});
