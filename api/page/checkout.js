@@ -1,4 +1,4 @@
-// The checkout of one event: hold, pay, release. Does not use the DOM, and does not need the seating plan. Calls `changed` after each change.
+// The checkout of one event: hold, pay, release. Needs neither the DOM nor the seating plan. Calls `changed` after each change.
 
 import { ApiError, newKey } from "./api.js";
 
@@ -15,6 +15,9 @@ const ALIVE = ["active", "paying"];
 
 /** The place in a store of an event's hold, as `{hold, intent, name}`. @param {string} event */
 export const holdPlace = (event) => `boxoffice.hold.${event}`;
+
+/** The place in a store of an event's selection, as `{seats, areas, promo, intent}`. @param {{id: string, layout: string}} event */
+export const selectionPlace = ({ id, layout }) => `boxoffice.selection.${id}.${layout}`;
 
 /** A stored object; empty if there is none, or it is damaged. @param {Store} store @param {string} place */
 export function stored(store, place) {
@@ -242,7 +245,7 @@ export class Checkout {
     if (hold.state === "converted") return this.finish(hold.order ?? "", hold.id);
     if (!ALIVE.includes(hold.state)) {
       this.hold = hold;
-      return this.drop({ id: hold.decline_code && hold.state === "released" ? "pay-declined-last" : "hold-over" });
+      return this.drop({ id: hold.state === "expired" ? "hold-over" : "hold-ended" });
     }
     this.keep(hold);
     if (hold.state === "paying") return void this.wait();

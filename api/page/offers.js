@@ -68,7 +68,8 @@ export function withoutCompanion(model, states, chosen) {
 }
 
 /**
- * The best seats of each price level, then of other sections and rows, nearest to the stage first. None breaks a seat rule.
+ * The best seats of each price level, then of other sections, then of other rows; each nearest to the stage first.
+ * None breaks a seat rule.
  * @param {SeatModel} model @param {Uint8Array} states
  * @param {number[]} amounts prices by level
  * @param {Wish} wish
@@ -80,18 +81,17 @@ export function findOffers(model, states, amounts, wish) {
   const offers = [];
   /** @type {((offer: Offer) => number)[]} */
   const traits = [({ level }) => amounts[level], ({ seats }) => model.section[seats[0]], ({ seats }) => model.row[seats[0]]];
-  // The cheapest seats are always among the offers.
-  if (all.length > 0) offers.push(all.reduce((kept, one) => (amounts[one.level] < amounts[kept.level] ? one : kept)));
+  const cheapest = all.reduce((kept, one) => (amounts[one.level] < amounts[kept.level] ? one : kept), all[0]);
   for (const trait of traits) {
     const seen = new Set(offers.map(trait));
     for (const offer of all) {
-      if (offers.length === OFFERS_MAX) break;
       if (seen.has(trait(offer))) continue;
       seen.add(trait(offer));
       offers.push(offer);
     }
   }
-  return offers.sort((a, b) => a.cost - b.cost);
+  // The cheapest seats are always among the offers.
+  return offers.indexOf(cheapest) < OFFERS_MAX ? offers.slice(0, OFFERS_MAX) : [...offers.slice(0, OFFERS_MAX - 1), cheapest];
 }
 
 /**
@@ -119,7 +119,8 @@ function bestInRow(model, states, amounts, { quantity, maxPrice, accessible, see
       if (amounts[level] > maxPrice || cost >= (best.get(level)?.cost ?? Infinity)) continue;
       const seats = Array.from({ length: quantity }, (_, at) => first + at);
       const hasSpace = seats.some((seat) => model.kind[seat] === ACCESSIBLE);
-      if (!accessible || (hasSpace && withoutCompanion(model, states, new Set(seats)).length === 0)) best.set(level, { seats, level, cost });
+      if (accessible && (!hasSpace || withoutCompanion(model, states, new Set(seats)).length > 0)) continue;
+      best.set(level, { seats, level, cost });
     }
   }
   return [...best.values()];

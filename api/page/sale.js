@@ -90,7 +90,9 @@ export class Sale {
    */
   async hold(best) {
     const refusal = await (best ? this.selection.holdBest(best) : this.selection.holdChosen(this.total()));
-    if (refusal?.code === "seat_unavailable") this.after(refusal.problem.conflicts.map((/** @type {{index: number}} */ one) => one.index), {});
+    /** @type {Schema<"SeatConflict">[] | undefined} */
+    const conflicts = refusal?.problem.conflicts;
+    if (conflicts) this.after(conflicts.map(({ index }) => index), {});
     if (refusal?.code === "price_changed") {
       // If this fails, the next hold is refused again: it never costs more than the total that was shown.
       /** @type {Schema<"SeatMap"> | null} */

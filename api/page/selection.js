@@ -1,6 +1,6 @@
 // The seats and places that a buyer has selected, until they are held. Survives a reload and a login. Does not use the DOM.
 
-import { stored } from "./checkout.js";
+import { selectionPlace, stored } from "./checkout.js";
 import { FREE } from "./map/state.js";
 import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
 
@@ -28,7 +28,7 @@ export class Selection {
     this.seats = seats;
     this.event = event;
     this.store = store;
-    this.place = `boxoffice.selection.${event.id}.${event.layout}`;
+    this.place = selectionPlace(event);
     this.limit = Math.min(event.per_user_limit || HOLD_MAX, HOLD_MAX);
     const saved = stored(store, this.place);
     /** @type {Set<number>} */
@@ -116,7 +116,7 @@ export class Selection {
     this.advise({ kind: "taken", seats: [...earlier, ...lost].sort((a, b) => a - b), instead });
   }
 
-  /** The nearest adjacent free seats at the same price that break no rule; empty if there are none. @param {number} near @param {number} size */
+  /** The nearest free block at the same price that breaks no rule, or none. @param {number} near @param {number} size */
   nearestBlock(near, size) {
     const { model, seats } = this;
     const blockAt = (/** @type {number} */ first) => Array.from({ length: size }, (_, at) => first + at);

@@ -128,24 +128,6 @@ export function inside(hull, x, y) {
   return odd;
 }
 
-/**
- * The width of a convex outline at a given y (`axis` 1), or its height at a given x (`axis` 0).
- * @param {[number, number][]} hull
- * @param {number} at
- * @param {0 | 1} axis
- */
-export function chord(hull, at, axis) {
-  let [low, high] = [Infinity, -Infinity];
-  for (let i = 0, j = hull.length - 1; i < hull.length; j = i++) {
-    const [a, b] = [hull[i], hull[j]];
-    if (a[axis] > at === b[axis] > at) continue;
-    const cut = a[1 - axis] + ((at - a[axis]) / (b[axis] - a[axis])) * (b[1 - axis] - a[1 - axis]);
-    low = Math.min(low, cut);
-    high = Math.max(high, cut);
-  }
-  return high > low ? high - low : 0;
-}
-
 /** @param {[number, number][]} points @returns {Box} */
 export const boxOf = (points) =>
   points.reduce((box, [x, y]) => union([box, { x0: x, y0: y, x1: x, y1: y }]), { x0: Infinity, y0: Infinity, x1: -Infinity, y1: -Infinity });

@@ -1,11 +1,11 @@
 // A layout as flat arrays with everything the map needs: outlines, spacing, labels and a grid for hit tests. Pure.
 
-import { boxAround, boxOf, buildGrid, chord, closer, clusters, convexHull, grow, inside, measurePitch, stageShape, union } from "./geometry.js";
+import { boxAround, boxOf, buildGrid, closer, clusters, convexHull, grow, inside, measurePitch, stageShape, union } from "./geometry.js";
 
 /**
  * @typedef {{name: string, section: number, first: number, count: number}} Row
  * @typedef {{name: string, first: number, count: number, rows: number[], hulls: [number, number][][], box: import("./geometry.js").Box,
- *            cx: number, cy: number, labelWidth: number, labelHeight: number}} Section
+ *            cx: number, cy: number}} Section
  * @typedef {{name: string, capacity: number, level: number, x: number, y: number, width: number, height: number}} Area
  * @typedef {[name: string, level: number, dx: number, dy: number, kind?: string | number]} Seat placed relative to the previous seat
  * @typedef {object} Layout
@@ -82,7 +82,7 @@ export class SeatModel {
         this.rows.push({ name: row.name, section: number, first: rowFirst, count: seat - rowFirst });
       }
       const box = { x0: 0, y0: 0, x1: 0, y1: 0 };
-      this.sections.push({ name: section.name, first, count: seat - first, rows, hulls: [], box, cx: 0, cy: 0, labelWidth: 0, labelHeight: 0 });
+      this.sections.push({ name: section.name, first, count: seat - first, rows, hulls: [], box, cx: 0, cy: 0 });
     }
   }
 
@@ -118,10 +118,6 @@ export class SeatModel {
     const [largest = []] = parts;
     section.cx = largest.reduce((sum, [x]) => sum + x, 0) / Math.max(1, largest.length);
     section.cy = largest.reduce((sum, [, y]) => sum + y, 0) / Math.max(1, largest.length);
-    const [hull = []] = section.hulls;
-    section.labelHeight = chord(hull, section.cx, 0);
-    const off = section.labelHeight * 0.15;
-    section.labelWidth = Math.min(chord(hull, section.cy - off, 1), chord(hull, section.cy + off, 1));
   }
 
   /**

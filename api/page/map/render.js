@@ -1,6 +1,6 @@
 // Draws the map: sections with their prices when zoomed out, seats when zoomed in, and always the user's selection.
 
-import { boxAround } from "./geometry.js";
+import { boxAround, inside } from "./geometry.js";
 import { inkOn, paintChosen, paintSeat } from "./paint.js";
 import { FREE } from "./state.js";
 import { Tiles, zoomStep } from "./tiles.js";
@@ -128,8 +128,11 @@ export class SeatMap {
       ctx.lineWidth = 1.5;
       ctx.stroke();
     }
-    for (const [index, { name, cx, cy, labelWidth, labelHeight }] of seen) {
-      this.caption(name, this.labels.section(index), ...view.toScreen(cx, cy), labelWidth * view.scale, labelHeight * view.scale);
+    const half = 0.5 / view.scale;
+    for (const [index, { name, cx, cy, hulls }] of seen) {
+      const fits = (/** @type {number} */ width, /** @type {number} */ height) =>
+        [-half, half].every((sx) => [-half, half].every((sy) => inside(hulls[0], cx + sx * width, cy + sy * height)));
+      if (hulls.length > 0) this.caption(name, this.labels.section(index), ...view.toScreen(cx, cy), fits);
     }
   }
 
@@ -142,16 +145,15 @@ export class SeatMap {
   /**
    * Writes a price on a shape, and the name above it if there is room.
    * @param {string} name @param {{text: string, level: number}} price @param {number} x @param {number} y
-   * @param {number} width @param {number} height
+   * @param {(width: number, height: number) => boolean} fits whether the shape has room for a text, in pixels
    */
-  caption(name, { text, level }, x, y, width, height) {
+  caption(name, { text, level }, x, y, fits) {
     const color = this.ground(level).text;
-    const size = Math.min(14, height * 0.7, ((width - 3) / this.measure(text, 10)) * 10);
-    if (size < 8) return;
-    const fits = (/** @type {string} */ words) => height > size * 2.8 && this.measure(words, size * 0.85) < width - 4;
-    const title = [name, name.split(" ").at(-1) ?? name].find(fits);
-    if (title) this.text(title, x, y - size * 0.6, size * 0.85, color, 400);
-    this.text(text, x, title ? y + size * 0.55 : y, size, color, 600);
+    const width = this.measure(text, 1);
+    const both = [13, 11, 9].find((size) => fits(Math.max(width, this.measure(name, 0.9)) * size + 2, size * 2.1));
+    const size = both ?? [12, 10, 9].find((size) => fits(width * size + 2, size));
+    if (both) this.text(name, x, y - both * 0.58, both, color, 400);
+    if (size) this.text(text, x, both ? y + size * 0.58 : y, size, color, 600);
   }
 
   /** @param {number} ratio */
@@ -199,7 +201,7 @@ export class SeatMap {
       const label = this.labels.area(index);
       ctx.fillStyle = this.ground(label.level).fill;
       ctx.fillRect(x - width / 2, y - height / 2, width, height);
-      this.caption(area.name, label, x, y, width, height);
+      this.caption(area.name, label, x, y, (wide, high) => wide < width && high < height);
     }
   }
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { chord, clusters, convexHull, grow, inside } from "../map/geometry.js";
+import { clusters, convexHull, grow, inside } from "../map/geometry.js";
 import { hitTest } from "../map/input.js";
 import { INKS, levelColors } from "../map/paint.js";
 import { SEAT_CLICK, SEAT_TOUCH, View } from "../map/view.js";
@@ -119,11 +119,10 @@ test("an area never covers a seat", () => {
   for (let seat = 0; seat < model.count; seat++) assert.equal(model.areaAt(model.x[seat], model.y[seat]), -1);
 });
 
-test("outlines: hull, growth, containment, chord", () => {
+test("outlines: hull, growth, containment", () => {
   const square = convexHull([[0, 0], [10, 0], [10, 10], [0, 10], [5, 5], [5, 0]]);
   assert.equal(square.length, 4);
   assert.ok(inside(square, 5, 5) && !inside(square, 11, 5));
-  assert.deepEqual([chord(square, 5, 1), chord(square, 5, 0)], [10, 10]);
   const grown = grow([[0, 0]], 2);
   assert.ok(inside(grown, 1, 1) && !inside(grown, 2.1, 2.1));
 });

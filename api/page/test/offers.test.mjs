@@ -40,7 +40,7 @@ test("a free wheelchair space keeps a companion seat", () => {
 test("offers are near the stage, include the cheapest seats, and follow the wish", () => {
   const rows = ["RRxxWC", ...Array(8).fill("......"), "111111"];
   const all = offered(hall(...rows));
-  assert.deepEqual([all.length, all[0], all.at(-1)], [6, [8, 9], [56, 57]]);
+  assert.deepEqual([all.length, all[0], all[1]], [6, [8, 9], [56, 57]]);
   assert.deepEqual(offered(hall(...rows), { maxPrice: 50 }), [[56, 57]]);
   assert.deepEqual(offered(hall(...rows), { accessible: true }), [[4, 5]]);
   assert.deepEqual(offered(hall(...rows), { accessible: true, quantity: 1 }), [[4]]);

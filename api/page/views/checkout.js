@@ -1,11 +1,11 @@
 // The checkout: what is held and for how long, the way to pay, and one button. The card's form stays in place whatever happens to the hold.
 
 import { ApiError } from "../api.js";
-import { Checkout } from "../checkout.js";
+import { Checkout, selectionPlace } from "../checkout.js";
 import { announcement, countdown, money, refundText, shortDate, venueText } from "../format.js";
 import { decodeStates, FREE } from "../map/state.js";
 import { colorsOf, Poster } from "../poster.js";
-import { navigate } from "../router.js";
+import { loginUrl, navigate } from "../router.js";
 import { api, session, site, useEvent, useGet, useInterval, useNow, useTitle, useUser } from "../shop.js";
 import { t } from "../texts.js";
 import { announce, Failure, useAction } from "../ui.js";
@@ -66,9 +66,10 @@ export default function Pay({ params }) {
 
   let content = html`<${Failure} error=${eventError ?? error} retry=${() => (reload(), look())} />`;
   if (!user && error instanceof ApiError && error.status === 401) {
-    content = html`<p>${t("pay-log-in")}</p><a class="button" href="/login?next=${location.pathname}">${t("log-in")}</a>`;
+    content = html`<p>${t("pay-log-in")}</p><a class="button" href=${loginUrl()}>${t("log-in")}</a>`;
   } else if (event && hold) {
-    content = html`<${Summary} event=${event} hold=${hold} /><${Payment} event=${event} hold=${hold} checkout=${checkout} provider=${provider} />`;
+    content = html`<${Summary} event=${event} hold=${hold} />
+      <${Payment} event=${event} hold=${hold} checkout=${checkout} provider=${provider} />`;
   } else if (!hold && checkout.notice) {
     content = html`<p role="alert">${t("hold-unknown")}</p><a class="button" href=${seats}>${t("seats-title")}</a>`;
   }
@@ -100,6 +101,7 @@ function Clock({ checkout }) {
 
 /** @param {{event: FullEvent, hold: Hold}} props */
 function Summary({ event, hold }) {
+  const saved = hold.discount?.amount ? money(hold.discount, { exact: true }) : null;
   return html`<section class="summary">
     <${Poster} event=${event} />
     <div>
@@ -109,7 +111,7 @@ function Summary({ event, hold }) {
         ${rowsOf(placesOf(hold)).map(({ section, text }) => html`<li>${text}, ${section}</li>`)}
         ${hold.areas?.map(({ area, quantity }) => html`<li>${quantity} × ${area}</li>`)}
       </ul>
-      ${hold.discount?.amount ? html`<p>${t("discount", { code: hold.promo ?? "", amount: money(hold.discount, { exact: true }) })}</p>` : null}
+      ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
       <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
     </div>
   </section>`;
@@ -148,7 +150,10 @@ function Payment({ event, hold, checkout, provider }) {
     await checkout.pay(token);
   };
   const onSubmit = (/** @type {Event} */ submit) => (submit.preventDefault(), isOff || run(pay));
-  const release = () => isBusy || checkout.release().then(() => checkout.hold || checkout.phase === "done" || navigate(`/e/${event.id}`, { replace: true }));
+  const release = async () => {
+    await checkout.release();
+    if (checkout.phase === "choosing") navigate(`/e/${event.id}`, { replace: true });
+  };
   const { name, publishable_key: key } = provider.data ?? {};
   const offer = isFree ? t("pay-free") : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
   const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : "pay-waiting" }[String(checkout.phase)];
@@ -162,7 +167,7 @@ function Payment({ event, hold, checkout, provider }) {
     </div>
     <div class="pay-action">
       ${checkout.ended
-        ? html`<${Ended} checkout=${checkout} hold=${checkout.ended} />`
+        ? html`<${Ended} event=${event} checkout=${checkout} hold=${checkout.ended} />`
         : html`${error ? html`<${Failure} error=${error} />` : html`<${Message} notice=${checkout.notice} />`}
             ${bank.link && html`<p role="alert">${t("bank-asks")}</p><a class="button wide" href=${bank.link}>${t("bank-open")}</a>`}
             <button class=${bank.link ? "button outline wide" : "button wide"} aria-disabled=${isOff} aria-live="polite">
@@ -170,7 +175,10 @@ function Payment({ event, hold, checkout, provider }) {
             </button>`}
     </div>
     <${Terms} event=${event} isFree=${isFree} />
-    ${checkout.mayAct() && html`<button type="button" class="link release" onClick=${release}>${t(hold.seats.length > 0 ? "release" : "release-tickets")}</button>`}
+    ${checkout.mayAct() &&
+    html`<button type="button" class="link release" onClick=${() => run(release)}>
+      ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
+    </button>`}
   </form>`;
 }
 
@@ -180,13 +188,17 @@ function Terms({ event: { refunds, time_zone, min_age, organiser }, isFree }) {
     href && html` <a class="link" href=${href} target="_blank" rel="noopener">${text}</a>`;
   return html`<p class="hint terms">
     ${!isFree && refundText(refunds, time_zone, api.now())} ${min_age ? t("pay-age", { age: min_age }) : ""}
-    ${organiser && link(`mailto:${organiser.email}`, organiser.name)}${link(site.terms_url, t("site-terms"))}${link(site.privacy_url, t("site-privacy"))}
+    ${organiser && link(`mailto:${organiser.email}`, organiser.name)}
+    ${link(site.terms_url, t("site-terms"))}${link(site.privacy_url, t("site-privacy"))}
   </p>`;
 }
 
-/** After a hold has ended: whether its seats are free, and the button to hold them again. @param {{checkout: Checkout, hold: Hold}} props */
-function Ended({ checkout, hold }) {
-  const { id } = checkout.event;
+/**
+ * After a hold has ended: whether its seats are free, and the button to hold them again.
+ * @param {{event: FullEvent, checkout: Checkout, hold: Hold}} props
+ */
+function Ended({ event, checkout, hold }) {
+  const { id } = event;
   /** @type {ReturnType<typeof useGet<Schema<"SeatMap">>>} */
   const { data: map, reload } = useGet(`/event/${id}/seat`);
   useInterval(reload, 5000);
@@ -194,11 +206,15 @@ function Ended({ checkout, hold }) {
   const areFree = hold.seats.length > 0 && hold.seats.every(({ index }) => states?.[index] === FREE);
   const { notice, phase } = checkout;
   const code = notice && "error" in notice && notice.error instanceof ApiError ? notice.error.code : "";
-  const isLost = ["seat_unavailable", "sold_out", "orphan_seats", "promo_refused", "admission_required"].includes(code) && !(areFree && code === "sold_out");
+  const isLost = ["seat_unavailable", "orphan_seats", "promo_refused", "admission_required"].includes(code);
   const why = notice && "id" in notice && notice.id !== "retrying" ? t(notice.id) : "";
   const free = areFree ? t("still-free", { places: placesText(placesOf(hold)), count: hold.seats.length }) : t("maybe-free");
   if (isLost) {
-    return html`<p class="notice error" role="alert">${t("hold-lost")}</p><a class="button wide" href="/e/${id}/seats">${t("choose-again")}</a>`;
+    // The seat page keeps what is still free, and offers other seats for the rest.
+    const [seats, areas] = [hold.seats.map(({ index }) => index), hold.areas?.map(({ index, quantity }) => [index, quantity])];
+    const keep = () => sessionStorage.setItem(selectionPlace(event), JSON.stringify({ seats, areas, promo: hold.promo }));
+    return html`<p class="notice error" role="alert">${t("hold-lost")}</p>
+      <a class="button wide" href="/e/${id}/seats" onClick=${keep}>${t("choose-again")}</a>`;
   }
   return html`${why ? html`<p class="notice error" role="alert">${why} ${free}</p>` : html`<${Message} notice=${notice} />`}
     <button type="button" class="button wide" aria-disabled=${phase === "holding"} onClick=${() => checkout.holdAgain()}>

@@ -30,7 +30,8 @@ export default function Seats({ params }) {
     <header class="buy-top">
       <h1>${event?.name ?? t("seats-title")}</h1>
       <p class="soft">${event && `${shortDate(event.starts_at, event.time_zone)}, ${venueText(event.venue)}`}</p>
-      ${hasMap && html`<button type="button" class="plain" onClick=${() => setIsList(!isList)}>${t(isList ? "show-map" : "show-list")}</button>`}
+      ${hasMap &&
+      html`<button type="button" class="plain" onClick=${() => setIsList(!isList)}>${t(isList ? "show-map" : "show-list")}</button>`}
       <a class="plain" href="/e/${params.id}">${t("close")}</a>
     </header>
     <main id="main" tabindex="-1" class=${hasMap ? "" : "without-map"} aria-busy=${!sale && !error && !saleError}>

@@ -1,6 +1,7 @@
 ## Seats
 
 seats-title = Plätze wählen
+section = Block { $name }
 row = Reihe { $row }
 seat = Platz { $seat }
 row-seats = Reihe { $row }, { $count ->
@@ -19,6 +20,7 @@ free-from = { $count } frei, ab { $price }
 
 ## The map and the seat list
 
+map-sold-out = ausverkauft
 stage = Bühne
 pitch = Spielfeld
 map-label = Saalplan. Verschiebe ihn mit den Pfeiltasten, und zoome mit Plus und Minus. Mit der Tastatur wählst du in der Platzliste.
@@ -72,6 +74,7 @@ queue-go = Anstellen
 
 ## Advice while choosing
 
+got-it = OK
 dismiss = Jetzt nicht
 advice-taken = { $places } { $count ->
     [one] wurde
@@ -117,6 +120,7 @@ details-email = E-Mail für deine Tickets
 to-payment = Weiter zur Zahlung
 code = Aktionscode
 code-add = Code eingeben
+code-use = Code verwenden
 code-change = Code ändern
 
 ## The waiting list
@@ -127,11 +131,11 @@ wait-log-in = Anmelden und eintragen
 wait-account = Konto anlegen und eintragen
 wait-join = In die Warteliste eintragen
 wait-change = Änderungen speichern
-wait-position = Du bist Nummer { $position } auf der Liste, für { $count ->
+waitlist-position = Du bist Nummer { $position } auf der Liste, für { $count ->
     [one] 1 Ticket
    *[other] { $count } Tickets
 }. Wir schicken eine E-Mail, wenn du dran bist.
-wait-offer = Du bist dran. { $count ->
+waitlist-offer = Du bist dran. { $count ->
     [one] 1 Ticket ist
    *[other] { $count } Tickets sind
 } für dich reserviert.
@@ -166,6 +170,7 @@ pay-unavailable = { error-payments_unavailable }
 pay-impossible = Dieser Shop nimmt keine Zahlungen an. Frag den Veranstalter, wie du diese Tickets kaufen kannst.
 pay-declined-last = Zu viele Zahlungen wurden abgelehnt, deshalb ist deine Reservierung beendet.
 pay-log-in = Melde dich mit dem Konto an, das diese Tickets reserviert hat.
+hold-ended = Deine Reservierung ist beendet.
 hold-over = Deine Zeit ist um.
 still-free = { $places } { $count ->
     [one] ist

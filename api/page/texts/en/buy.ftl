@@ -1,6 +1,7 @@
 ## Seats
 
 seats-title = Choose seats
+section = Section { $name }
 row = Row { $row }
 seat = Seat { $seat }
 row-seats = Row { $row }, { $count ->
@@ -19,6 +20,7 @@ free-from = { $count } free, from { $price }
 
 ## The map and the seat list
 
+map-sold-out = sold out
 stage = Stage
 pitch = Pitch
 map-label = Seat map. Move with the arrow keys, and zoom with plus and minus. To choose with the keyboard, open the seat list.
@@ -72,6 +74,7 @@ queue-go = Join the queue
 
 ## Advice while choosing
 
+got-it = OK
 dismiss = Not now
 advice-taken = { $places } { $count ->
     [one] was
@@ -117,6 +120,7 @@ details-email = E-mail for your tickets
 to-payment = Continue to payment
 code = Promo code
 code-add = Add a code
+code-use = Use this code
 code-change = Change code
 
 ## The waiting list
@@ -127,11 +131,11 @@ wait-log-in = Log in to join
 wait-account = Create an account to join
 wait-join = Join the waiting list
 wait-change = Save changes
-wait-position = You are number { $position } in line, for { $count ->
+waitlist-position = You are number { $position } in line, for { $count ->
     [one] 1 ticket
    *[other] { $count } tickets
 }. We’ll send an e-mail when it’s your turn.
-wait-offer = It’s your turn. { $count ->
+waitlist-offer = It’s your turn. { $count ->
     [one] 1 ticket is
    *[other] { $count } tickets are
 } held for you.
@@ -166,6 +170,7 @@ pay-unavailable = { error-payments_unavailable }
 pay-impossible = This shop cannot take payments. Ask the organiser how to buy these tickets.
 pay-declined-last = Too many payments were declined, so your hold has ended.
 pay-log-in = Log in with the account that holds these tickets.
+hold-ended = Your hold has ended.
 hold-over = Your time is up.
 still-free = { $places } { $count ->
     [one] is

@@ -2,7 +2,7 @@
 
 import { money } from "../../format.js";
 import { t } from "../../texts.js";
-import { Failure } from "../../ui.js";
+import { Failure, Lazy } from "../../ui.js";
 import { html } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
 import { Message, Stepper } from "./parts.js";
@@ -17,6 +17,12 @@ export function Areas({ event }) {
   const { sale, error, load } = useSale(event);
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
+  if (sale.isSoldOut() && !checkout.hold && selection.quantity() === 0) {
+    return html`<div class="areas">
+      <h2>${t("sale-sold-out")}</h2>
+      <${Lazy} load=${() => import("./waitlist.js")} name="Waitlist" event=${event} />
+    </div>`;
+  }
   const line = (/** @type {import("../../map/model.js").Area} */ { name, level }, /** @type {number} */ area) => {
     const [free, value] = [sale.freeIn(area), selection.areas.get(area) ?? 0];
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);

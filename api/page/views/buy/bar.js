@@ -1,7 +1,7 @@
 // From a selection to the checkout: the bar with the total, and the dialog for a guest's details and a promo code.
 
 import { countdown, money, saleNote, saleState } from "../../format.js";
-import { navigate } from "../../router.js";
+import { loginUrl, navigate } from "../../router.js";
 import { Sale } from "../../sale.js";
 import { api, session, useNow, useUser } from "../../shop.js";
 import { t } from "../../texts.js";
@@ -74,7 +74,7 @@ export function Bar({ sale, best = { quantity: 1 } }) {
   };
   const draw = (/** @type {unknown} */ title, /** @type {unknown} */ line, /** @type {unknown} */ action) =>
     html`<div class="bar">
-      <div><b>${title}</b><p class="soft figures">${line}</p></div>
+      <div><b aria-live="polite">${title}</b><p class="soft figures">${line}</p></div>
       ${action}
       ${dialog && html`<${Details} sale=${sale} hasCode=${dialog === "code"} send=${send} close=${() => setDialog("")} />`}
     </div>`;
@@ -96,8 +96,9 @@ export function Bar({ sale, best = { quantity: 1 } }) {
   const line = html`${!isEmpty && html`<span>${money(sale.total(), { exact: true })}</span>`}
     <button type="button" class="link" onClick=${() => setDialog("code")}>${code ? t("code-change") : t("code-add")}</button>`;
   const label = t(checkout.phase === "holding" ? "holding" : isEmpty && !isOff ? "find-seats" : "continue");
-  const title = html`<span aria-live="polite">${isEmpty ? t(sale.model.count > 0 ? "none-seats" : "none-tickets") : summary(sale)}</span>`;
-  return draw(title, line, html`<button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>`);
+  const title = isEmpty ? t(sale.model.count > 0 ? "none-seats" : "none-tickets") : summary(sale);
+  const button = html`<button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>`;
+  return draw(title, line, isEmpty && isOff && !best.accessible && sale.isSoldOut() ? null : button);
 }
 
 /** What was typed into the dialog, in case it is closed and opened again. */
@@ -107,8 +108,14 @@ const typed = { email: "", name: "" };
 function Details({ sale: { selection, checkout }, hasCode, send, close }) {
   const user = useUser();
   const [showsCode, setShowsCode] = useState(hasCode || selection.promo !== "");
+  // With nothing selected, a code is only kept for later.
+  const isOnlyCode = useState(hasCode && selection.quantity() === 0)[0];
+  const isGuest = (useState(!user)[0] || !user) && !isOnlyCode;
   const submit = async () => {
-    if (!session.user) await session.asGuest(typed.email.trim(), typed.name.trim());
+    if (isOnlyCode) return close();
+    const address = typed.email.trim();
+    if (!session.user) await session.asGuest(address, typed.name.trim());
+    else if (isGuest && address.toLowerCase() !== session.user.email.toLowerCase()) await session.correctEmail(address);
     const refused = await send();
     if (!checkout.hold && !refused) close();
     if (!refused) return;
@@ -123,16 +130,16 @@ function Details({ sale: { selection, checkout }, hasCode, send, close }) {
   const name = bind(typed.name, (value) => (typed.name = value));
   const code = bind(selection.promo, (value) => ((selection.promo = value), selection.save()));
   useEffect(() => void (showsCode && !hasCode && document.getElementsByName("promo")[0]?.focus()), [showsCode]);
-  return html`<${Dialog} title=${t(user ? "code-add" : "details-title")} close=${close}>
-    <${Form} submit=${t(selection.quantity() > 0 ? "to-payment" : "find-seats")} send=${submit}>
-      ${!user &&
+  return html`<${Dialog} title=${t(isGuest ? "details-title" : "code-add")} close=${close}>
+    <${Form} submit=${t(isOnlyCode ? "code-use" : "to-payment")} send=${submit}>
+      ${isGuest &&
       html`<${Field} label=${t("details-email")} name="email" type="email" autocomplete="email" maxlength="254" ...${email} />
         <${Field} label=${t("field-name")} name="name" autocomplete="name" maxlength="120" ...${name} />`}
       ${showsCode && html`<${Field} label=${t("code")} name="promo" required=${false} autocomplete="off" maxlength="40" ...${code} />`}
     <//>
-    ${!user &&
+    ${isGuest &&
     html`<p class="details-links">
-      <a class="link" href="/login?next=${encodeURIComponent(location.pathname)}">${t("log-in")}</a>
+      <a class="link" href=${loginUrl()}>${t("log-in")}</a>
       ${!showsCode && html`<button type="button" class="link" onClick=${() => setShowsCode(true)}>${t("code-add")}</button>`}
     </p>`}
   <//>`;

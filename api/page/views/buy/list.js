@@ -5,6 +5,7 @@ import { FREE } from "../../map/state.js";
 import { t } from "../../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { ownSeats, seatText } from "./map.js";
+import { sectionText } from "./parts.js";
 
 /** @import { Sale } from "../../sale.js" */
 
@@ -27,7 +28,7 @@ export function SeatList({ sale, look }) {
       </button>
     </li>`;
   const sectionLine = (/** @type {{name: string}} */ { name }, /** @type {number} */ index) =>
-    line(name, sale.cheapestInSection(index), seats.free[index], () => go({ section: index, row: -1 }));
+    line(sectionText(name), sale.cheapestInSection(index), seats.free[index], () => go({ section: index, row: -1 }));
   const areaLine = (/** @type {{name: string, level: number}} */ { name, level }, /** @type {number} */ area) =>
     line(name, sale.freeIn(area) > 0 ? level : -1, sale.freeIn(area), () => selection.setArea(area, (selection.areas.get(area) ?? 0) + 1));
   const rowLine = (/** @type {number} */ index) => {
@@ -41,11 +42,14 @@ export function SeatList({ sale, look }) {
     const isOff = seats.states[seat] !== FREE && !own.includes(seat);
     return html`<li>
       <button type="button" aria-label=${label} title=${label} aria-pressed=${own.includes(seat)} aria-disabled=${isOff}
-        style=${{ "--level": look.colors[model.level[seat]] }} onClick=${() => selection.toggle(seat)}>${model.names[seat]}</button>
+        style=${{ "--level": look.colors[model.level[seat]] }} onClick=${() => selection.toggle(seat)}>
+        ${model.names[seat]} ${!isOff && html`<small>${money(prices.of(model.level[seat]))}</small>`}
+      </button>
     </li>`;
   };
 
-  const title = [model.sections[section]?.name ?? t("sections"), row >= 0 && t("row", { row: model.rows[row].name })].filter(Boolean);
+  const title = [section < 0 ? t("sections") : sectionText(model.sections[section].name)];
+  if (row >= 0) title.push(t("row", { row: model.rows[row].name }));
   const back = () => go({ section: row >= 0 ? section : -1, row: -1 });
   return html`<section class="seat-list">
     <div class="panel-head">

@@ -8,7 +8,7 @@ import { FREE } from "../../map/state.js";
 import { SEAT_CLICK, View } from "../../map/view.js";
 import { t } from "../../texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
-import { placesText } from "./parts.js";
+import { placesText, sectionText } from "./parts.js";
 
 /** @import { Sale } from "../../sale.js" */
 /** @import { Hit } from "../../map/input.js" */
@@ -31,7 +31,7 @@ export function seatText(sale, seat) {
 function labelsOf(sale) {
   const { model, prices, event } = sale;
   // Formatting is too slow for each section in each frame.
-  const texts = new Map([[-1, t("sale-sold-out")]]);
+  const texts = new Map([[-1, t("map-sold-out")]]);
   const label = (/** @type {number} */ level) => {
     const amount = level < 0 ? -1 : prices.of(level).amount;
     if (!texts.has(amount)) texts.set(amount, money(prices.of(level)));
@@ -85,10 +85,13 @@ export function MapCanvas({ sale, look, control }) {
 function HoverCard({ sale, hit, x, y, width }) {
   const { model, prices } = sale;
   let lines;
-  if (hit.kind === "seat") lines = [placesText([model.place(hit.seat)]), `${model.place(hit.seat).section}, ${seatText(sale, hit.seat)}`];
-  else if (hit.kind === "section") {
+  if (hit.kind === "seat") {
+    const section = sectionText(model.place(hit.seat).section);
+    lines = [placesText([model.place(hit.seat)]), `${section}, ${seatText(sale, hit.seat)}`];
+  } else if (hit.kind === "section") {
     const [level, count] = [sale.cheapestInSection(hit.section), sale.seats.free[hit.section]];
-    lines = [model.sections[hit.section].name, level < 0 ? t("sale-sold-out") : t("free-from", { count, price: money(prices.of(level)) })];
+    const price = level < 0 ? t("sale-sold-out") : t("free-from", { count, price: money(prices.of(level)) });
+    lines = [sectionText(model.sections[hit.section].name), price];
   } else return null;
   const style = { left: `${x}px`, top: `${y}px`, translate: `${-100 * (x / width)}% ${y < 90 ? "28px" : "calc(-100% - 24px)"}` };
   return html`<p class="hover-card" style=${style} aria-hidden="true"><b>${lines[0]}</b>${lines[1]}</p>`;

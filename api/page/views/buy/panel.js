@@ -6,7 +6,7 @@ import { findOffers, keepPositions, orphans } from "../../offers.js";
 import { t } from "../../texts.js";
 import { html, useId, useLayoutEffect, useMemo, useRef } from "../../vendor/preact.js";
 import { usePriceList } from "./map.js";
-import { noticeText, numbersText, placesText, Stepper } from "./parts.js";
+import { noticeText, numbersText, placesText, sectionText, Stepper } from "./parts.js";
 
 /** @import { Offer, Wish } from "../../offers.js" */
 /** @import { Sale } from "../../sale.js" */
@@ -19,7 +19,7 @@ export function useOffers(sale, wish) {
     const { model, seats: { states } } = sale;
     const amounts = sale.amounts();
     const isGood = (/** @type {Offer} */ { seats, level }) =>
-      amounts[level] <= wish.maxPrice && seats.every((seat) => states[seat] === FREE) && orphans(model, states, new Set(seats)).length === 0;
+      amounts[level] <= wish.maxPrice && seats.every((seat) => states[seat] === FREE) && !orphans(model, states, new Set(seats)).length;
     return (shown.offers = keepPositions(shown.offers, () => findOffers(model, states, amounts, wish), isGood));
   }, [wish, sale.version]);
 }
@@ -30,10 +30,12 @@ export function Filters({ sale, wish, setWish, isSoldOut }) {
   const prices = usePriceList(sale).map(({ price }) => price).slice(0, -1);
   const hasSpaces = useMemo(() => sale.model.kind.includes(1), [sale]);
   // A dynamic price may have moved away from the limit that the user chose.
-  if (wish.maxPrice < Infinity && !prices.some(({ amount }) => amount === wish.maxPrice)) prices.push({ ...sale.prices.unit, amount: wish.maxPrice });
+  const isListed = wish.maxPrice === Infinity || prices.some(({ amount }) => amount === wish.maxPrice);
+  if (!isListed) prices.push({ ...sale.prices.unit, amount: wish.maxPrice });
   const onCount = (/** @type {number} */ quantity) => setWish({ ...wish, quantity });
-  const onPrice = (/** @type {{currentTarget: HTMLSelectElement}} */ event) => setWish({ ...wish, maxPrice: Number(event.currentTarget.value) });
-  return html`<div class="filters">
+  const onPrice = (/** @type {{currentTarget: HTMLSelectElement}} */ event) =>
+    setWish({ ...wish, maxPrice: Number(event.currentTarget.value) });
+  return html`<div class="wish">
     <div class="line" hidden=${isSoldOut}>
       <span>${t("people")}</span>
       <${Stepper} label=${t("people")} value=${wish.quantity} min=${1} max=${sale.selection.limit} set=${onCount} />
@@ -56,7 +58,9 @@ export function Filters({ sale, wish, setWish, isSoldOut }) {
 
 /** The areas that have room for a party. @param {Sale} sale @param {Wish} wish */
 export const areasFor = (sale, { quantity, maxPrice, accessible }) =>
-  [...sale.model.areas.entries()].filter(([area, { level }]) => !accessible && sale.freeIn(area) >= quantity && sale.prices.of(level).amount <= maxPrice);
+  [...sale.model.areas.entries()].filter(
+    ([area, { level }]) => !accessible && sale.freeIn(area) >= quantity && sale.prices.of(level).amount <= maxPrice,
+  );
 
 /** @param {{sale: Sale, look: Look, wish: Wish, offers: Offer[], take: (seats: number[], areas?: Map<number, number>) => void}} props */
 export function Offers({ sale, look, wish, offers, take }) {
@@ -74,7 +78,8 @@ export function Offers({ sale, look, wish, offers, take }) {
     </li>`;
   const seatLines = offers.map(({ seats, level }) => {
     const places = seats.map((seat) => model.place(seat));
-    const note = [places[0].section, seats.some((seat) => model.kind[seat] === 3) && t("kind-restricted")].filter(Boolean).join(", ");
+    const isRestricted = seats.some((seat) => model.kind[seat] === 3);
+    const note = [sectionText(places[0].section), isRestricted && t("kind-restricted")].filter(Boolean).join(", ");
     const isOn = seats.every((seat) => selection.chosen.has(seat));
     return line({ key: `${seats}`, level, title: placesText(places), note, isOn, onClick: () => take(seats) });
   });
@@ -94,7 +99,7 @@ export function Picked({ sale }) {
     const place = model.place(seat);
     const remove = () => (selection.toggle(seat), document.getElementById("main")?.focus());
     return html`<li class="line" key=${seat}>
-      <span><b>${placesText([place])}</b><small>${place.section}, ${money(prices.of(model.level[seat]))}</small></span>
+      <span><b>${placesText([place])}</b><small>${sectionText(place.section)}, ${money(prices.of(model.level[seat]))}</small></span>
       <button type="button" class="plain" aria-label="${t("remove")}: ${placesText([place])}" onClick=${remove}>${t("remove")}</button>
     </li>`;
   };
@@ -119,24 +124,29 @@ export function Picked({ sale }) {
 export function adviceOf(sale, take) {
   const { model, selection, checkout } = sale;
   const { advice } = selection;
+  if (checkout.ended && checkout.notice && "id" in checkout.notice && checkout.notice.id.startsWith("hold-")) {
+    return { text: `${t(checkout.notice.id)} ${t("maybe-free")}`, action: [t("hold-again", { count: 2 }), () => checkout.holdAgain()] };
+  }
   if (checkout.notice) return { text: noticeText(checkout.notice), isUrgent: checkout.phase !== "holding" };
   if (!advice) return null;
   const text = (/** @type {number[]} */ list) => placesText(list.map((seat) => model.place(seat)));
-  const args = { count: advice.seats.length, places: text(advice.seats), seats: numbersText(advice.seats.map((seat) => model.names[seat])) };
+  const names = advice.seats.map((seat) => model.names[seat]);
+  const args = { count: advice.seats.length, places: text(advice.seats), seats: numbersText(names) };
   const said = t(`advice-${advice.kind}`, args);
   const add = () => advice.seats.filter((seat) => !selection.chosen.has(seat)).forEach((seat) => selection.toggle(seat, true));
   if (advice.kind === "held") return { text: said, action: [t("release"), () => (selection.advise(null), checkout.release())] };
   if (advice.kind === "wheelchair" || advice.kind === "companion") return { text: said, action: [t("advice-need"), add] };
   if (advice.kind !== "taken") {
-    const fits = selection.quantity() + args.count <= selection.limit;
-    return fits ? { text: `${said} ${t("advice-take-too", args)}`, action: [t("advice-take", args), add] } : { text: `${said} ${t("advice-move")}` };
+    if (selection.quantity() + args.count > selection.limit) return { text: `${said} ${t("advice-move")}` };
+    return { text: `${said} ${t("advice-take-too", args)}`, action: [t("advice-take", args), add] };
   }
   const { instead } = advice;
   if (instead.length === 0 || instead.some((seat) => sale.seats.states[seat] !== FREE)) {
     return { text: `${said} ${t("advice-choose", args)}`, isUrgent: true };
   }
   const offer = { count: instead.length, places: text(instead), price: money(sale.prices.total(model, instead, new Map())) };
-  return { text: `${said} ${t("advice-instead", offer)}`, isUrgent: true, action: [t("advice-take", offer), () => take(instead, selection.areas)] };
+  const swap = () => take(instead, selection.areas);
+  return { text: `${said} ${t("advice-instead", offer)}`, isUrgent: true, action: [t("advice-take", offer), swap] };
 }
 
 /** @param {{sale: Sale, advice: NonNullable<ReturnType<typeof adviceOf>>}} props */
@@ -156,7 +166,7 @@ export function Advice({ sale, advice: { text, isUrgent, action } }) {
     <p role="alert" class=${isUrgent ? "signal" : ""}>${text}</p>
     <div>
       ${action && html`<button type="button" class="link" onClick=${action[1]}>${action[0]}</button>`}
-      <button type="button" class="plain" onClick=${() => sale.selection.advise(null)}>${t("dismiss")}</button>
+      <button type="button" class="plain" onClick=${() => sale.selection.advise(null)}>${t(action ? "dismiss" : "got-it")}</button>
     </div>
   </div>`;
 }

@@ -21,13 +21,17 @@ export function numbersText(names) {
   return isRange ? `${sorted[0]}–${sorted.at(-1)}` : listOf(sorted);
 }
 
+/** `Stalls`, or `Section 128`. @param {string} name */
+export const sectionText = (name) => (/^\d|^.$/.test(name) ? t("section", { name }) : name);
+
 /** The seats of each row: `{section: "Stalls", text: "Row 6, seats 14 and 15"}`. @param {Place[]} places */
 export function rowsOf(places) {
   const keyOf = (/** @type {Place} */ { section, row }) => JSON.stringify([section, row]);
   return [...new Set(places.map(keyOf))].map((key) => {
     const own = places.filter((place) => keyOf(place) === key);
     const { section = "", row = "" } = own[0];
-    return { section, text: t("row-seats", { row, count: own.length, seats: numbersText(own.map(({ seat = "" }) => seat)) }) };
+    const seats = numbersText(own.map(({ seat = "" }) => seat));
+    return { section: sectionText(section), text: t("row-seats", { row, count: own.length, seats }) };
   });
 }
 

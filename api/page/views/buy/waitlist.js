@@ -2,6 +2,7 @@
 
 import { Checkout } from "../../checkout.js";
 import { money } from "../../format.js";
+import { loginUrl } from "../../router.js";
 import { api, useGet, useUser } from "../../shop.js";
 import { t } from "../../texts.js";
 import { useAction } from "../../ui.js";
@@ -29,14 +30,14 @@ export function Waitlist({ event }) {
 
   if (entry?.offer) {
     return html`<div class="waitlist">
-      <p>${t("wait-offer", { count: entry.quantity })}</p>
+      <p>${t("waitlist-offer", { count: entry.quantity })}</p>
       <a class="button wide" href="/checkout/${event.id}/${entry.offer.id}">${t("pay-now")}</a>
     </div>`;
   }
   if (!hasAccount) {
     return html`<div class="waitlist">
       <p>${t("wait-how")}</p>
-      <a class="button wide" href=${user ? "/account" : `/login?next=/e/${event.id}`}>${t(user ? "wait-account" : "wait-log-in")}</a>
+      <a class="button wide" href=${user ? "/account" : loginUrl()}>${t(user ? "wait-account" : "wait-log-in")}</a>
     </div>`;
   }
   const max = Math.min(event.per_user_limit || QUANTITY_MAX, QUANTITY_MAX);
@@ -47,7 +48,7 @@ export function Waitlist({ event }) {
   const onCount = (/** @type {number} */ quantity) => setChanges({ ...changes, quantity });
   const join = () => run(() => checkout.joinWaitlist(wanted));
   return html`<div class="waitlist">
-    <p role="status">${entry?.position ? t("wait-position", { count: entry.quantity, position: entry.position }) : t("wait-how")}</p>
+    <p role="status">${entry?.position ? t("waitlist-position", { count: entry.quantity, position: entry.position }) : t("wait-how")}</p>
     <div class="line"><b>${t("people")}</b><${Stepper} label=${t("people")} value=${wanted.quantity} min=${1} max=${max} set=${onCount} /></div>
     ${prices.length > 0 &&
     html`<div class="line">

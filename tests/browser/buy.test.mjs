@@ -1,0 +1,184 @@
+// From an event to a paid order, and what can go wrong on the way.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+
+import { CARDS, CONTINUE, continueAsGuest, PAY, reportExpired, typeCard, typeGuest, useStripe } from "./buying.mjs";
+import { asStaff, buy, call, createEvent, createPerson, eventually, hall } from "./cluster.mjs";
+import { logIn } from "./devices.mjs";
+import { assertAccessible, DESKTOP, PHONE, scenario } from "./harness.mjs";
+
+/** Requests that pass through a service worker cannot be intercepted. */
+const INTERCEPTED = { serviceWorkers: "block" };
+
+const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+const button = (page, name) => page.getByRole("button", { name });
+
+/** Presses Tab until an element has the focus, and then Enter. */
+async function enter(page, target) {
+  await target.waitFor();
+  for (let presses = 0; !(await target.evaluate((node) => node === document.activeElement)); presses++) {
+    assert.ok(presses < 40, `Tab does not reach ${target}`);
+    await page.keyboard.press("Tab");
+  }
+  await page.keyboard.press("Enter");
+}
+
+for (const [name, screen] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
+  scenario(`${name}: a guest finds an event, and pays in five taps and through the bank's page`, async (device) => {
+    const word = `Nocturne${randomUUID().slice(0, 6)}`;
+    const event = await createEvent({ name: word });
+    await eventually("the event in the search", async () => (await call("GET", `/event/search?q=${word}`)).data.length > 0);
+    const page = await device({ ...screen, ...INTERCEPTED, colorScheme: name === "phone" ? "dark" : "light" });
+    const tap = (target) => (screen.hasTouch ? target.tap() : target.click());
+    await useStripe(page);
+    await page.goto(`/search?q=${word}`);
+    await tap(page.locator(`main a[href="/e/${event.id}"]`).first());
+
+    await tap(page.getByRole("link", { name: "Choose seats" }));
+    await tap(page.locator(".offers .offer").first());
+    await sees(page, "€170.00");
+    await assertAccessible(page);
+    await tap(page.locator(CONTINUE));
+    await typeGuest(page);
+    await tap(button(page, "Continue to payment"));
+    await typeCard(page, CARDS.asksBank);
+    await assertAccessible(page);
+    await tap(button(page, "Pay €170.00"));
+
+    await button(page, /accept/i).click();
+    await sees(page, /You.re going!/);
+    assert.equal((await call("GET", `/event/${event.id}/seat`)).counts[0].sold, 2);
+  });
+}
+
+scenario("on a phone, a tap zooms in, two more select and deselect one seat, and the map never moves", async (device) => {
+  const event = await createEvent({ plan: hall(15, 21), orphan_rule: true });
+  const page = await device(PHONE);
+  await page.goto(`/e/${event.id}/seats`);
+  await sees(page, "No seats yet");
+  const box = await page.locator("canvas").boundingBox();
+  assert.ok(box.height >= 0.6 * PHONE.viewport.height, `the map is ${box.height} px high`);
+  for (const text of ["No seats yet", /^1 seat, row/, "No seats yet"]) {
+    await page.touchscreen.tap(box.width / 2, box.y + box.height / 2);
+    await sees(page, text);
+    assert.deepEqual(await page.locator("canvas").boundingBox(), box);
+  }
+});
+
+scenario("two people race for one seat: the keyboard user wins, and the other keeps a seat and gets an alternative", async (device) => {
+  const event = await createEvent({ orphan_rule: true });
+  const [fast, slow] = [await device(DESKTOP), await device(PHONE)];
+  await slow.routeWebSocket(/seat\/live/, () => {});
+  for (const page of [fast, slow]) {
+    await page.goto(`/e/${event.id}/seats`);
+    for (const name of ["Seat list", /^Stalls/, /^Row 2 12 free/, /^Seat 2,/]) await enter(page, button(page, name));
+    await sees(page, "This leaves seat 1 alone. Take it too?");
+  }
+  await assertAccessible(slow);
+  for (const name of [/^Seat 3,/, /^Seat 4,/, /^Seat 2,/]) await button(slow, name).click();
+  await button(fast, /^Seat 3,/).press("Enter");
+  for (const name of ["Take it", "Continue"]) await enter(fast, button(fast, name));
+  await typeGuest(fast);
+  await fast.keyboard.press("Enter");
+  await sees(fast, "Row 2, seats 1–3");
+
+  await continueAsGuest(slow);
+  await sees(slow, "Row 2, seat 3 was just taken.");
+  await sees(slow, "1 seat, row 2");
+  await button(slow, "Take them").click();
+  await slow.click(CONTINUE);
+  await sees(slow, "Pay €170.00");
+});
+
+scenario("no failure of a payment loses the hold or the card's details", async (device) => {
+  const event = await createEvent();
+  const page = await device({ ...PHONE, ...INTERCEPTED });
+  await useStripe(page);
+  await page.route("https://js.stripe.com/*/stripe.js", (route) => route.abort(), { times: 1 });
+  await page.goto(`/e/${event.id}/seats`);
+  await page.click(".offers .offer");
+  await continueAsGuest(page);
+  await sees(page, "The card form did not load.");
+  await button(page, "Try again").click();
+  const fails = async (text) => {
+    await page.click(PAY);
+    await sees(page, text);
+  };
+  await typeCard(page, "4242");
+  await fails("Check your card details");
+  await typeCard(page, CARDS.declined);
+  await fails("Your card was declined.");
+  await typeCard(page, CARDS.pays);
+
+  await page.route("**/pay", (route) => route.fulfill({ status: 503, headers: { "Retry-After": "0" }, json: { code: "no_quorum" } }));
+  await fails("nothing was booked or changed. Try again");
+  await page.unroute("**/pay");
+  // The payment arrives, and the network fails before its response does.
+  const sent = [];
+  page.on("request", (request) => request.url().endsWith("/pay") && sent.push(request.headers()["idempotency-key"] + request.postData()));
+  await page.route("**/pay", async (route) => {
+    await route.fetch();
+    await page.context().setOffline(true);
+    await route.abort();
+  });
+  await fails("No connection. Check your network");
+  await page.unroute("**/pay");
+  await page.context().setOffline(false);
+  await page.click(PAY);
+  await sees(page, /You.re going!/);
+  assert.equal(new Set(sent).size, 1, "the retry has the same key and token");
+});
+
+scenario("when the time is up, the same seats can be held again", async (device) => {
+  const event = await createEvent();
+  const page = await device({ ...DESKTOP, ...INTERCEPTED, locale: "de-DE" });
+  await useStripe(page);
+  await page.goto(`/e/${event.id}/seats`);
+  await page.click(".offers .offer");
+  const asked = page.waitForRequest(/\/hold\/\w+$/);
+  await continueAsGuest(page);
+  await typeCard(page, CARDS.pays);
+  const request = await asked;
+  await request.response();
+  await call("DELETE", new URL(request.url()).pathname, { token: request.headers().authorization.replace("Bearer ", "") });
+  await reportExpired(page);
+  await page.clock.setSystemTime(Date.now() + 3_600_000);
+  await sees(page, /Deine Zeit ist um. Reihe 1, Plätze \d+ und \d+ sind noch frei/);
+  const before = page.url();
+  await button(page, "Wieder reservieren").click();
+  await page.waitForURL((url) => url.href !== before);
+  await button(page, /170,00.€ bezahlen/).click();
+  await page.waitForURL(/\/tickets/);
+});
+
+scenario("an event without seats has steppers, and a code makes its tickets free", async (device) => {
+  const floor = { label: "Floor", capacity: 50, categoryKey: 1, points: [{ x: 0, y: 0 }, { x: 200, y: 100 }] };
+  const plan = { name: "Club", categories: { list: [{ key: 1, label: "Floor" }] }, subChart: { generalAdmissionAreas: [floor] } };
+  const event = await createEvent({ plan, prices: { Floor: 2800 } });
+  await asStaff("POST", `/event/${event.id}/promo`, { code: "GUESTLIST", percent_bps: 10_000 });
+  const page = await device(PHONE);
+  await page.goto(`/e/${event.id}`);
+  await button(page, "More").click();
+  await button(page, "Add a code").click();
+  await typeGuest(page);
+  await page.fill("[name=promo]", "WRONG");
+  await button(page, "Continue to payment").click();
+  await sees(page, "We don’t know this code.");
+  await assertAccessible(page);
+  await page.fill("[name=promo]", "guestlist");
+  await button(page, "Continue to payment").click();
+  await button(page, "Get free tickets").click();
+  await sees(page, /You.re going!/);
+});
+
+scenario("when the last seats go, the waiting list takes the place of the offers", async (device) => {
+  const [event, fan, other] = await Promise.all([createEvent({ plan: hall(2, 2) }), createPerson(), createPerson({ isGuest: true })]);
+  const page = await device(DESKTOP);
+  await logIn(page, fan, `/e/${event.id}/seats`);
+  await page.click(".offers .offer");
+  await buy(other, event, [0, 1, 2, 3]);
+  await sees(page, "Row 1, seats 1 and 2 were just taken.");
+  await button(page, "Join the waiting list").click();
+  await sees(page, "You are number 1 in line, for 2 tickets.");
+});
