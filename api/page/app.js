@@ -45,6 +45,7 @@ document.documentElement.lang = language;
 addEventListener("click", followLink);
 addEventListener("navigated", show);
 addEventListener("popstate", show);
+for (const name of ["storage", "pageshow"]) addEventListener(name, () => session.follow());
 // No page waits for this: it is a write, which takes long or fails without a quorum.
 session.restore();
 show();

@@ -20,10 +20,10 @@ export const colorsOf = ({ colors }) => ({ "--ground": colors.ground, "--shape":
 
 /**
  * Fills its element, which is 4:5 unless a style says otherwise.
- * @param {{event: Pictured, width?: 320 | 640 | 1280, isBanner?: boolean, isDrawn?: boolean}} props `width` of the photo in pixels;
- *   `isBanner` if it stands beside text on the same ground; `isDrawn` ignores the photo
+ * @param {{event: Pictured, width?: 320 | 640 | 1280, isBanner?: boolean}} props `width` of the photo in pixels;
+ *   `isBanner` if it stands beside text on the same ground
  */
-export function Poster({ event, width = 640, isBanner = false, isDrawn = false }) {
+export function Poster({ event, width = 640, isBanner = false }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   const [shape, setShape] = useState(0.8);
   const [, setHasFont] = useState(false);
@@ -34,7 +34,7 @@ export function Poster({ event, width = 640, isBanner = false, isDrawn = false }
     if (!document.fonts.check(FONT)) document.fonts.load(FONT).then(() => setHasFont(true), () => {});
     return () => observer.disconnect();
   }, []);
-  const url = isDrawn ? undefined : event.images[0]?.url;
+  const url = event.images[0]?.url;
   const canvas = { event, width: HEIGHT * shape, random: randomOf(event.name), isBanner };
   return html`<div class="poster" ref=${node} style=${colorsOf(event)}>
     ${url && url !== brokenUrl
@@ -75,7 +75,7 @@ function randomOf(text) {
 
 /** Arcs of seats around a stage at the bottom edge. @param {Canvas} canvas */
 function seats({ width, random, isBanner }) {
-  const gap = isBanner ? 21 : 19 + random() * 9;
+  const gap = isBanner ? 21 : (19 + random() * 9) * Math.max(1, width / HEIGHT);
   const [centreX, centreY] = isBanner ? [width * 0.84, HEIGHT + 10] : [width * [0.5, 0.5, 0.15, 0.85][Math.floor(random() * 4)], HEIGHT + 20];
   // A banner has no edge beside its text, so its arcs end before that side.
   const reach = isBanner ? centreX - gap / 2 : Math.hypot(width, HEIGHT);

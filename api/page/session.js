@@ -128,6 +128,15 @@ export class Session {
     this.set(null);
   }
 
+  /** Follows a login or logout in another tab. */
+  follow() {
+    const user = JSON.parse(this.store.getItem(USER) ?? "null");
+    if (user?.id === this.user?.id) return;
+    this.api.token = null;
+    this.user = user;
+    for (const listener of this.listeners) listener();
+  }
+
   /** @param {Schema<"Account"> | null} user */
   set(user) {
     if (user?.id !== this.user?.id) {

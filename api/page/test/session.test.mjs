@@ -73,3 +73,13 @@ test("a late refresh does not undo a logout", async () => {
   await session.ready;
   assert.deepEqual([session.user, api.token], [null, null]);
 });
+
+test("a logout in another tab ends the session in this one", () => {
+  const { session, api, store } = scripted();
+  api.token = "old";
+  session.follow();
+  assert.equal(api.token, "old");
+  store.removeItem("boxoffice.user");
+  session.follow();
+  assert.deepEqual([session.user, api.token], [null, null]);
+});

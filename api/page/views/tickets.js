@@ -90,7 +90,8 @@ export const placeOf = ({ seat, area }) =>
   seat ? t("place-seat", { section: seat.section ?? "", row: seat.row ?? "", seat: seat.name ?? "" }) : (area?.area ?? t("general-admission"));
 
 /** @param {Ticket} ticket */
-export const stateOf = ({ pending, state, offer }) => (pending ? t("ticket-pending") : t(`ticket-${state}`, { to: offer?.to ?? "" }));
+export const stateOf = ({ pending, state, offer, code }) =>
+  pending || (state === "issued" && !code) ? t("ticket-pending") : t(`ticket-${state}`, { to: offer?.to ?? "" });
 
 /** @param {{group: Group, isNext?: boolean}} props */
 function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {

@@ -49,9 +49,9 @@ export function Passes({ group, first, wallet }) {
         <b role="status">${t("ticket-number", { number: at + 1, count: tickets.length })}</b>
         <button type="button" class="plain" onClick=${() => turnTo((at + 1) % tickets.length)}>${t("ticket-next")}</button>
       </div>`}
-      <${Actions} key=${tickets[at].id} ticket=${tickets[at]} wallet=${wallet} />
     </div>
     <${Poster} event=${event} width=${1280} />
+    <${Actions} key=${tickets[at].id} ticket=${tickets[at]} wallet=${wallet} />
   </main>`;
 }
 
