@@ -46,7 +46,8 @@ export class Sale {
     this.version = 0;
     /** Called after each change, with the seats whose state changed. @type {Set<(seats: number[]) => void>} */
     this.listeners = new Set();
-    this.checkout.changed = () => this.notify([]);
+    // A stored hold may turn out to be paid. The buyer is here for more tickets.
+    this.checkout.changed = () => (this.checkout.phase === "done" ? this.checkout.enter("choosing") : this.notify([]));
   }
 
   /** Starts the live updates. @returns {() => void} stops them */
