@@ -12,6 +12,13 @@ const LOAD_MS = 20_000;
  * @typedef {{token: string} | {error: import("@stripe/stripe-js").StripeError}} Result
  */
 
+/**
+ * An amount in Stripe's unit, which is not that of ISO 4217 for three currencies. See `node/src/payment/stripe/amounts.rs`.
+ * @param {Total} total
+ */
+const stripeAmount = ({ amount, currency }) =>
+  currency === "MGA" ? amount / 100 : ["ISK", "UGX"].includes(currency) ? amount * 100 : amount;
+
 /** @returns {Promise<StripeConstructor>} */
 function loadScript() {
   return new Promise((loaded, failed) => {
@@ -57,7 +64,7 @@ export class CardForm {
     const stripe = (await Promise.race([loadScript(), late]))(key, { locale });
     const elements = stripe.elements({
       mode: "payment",
-      amount: total.amount,
+      amount: stripeAmount(total),
       currency: total.currency.toLowerCase(),
       captureMethod: "manual",
       paymentMethodTypes: ["card"],
@@ -84,8 +91,8 @@ export class CardForm {
   }
 
   /** Changes the amount that wallets show. @param {Total} total */
-  setTotal({ amount }) {
-    this.elements.update({ amount });
+  setTotal(total) {
+    this.elements.update({ amount: stripeAmount(total) });
   }
 
   /**
