@@ -25,7 +25,7 @@ async function show() {
   const draw = () => {
     if (mine !== turn) return;
     const props = { params, query: new URLSearchParams(search), fragment: hash.slice(1) };
-    const page = html`<${view.default} key=${name === "tickets" ? name : pathname} ...${props} />`;
+    const page = html`<${view.default} key=${pathname} ...${props} />`;
     render(html`<${Shell} name=${name} query=${props.query} isBare=${view.isBare?.(props) ?? false}>${page}<//>`, root);
     if (shownPath && shownPath !== pathname) arrive();
     shownPath = pathname;
@@ -45,6 +45,7 @@ document.documentElement.lang = language;
 addEventListener("click", followLink);
 addEventListener("navigated", show);
 addEventListener("popstate", show);
+for (const name of ["storage", "pageshow"]) addEventListener(name, () => session.follow());
 // No page waits for this: it is a write, which takes long or fails without a quorum.
 session.restore();
 show();

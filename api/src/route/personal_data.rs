@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::PERSON_NAME_BYTES_MAX;
+use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
 use boxoffice_ledger::seats::WaitlistView;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -58,7 +58,7 @@ pub fn routes(routes: &mut Routes) {
 
 async fn rename(State(app): State<App>, write: WriteContext, Json(body): Json<NameBody>) -> JsonResult<AccountOut<'static>> {
     let mut check = Check::default();
-    let name = check.line("/name", &body.name, PERSON_NAME_BYTES_MAX);
+    let name = check.line("/name", &body.name, PERSON_NAME_CHARS_MAX);
     check.done()?;
     let done = app.backend.rename(write, name).await?;
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
@@ -90,7 +90,7 @@ async fn erase(
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct NameBody {
-    #[schemars(length(max = PERSON_NAME_BYTES_MAX), pattern(LINE))]
+    #[schemars(length(max = PERSON_NAME_CHARS_MAX), pattern(LINE))]
     name: String,
 }
 

@@ -90,7 +90,7 @@ impl Service {
     pub(super) fn mailed_tickets(&self, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
         let tickets: Vec<TicketRecord> = {
             let accounts = self.accounts(self.user_group(user))?.read();
-            orders.iter().flat_map(|order| notices::tickets_of(&accounts, user, *order)).cloned().collect()
+            orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
         };
         let views = tickets.into_iter().map(|ticket| self.with_code(self.ticket_view(ticket, false)));
         Ok(views.filter_map(notices::mailed).take(MAILED_TICKETS_MAX).collect())
