@@ -208,7 +208,7 @@ pub mod templates {
     pub fn account_erased(to: String) -> Email {
         let text = "Your account is erased, with your name and this e-mail address. Organisers keep the amounts of your orders.\n\n\
                     You can register again with this address at any time.\n";
-        Email { to, subject: "Your account is erased".into(), text: text.into() }
+        Email::new(to, "Your account is erased", text.into())
     }
 
     /// A notice that the offer of a ticket was withdrawn.

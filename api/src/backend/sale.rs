@@ -105,7 +105,7 @@ pub struct SaleView {
     pub sold: u32,
     /// All seats and places.
     pub capacity: u32,
-    /// The numbered seats among them.
+    /// The numbered seats among them; 0 for an archived event, which has no seat map.
     pub seats: u32,
     /// The lowest price of a free seat or place, in minor units.
     pub from_price: Option<u64>,

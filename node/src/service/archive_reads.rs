@@ -42,6 +42,7 @@ pub(super) fn archived_sale(stub: &Stub, index: u64) -> SaleView {
         held: stub.totals.held,
         sold: stub.totals.sold,
         capacity: stub.totals.total(),
+        seats: 0,
         from_price: stub.from_price,
         prices: Vec::new(),
     }
