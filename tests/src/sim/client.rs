@@ -179,7 +179,7 @@ impl Client {
         let (asked_us, group) = (self.world.trace.now_us(), self.world.event_group(event).0);
         let known = self.history.acknowledged(group);
         let cx = context(&self.rng, Freshness::Linearizable);
-        let read = self.world.ask(node, |backend| async move { backend.seat_map(cx, event).await }).await;
+        let read = self.world.read(node, |backend| async move { backend.seat_map(cx, event).await }).await;
         let Some(Ok(read)) = read else { return };
         self.world.trace.note(&[11, node, read.revision.index]);
         if read.revision.index < known {
@@ -212,7 +212,7 @@ impl Client {
 pub async fn read_order(world: &World, history: &History, rng: &Rng, hold: HoldId, order: OrderId) -> bool {
     let Some(node) = rng.pick(&world.up()) else { return false };
     let (cx, acknowledged) = (context(rng, Freshness::Linearizable), history.refunds(hold));
-    match world.ask(node, |backend| async move { backend.order(cx, coordinator(), order).await }).await {
+    match world.read(node, |backend| async move { backend.order(cx, coordinator(), order).await }).await {
         Some(Ok(read)) => {
             if let Some(lost) = acknowledged.iter().find(|id| read.value.refunds.iter().all(|refund| refund.id.0 != **id)) {
                 world.trace.violation("lost_refund", format!("{lost} was acknowledged, but node {node} shows {order} without it"));

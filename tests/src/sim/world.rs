@@ -72,6 +72,7 @@ pub struct World {
     configs: BTreeMap<u64, Config>,
     idle: Arc<Idle>,
     live: Mutex<BTreeMap<u64, Live>>,
+    reverted: Mutex<Option<u64>>,
     /// What each replica reported as durable before its crash, with the index of its newest snapshot.
     kept: Mutex<BTreeMap<(u64, GroupId), (Durable, u64)>>,
     /// Receives the node and the boot of each failed log. The process of that node must end.
@@ -98,6 +99,7 @@ impl World {
             configs,
             idle,
             live: Mutex::default(),
+            reverted: Mutex::default(),
             kept: Mutex::default(),
             failed,
             trace,
@@ -176,7 +178,20 @@ impl World {
             stand_in.calls.iter().for_each(AbortHandle::abort);
             stand_in.node.end_workers();
         }
+        *self.reverted.lock() = Some(node);
         self.trace.log(|| format!("node {node} is reverted"));
+    }
+
+    /// Like [`World::ask`], for a linearizable read. `None` also if a reverted node runs meanwhile: until it is refused, it can confirm
+    /// reads of its old state (`docs/members.md`).
+    pub async fn read<T, F>(&self, node: u64, call: impl FnOnce(Arc<dyn Backend>) -> F) -> Option<T>
+    where
+        T: Send + 'static,
+        F: Future<Output = T> + Send + 'static,
+    {
+        let may_be_stale = || self.reverted.lock().is_some_and(|reverted| self.live.lock().contains_key(&reverted));
+        let (was_stale, read) = (may_be_stale(), self.ask(node, call).await);
+        read.filter(|_| !was_stale && !may_be_stale())
     }
 
     async fn start_on(&self, node: u64, disk: SimDisk, resumed_boot: Option<(u64, u64)>) -> anyhow::Result<()> {
