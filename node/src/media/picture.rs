@@ -245,8 +245,8 @@ mod tests {
         for unusable in [b"no profile".to_vec(), linear_gray()] {
             assert_stored_as(&with_profile(blue(), unusable), [131, 141, 192]);
         }
-        // One colour in CMYK, with a minimal profile. The expected value is that of Little CMS. Without the profile, it is 53, 187, 216.
-        assert_stored_as(include_bytes!("samples/inks.jpg"), [37, 144, 191]);
+        // Magenta, with a minimal CMYK profile. The expected value is that of Little CMS. Without the profile, it is 255, 55, 255.
+        assert_stored_as(include_bytes!("samples/inks.jpg"), [230, 93, 149]);
     }
 
     #[test]
