@@ -76,7 +76,8 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
     let new = as_person(&visitor, &log_in(&visitor, &person.email, PASSWORD).await.expect(201));
     assert_eq!(new.get("/user/export").await.expect(200)["orders"], json!([]));
     assert_eq!(bob.get(&offered).await.expect(200)["state"], "issued");
-    assert_eq!(olga.get(&format!("/order/{}", id(&returned))).await.expect(200)["refunds"][0]["reason"], "");
+    let refunded = olga.get(&format!("/order/{}", id(&returned))).await.expect(200);
+    assert!(refunded["refunds"][0].is_object() && !refunded.to_string().contains("Ada is ill"), "{refunded}");
     for order in [kept, of_guest] {
         let late = olga.post(&format!("/order/{}/refund", id(&order)), &json!({"reason": "goodwill"})).await;
         assert!(late.status < 300 && late.text.contains("900"), "{}", late.text);

@@ -233,7 +233,8 @@ async fn the_buyer_accepts_declines_or_abandons_a_payment() {
             Some(accepts) => {
                 let back = bench.provider.act(&url, accepts).await;
                 assert_eq!(back.status, 303);
-                assert!(back.header("location").is_some_and(|target| target.starts_with("http://127.0.0.1/back?payment_intent=")));
+                let start = format!("http://127.0.0.1/back?order={}&event={}&payment_intent=", asked.origin.order, asked.origin.event);
+                assert!(back.header("location").is_some_and(|target| target.starts_with(&start)), "{:?}", back.header("location"));
                 assert_eq!(bench.stripe.authorize(&asked).await.map(|(status, _)| status), Ok(after));
             }
             None => assert_eq!(bench.stripe.cancel(&reference).await, Ok(after)),
