@@ -1,7 +1,7 @@
 //! Converts the failures of the backend to problems. Covers every [`Failure`] and [`Rejection`].
 
 use axum::http::header::WWW_AUTHENTICATE;
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::outcome::{Obstacle, Rejection};
 use boxoffice_ledger::promos::PromoReason;
 use boxoffice_ledger::queue::QueueReason;
 use boxoffice_ledger::states::{HoldState, SaleState};
@@ -135,6 +135,7 @@ fn from_rejection(rejection: Rejection, offer: Option<&PriceList>) -> HttpProble
         }
         Rejection::TicketRefused { reason, used } => ticket_refused(reason, used),
         Rejection::PromoRefused { reason } => promo_refused(reason),
+        Rejection::ErasureRefused { reason } => erasure_refused(reason),
         Rejection::WrongState { detail } => HttpProblem::new(Code::WrongState, detail),
         Rejection::QueueRefused { reason } => queue_refused(reason),
         choice => from_choice(choice, offer),
@@ -172,6 +173,20 @@ fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
         }
         other => HttpProblem::new(Code::WrongState, format!("{other:?}")),
     }
+}
+
+fn erasure_refused(reason: Obstacle) -> HttpProblem {
+    let detail = match reason {
+        Obstacle::Admin => "An admin's account cannot be erased. Ask another admin to change your role first.",
+        Obstacle::EmailChange => "The change of your e-mail address can still be undone. Try again a week after it.",
+        Obstacle::Tickets => "You have tickets for a coming event. Return or transfer them, or try again after the event.",
+        Obstacle::Hold => "Seats are held for you. Release them, or wait until the hold has ended.",
+        Obstacle::Refund => "A refund to you is not complete. Try again when you have the money.",
+        Obstacle::Events => "You organise a coming event. Cancel it, or try again after the event.",
+        Obstacle::HandOver => "Tickets that you bought as a guest are not all in your account yet. Open the link in their e-mail again.",
+        Obstacle::Changing => "An order or a ticket of yours is changing. Try again in a moment.",
+    };
+    HttpProblem::new(Code::ErasureRefused, detail).with("reason", reason.into_str().into())
 }
 
 /// 422 for a promo code that cannot be used.

@@ -13,6 +13,7 @@ use crate::states::{HoldState, SaleState, SeatState};
 use crate::tickets::{LastScan, ScanReason, TicketOutcome};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct HoldInfo {
@@ -214,12 +215,49 @@ pub enum Rejection {
         #[n(1)]
         used: Option<LastScan>,
     },
+    /// The account is still needed.
+    #[n(28)]
+    ErasureRefused {
+        #[n(0)]
+        reason: Obstacle,
+    },
     /// The state of the order, attempt, ticket or seat does not allow this.
     #[n(22)]
     WrongState {
         #[n(0)]
         detail: String,
     },
+}
+
+/// Why an account is still needed, and cannot be erased now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Obstacle {
+    /// It has the role `admin`.
+    #[n(0)]
+    Admin,
+    /// A change of its address is in progress, or can be undone.
+    #[n(1)]
+    EmailChange,
+    /// It has valid tickets for a coming event.
+    #[n(2)]
+    Tickets,
+    /// Seats are held for it.
+    #[n(3)]
+    Hold,
+    /// A refund to it is not complete.
+    #[n(4)]
+    Refund,
+    /// It organises a coming event.
+    #[n(5)]
+    Events,
+    /// A guest has not finished handing tickets over to it.
+    #[n(6)]
+    HandOver,
+    /// One of its orders or tickets is changing.
+    #[n(7)]
+    Changing,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]

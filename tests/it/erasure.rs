@@ -59,7 +59,7 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
 
     let _ = erase(&ada, "not the password").await.expect("a response").problem(401, "bad_credentials");
     expect_refusal(&ada, "tickets for a coming event").await;
-    expect_refusal(&olga, "you organise a coming event").await;
+    expect_refusal(&olga, "You organise a coming event").await;
     assert_eq!(bob.get(&offered).await.expect(200)["state"], "offered", "a refusal changes nothing");
 
     end_soon(&olga, &event).await;

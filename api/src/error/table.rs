@@ -34,6 +34,7 @@ pub enum Code {
     AmountMismatch,
     WrongState,
     TicketRefused,
+    ErasureRefused,
     FieldFrozen,
     EmailTaken,
     HoldExpired,
@@ -152,6 +153,8 @@ static TABLE: &[Entry] = &[
     entry(Code::TicketRefused, "ticket_refused", 409, "Ticket refused", false,
         "reason says why: bad_code, wrong_event, unknown_ticket, void, transferred, outside_doors, already_used, no_reentry, not_inside, \
          gate_removed."),
+    entry(Code::ErasureRefused, "erasure_refused", 409, "Account still needed", false,
+        "reason says why: admin, email_change, tickets, hold, refund, events, hand_over, changing. detail says what to do."),
     entry(Code::FieldFrozen, "field_frozen", 409, "Field can no longer be changed", false,
         "pointer names the field. An event's plan, terms and venue are fixed once its seats can be sold."),
     entry(Code::EmailTaken, "email_taken", 409, "E-mail address already registered", false,

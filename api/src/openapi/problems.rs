@@ -11,6 +11,7 @@ use crate::endpoint::schemas::{self, Schemas};
 use crate::error::Code;
 use crate::json::{MoneyOut, Named, PublicSeatState, Rfc3339};
 use crate::route::hold::HoldOut;
+use boxoffice_ledger::outcome::Obstacle;
 use boxoffice_ledger::promos::PromoReason;
 use boxoffice_ledger::queue::QueueReason;
 use boxoffice_ledger::states::{HoldState, SaleState};
@@ -100,6 +101,7 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
             vec![("state", true, schemas::response::<Named<SaleStage>>(schemas)), ("opens_at", false, opens_at)]
         }
         Code::NotYourTurn | Code::JoinAgain => vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))],
+        Code::ErasureRefused => vec![("reason", true, schemas::response::<Named<Obstacle>>(schemas))],
         Code::SaleMoveRefused => vec![("state", true, schemas::response::<Named<SaleState>>(schemas))],
         Code::HoldExpired | Code::HoldEnded => vec![("state", true, schemas::response::<Named<HoldState>>(schemas))],
         Code::VersionMismatch => vec![("current", false, count())],

@@ -18,7 +18,7 @@ use crate::authenticate::{REFRESH_COOKIE, SESSION_COOKIE};
 use crate::backend::{Caller, Context, Export, KeyView, RefundView, SessionView, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{GUEST, NO_SCOPE, Routes, USER};
-use crate::error::Code::{BadCredentials, NotFound, VersionMismatch, WrongState};
+use crate::error::Code::{BadCredentials, ErasureRefused, NotFound, VersionMismatch};
 use crate::extract::{ClientAddress, Json, Linearizable};
 use crate::json::{LINE, Rfc3339};
 use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -45,7 +45,7 @@ pub fn routes(routes: &mut Routes) {
         .summary("eraseUser", "Erase the caller's account")
         .description(
             "Erases the name, the e-mail address, sessions, API keys and webhooks. Orders stay with their events, without them. Refused \
-             with `wrong_state` and the reason while the account has tickets for a coming event, held seats, an open refund, a change of \
+             with `erasure_refused` while the account has tickets for a coming event, held seats, an open refund, a change of \
              address that can be undone, coming events of its own, or the role `admin`. After a 504, the cluster continues by itself, and \
              a retry gets 401.",
         )
@@ -53,7 +53,7 @@ pub fn routes(routes: &mut Routes) {
         .response(204, "The account is erased.")
         .header("Boxoffice-Revision", true)
         .header("Set-Cookie", true)
-        .problems(&[BadCredentials, NotFound, VersionMismatch, WrongState]);
+        .problems(&[BadCredentials, NotFound, VersionMismatch, ErasureRefused]);
 }
 
 async fn rename(State(app): State<App>, write: WriteContext, Json(body): Json<NameBody>) -> JsonResult<AccountOut<'static>> {

@@ -36,7 +36,7 @@ async fn an_erasure_needs_the_password_and_clears_the_cookies() {
     assert_eq!(app.user("DELETE", "/user", "{}").await.status, 422);
     assert_eq!(app.user("DELETE", "/user", r#"{"password":"wrong"}"#).await.code(), "bad_credentials");
     let refused = app.user("DELETE", "/user", r#"{"password":"has tickets"}"#).await;
-    assert_eq!((refused.status.as_u16(), &refused.json["detail"], refused.header("set-cookie")), (409, &json!("you have tickets"), ""));
+    assert_eq!((refused.status.as_u16(), &refused.json["reason"], refused.header("set-cookie")), (409, &json!("tickets"), ""));
     let erased = app.user("DELETE", "/user", r#"{"password":"correct horse"}"#).await;
     assert_eq!(erased.status, 204, "{}", erased.text);
     assert!(erased.header("set-cookie").starts_with("boxoffice_session=;"), "{}", erased.header("set-cookie"));

@@ -1,7 +1,7 @@
 //! Every failure and rejection of the backend becomes the right problem.
 
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::outcome::{Obstacle, Rejection};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::promos::PromoReason;
 use boxoffice_ledger::queue::QueueReason;
@@ -49,6 +49,7 @@ fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired } => (403, "admission_required"),
         Rejection::QueueRefused { reason: QueueReason::JoinAgain } => (409, "join_again"),
         Rejection::QueueRefused { .. } => (409, "not_your_turn"),
+        Rejection::ErasureRefused { .. } => (409, "erasure_refused"),
         Rejection::WrongState { .. } => (409, "wrong_state"),
     };
     (rejection, status, code)
@@ -89,6 +90,7 @@ fn rejections() -> Vec<Rejection> {
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired },
         Rejection::QueueRefused { reason: QueueReason::NotYourTurn },
         Rejection::QueueRefused { reason: QueueReason::JoinAgain },
+        Rejection::ErasureRefused { reason: Obstacle::Tickets },
         Rejection::WrongState { detail: "x".into() },
     ]
 }

@@ -27,7 +27,7 @@ use crate::cow::CowKey;
 use crate::digest::hash_record;
 use crate::ids::{UserId, text};
 use crate::orders::order_of;
-use crate::outcome::{AccountOutcome, Rejection};
+use crate::outcome::{AccountOutcome, Obstacle, Rejection};
 use crate::time::Timestamp;
 
 /// How far the erasure of an account is. Nobody has access to the account meanwhile.
@@ -44,16 +44,14 @@ pub enum Erasure {
 
 impl Account {
     fn check_erasable(&self, at: Timestamp) -> Result<(), Rejection> {
-        let detail = match () {
+        let reason = match () {
             // So the last admin cannot leave by mistake.
-            () if self.role == Role::Admin => "an admin's account cannot be erased: ask another admin to change your role first",
+            () if self.role == Role::Admin => Obstacle::Admin,
             // A thief who has changed the address must not destroy what the owner can still recover.
-            () if self.is_changing_email() || self.undoable_changes(at).next().is_some() => {
-                "the change of your e-mail address can still be undone: try again a week after it"
-            }
+            () if self.is_changing_email() || self.undoable_changes(at).next().is_some() => Obstacle::EmailChange,
             () => return Ok(()),
         };
-        Err(Rejection::WrongState { detail: detail.into() })
+        Err(Rejection::ErasureRefused { reason })
     }
 }
 

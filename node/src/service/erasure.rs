@@ -14,7 +14,7 @@ use boxoffice_ledger::command::{
 use boxoffice_ledger::ids::{EventId, OrderId, Request, RequestId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::{Order, Refund};
-use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
+use boxoffice_ledger::outcome::{AccountOutcome, Obstacle, Rejection};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::tickets::TicketAction;
@@ -25,21 +25,11 @@ use futures::future::try_join_all;
 use super::{Applied, Service, refused};
 use crate::new_id;
 
-/// Why an account is still needed, in words for its owner.
-type Obstacle = &'static str;
-
-const HAS_TICKETS: Obstacle = "you have tickets for a coming event: return or transfer them, or try again after the event";
-const HAS_HOLD: Obstacle = "seats are held for you: release them, or wait until the hold has ended";
-const HAS_REFUND: Obstacle = "a refund to you is not complete: try again when you have the money";
-const HAS_EVENTS: Obstacle = "you organise a coming event: cancel it, or try again after the event";
-const HAS_HAND_OVER: Obstacle = "tickets that you bought as a guest are not all in your account yet: open the link in their e-mail again";
-const IS_CHANGING: Obstacle = "an order or a ticket of yours is changing: try again in a moment";
-
 impl Service {
     /// Erases an account, with the guests that were the same person.
     ///
     /// # Errors
-    /// `WrongState` with the reason if it is still needed. After [`Failure::Unknown`], the worker erases or reopens it.
+    /// `ErasureRefused` with the reason if it is still needed. After [`Failure::Unknown`], the worker erases or reopens it.
     pub async fn erase(&self, cx: Context, account: &Account) -> BackendResult<Revision> {
         self.close_account(cx, account).await?;
         self.resume_erasure(cx, account.id).await.map_err(|failure| match failure {
@@ -99,7 +89,7 @@ impl Service {
         // Another node may have decided first.
         match self.account_now(cx, user).await? {
             Some(account) if account.erasure != Some(Erasure::Decided) => {
-                self.refuse_erasure(cx, user, obstacle.unwrap_or(IS_CHANGING)).await
+                self.refuse_erasure(cx, user, obstacle.unwrap_or(Obstacle::Changing)).await
             }
             decided => Ok(decided),
         }
@@ -107,7 +97,7 @@ impl Service {
 
     async fn refuse_erasure<T>(&self, cx: Context, user: UserId, obstacle: Obstacle) -> BackendResult<T> {
         let (revision, _) = self.fresh(cx, self.user_group(user)).await?;
-        refused(Rejection::WrongState { detail: obstacle.into() }, revision, false)
+        refused(Rejection::ErasureRefused { reason: obstacle }, revision, false)
     }
 
     /// Reads the groups in the direction in which tickets move: from guests to event groups to the account. So none can be missed.
@@ -117,7 +107,7 @@ impl Service {
         let guests = self.guests_of(account);
         for guest in guests.iter().filter(|guest| guest.heir == Some(user)) {
             if self.has_coming_tickets(guest.id)? {
-                return Ok(Some(HAS_HAND_OVER));
+                return Ok(Some(Obstacle::HandOver));
             }
         }
         self.barriers(cx, self.counts.event_groups()).await?;
@@ -125,7 +115,7 @@ impl Service {
         for replica in self.events.values() {
             let ledger = replica.read();
             if ledger.events().any(|sale| sale.user_count(user).held > 0) {
-                return Ok(Some(HAS_HOLD));
+                return Ok(Some(Obstacle::Hold));
             }
             is_changing |= ledger.undelivered(user).iter().any(|record| matches!(record, Delivery::Ticket(_) | Delivery::Order(_)));
         }
@@ -133,10 +123,10 @@ impl Service {
         let is_open = |order: &Order| order.owed() > 0 || order.refunds.iter().any(|refund| refund.state == RefundState::Requested);
         let is_organised = |event: &Event| event.owner == user && event.status == EventStatus::Published && closes_at(event) > self.clock();
         Ok(match () {
-            () if self.has_coming_tickets(user)? => Some(HAS_TICKETS),
-            () if !self.orders_where(user, is_open)?.is_empty() => Some(HAS_REFUND),
-            () if account.role != Role::Guest && self.catalog.read().events().any(is_organised) => Some(HAS_EVENTS),
-            () => is_changing.then_some(IS_CHANGING),
+            () if self.has_coming_tickets(user)? => Some(Obstacle::Tickets),
+            () if !self.orders_where(user, is_open)?.is_empty() => Some(Obstacle::Refund),
+            () if account.role != Role::Guest && self.catalog.read().events().any(is_organised) => Some(Obstacle::Events),
+            () => is_changing.then_some(Obstacle::Changing),
         })
     }
 

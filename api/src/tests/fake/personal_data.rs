@@ -1,7 +1,7 @@
 //! The fake's names, exports and erasures. The password decides what an erasure does.
 
 use async_trait::async_trait;
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::outcome::{Obstacle, Rejection};
 
 use super::*;
 
@@ -33,7 +33,7 @@ impl PersonalData for Fake {
         let done = self.written(())?;
         match password.as_str() {
             "correct horse" => Ok(done),
-            "has tickets" => Err(Failure::Rejected(Rejection::WrongState { detail: "you have tickets".into() }, done.revision)),
+            "has tickets" => Err(Failure::Rejected(Rejection::ErasureRefused { reason: Obstacle::Tickets }, done.revision)),
             _ => Err(Failure::BadCredentials),
         }
     }
