@@ -31,7 +31,7 @@ export class ApiError extends Error {
 }
 
 /**
- * The message for the user about a problem document: the text `error-{code}`, or else the server's own words.
+ * The message for the user about a problem document: the text `error-{code}-{reason}` or `error-{code}`, or else the server's own words.
  * @param {number} status
  * @param {Problem} problem
  */
@@ -39,7 +39,8 @@ export function explain(status, problem) {
   const { code = "", errors = [], limit, have = 0 } = problem;
   if (code === "validation_failed" && errors.length > 0) return errors.map(explainField).join(" ");
   if (code === "limit_reached" && limit) return t("error-limit", { limit, have });
-  if (hasText(`error-${code}`)) return t(`error-${code}`);
+  const known = [`error-${code}-${problem.reason ?? problem.decline_code}`, `error-${code}`].find(hasText);
+  if (known) return t(known);
   if (problem.detail) return problem.detail;
   const usual = { 401: "unauthenticated", 404: "not_found", 429: "rate_limited" }[status];
   return t(`error-${usual ?? "unavailable"}`);

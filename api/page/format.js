@@ -105,9 +105,12 @@ export function saleState(event, now) {
   return state === "scheduled" && event.on_sale_at && Date.parse(event.on_sale_at) > now ? "scheduled" : "on_sale";
 }
 
+/** Whether an event has ended, and its doors have closed. @param {Pick<Schema<"Event">, "entry" | "starts_at" | "ends_at">} event @param {number} now */
+export const isOver = (event, now) => [event.entry.doors_close_at, event.ends_at ?? event.starts_at].every((end) => Date.parse(end) < now);
+
 /**
  * What a fan should know about a sale, in a few words; null if there are simply tickets.
- * @param {Pick<Schema<"Event">, "sale" | "on_sale_at" | "sales_end_at" | "time_zone" | "status">} event
+ * @param {Pick<Schema<"Event">, "sale" | "on_sale_at" | "sales_end_at" | "time_zone" | "status" | "entry" | "starts_at" | "ends_at">} event
  * @param {number} now milliseconds since the epoch, by the server's clock
  * @returns {{text: string, isUrgent?: boolean} | null}
  */
@@ -115,6 +118,7 @@ export function saleNote(event, now) {
   const { sale, on_sale_at: opens } = event;
   const state = event.status === "cancelled" ? "cancelled" : saleState(event, now);
   if (state === "scheduled" && opens) return { text: t("sale-opens", { date: shortDate(opens, event.time_zone, now) }) };
+  if (state === "closed" && isOver(event, now)) return { text: t("sale-over") };
   if (state === "cancelled" || state === "paused" || state === "closed") return { text: t(`sale-${state}`) };
   if (state !== "on_sale" || !sale) return { text: t("sale-later") };
   // Held tickets are free again if nobody pays for them.

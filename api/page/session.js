@@ -99,6 +99,17 @@ export class Session {
     this.enter(await this.api.post("/user/password", { old_password, password }));
   }
 
+  /** @param {string} name */
+  async rename(name) {
+    this.set(await this.api.request("PATCH", "/user", { body: { name }, key: newKey() }));
+  }
+
+  /** Erases the account, and what this device has of it. @param {string} password */
+  async erase(password) {
+    await this.api.request("DELETE", "/user", { body: { password } });
+    this.set(null);
+  }
+
   /** @param {string} email */
   async askReset(email) {
     await this.api.post("/user/password/reset", { email });

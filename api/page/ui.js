@@ -1,5 +1,6 @@
 // The parts that forms and messages are made of.
 
+import { ApiError } from "./api.js";
 import { withAssets } from "./router.js";
 import { t } from "./texts.js";
 import { html, useEffect, useId, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
@@ -46,8 +47,9 @@ export function Field({ label, hint, ...input }) {
 /** An error, and a button to try again if there is `retry`. Nothing if there is no error. @param {{error?: unknown, retry?: () => void}} props */
 export function Failure({ error, retry }) {
   if (!error) return null;
+  const isFinal = error instanceof ApiError && error.status === 410;
   return html`<p class="notice error" role="alert">
-    ${messageOf(error)} ${retry && html`<button type="button" class="link" onClick=${retry}>${t("try-again")}</button>`}
+    ${messageOf(error)} ${retry && !isFinal && html`<button type="button" class="link" onClick=${retry}>${t("try-again")}</button>`}
   </p>`;
 }
 

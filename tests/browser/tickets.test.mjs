@@ -1,6 +1,7 @@
 // Tickets after the purchase, and the accounts that own them.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 
 import { buy, call, createEvent, createPerson, eventually, mailedLink, newEmail, PASSWORD } from "./cluster.mjs";
 import { logIn } from "./devices.mjs";
@@ -122,5 +123,33 @@ scenario("a guest creates an account, and later resets its password", async (dev
   await assertAccessible(page);
   await press(page, "Log out everywhere");
   await page.waitForURL("/");
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
+});
+
+scenario("a fan changes their name, downloads their data, and deletes their account once they have no tickets", async (device) => {
+  const [event, ada] = [await createEvent({ refunds: { who: "buyer" } }), await createPerson()];
+  const { tickets } = await buy(ada, event, [0]);
+  await eventually("the ticket in the account", async () => (await call("GET", "/user/ticket", ada)).data.some(({ pending }) => !pending));
+  const page = await device({ ...PHONE, locale: "de-DE" });
+  await logIn(page, ada, "/account");
+  await page.fill("input[name=name]", "Ada King");
+  await press(page, "Namen ändern");
+  await heading(page, "Ada King");
+  const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Meine Daten herunterladen")]);
+  assert.equal(JSON.parse(await readFile(await file.path())).user.name, "Ada King");
+
+  await press(page, "Mein Konto löschen");
+  await page.fill("dialog input", PASSWORD);
+  await press(page, "Endgültig löschen");
+  await page.getByText("Du hast Tickets für eine kommende Veranstaltung.").waitFor();
+  await assertAccessible(page);
+  await call("POST", `/user/ticket/${tickets[0]}/refund`, { ...ada, body: {} });
+  // The account is needed until the refund is complete.
+  await eventually("the erasure", async () => {
+    await page.locator("dialog .button[aria-disabled=false]").waitFor();
+    const [response] = await Promise.all([page.waitForResponse("/user"), press(page, "Endgültig löschen")]);
+    return response.status() !== 409;
+  });
+  await heading(page, "Dein Konto ist gelöscht.");
   assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
 });

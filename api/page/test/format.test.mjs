@@ -53,6 +53,8 @@ test("the state of a sale is described in a few words", () => {
   assert.equal(note({ state: "paused" }).text, "Sales paused");
   assert.equal(note({ state: "scheduled" }, { on_sale_at: "1970-01-02T10:00:00Z" }).text, "Opens Fri 2 Jan, 10:00");
   assert.equal(note({ available: 50 }, { status: "cancelled" }).text, "Cancelled");
+  const closed = (doors_close_at) => note({ state: "closed" }, { starts_at: "1969-12-31T20:00:00Z", entry: { doors_close_at } }).text;
+  assert.deepEqual(["1970-01-01T01:00:00Z", "1969-12-31T23:00:00Z"].map(closed), ["Sales ended", "This event is over"]);
   assert.equal(note(undefined).text, "Not on sale yet");
 });
 

@@ -55,6 +55,11 @@ test("every problem that a fan can meet has a text", () => {
   assert.deepEqual(codes.filter((code) => !exempt.includes(code) && !english.includes(`error-${code}`)), []);
 });
 
+test("every reason against deleting an account has a text", () => {
+  const reasons = schemas["problem.erasure_refused"].properties.reason.enum;
+  assert.deepEqual(reasons.filter((reason) => !english.includes(`error-erasure_refused-${reason}`)), []);
+});
+
 test("every state of a ticket has a text", () => {
   assert.deepEqual(schemas.Ticket.properties.state.enum.filter((state) => !english.includes(`ticket-${state}`)), []);
 });

@@ -4,9 +4,9 @@ import { shortDate } from "../format.js";
 import { loginUrl, navigate } from "../router.js";
 import { api, session, useGet, useTitle, useUser } from "../shop.js";
 import { t } from "../texts.js";
-import { Failure, Form, useAction } from "../ui.js";
-import { html } from "../vendor/preact.js";
-import { CurrentPasswordField, EmailField, FormPage, NewPasswordField } from "./account/fields.js";
+import { announce, Dialog, download, Failure, Form, useAction } from "../ui.js";
+import { html, useState } from "../vendor/preact.js";
+import { CurrentPasswordField, EmailField, FormPage, NameField, NewPasswordField } from "./account/fields.js";
 import { isLink, LinkPage } from "./account/links.js";
 
 /** @import { List, Schema, ViewProps } from "../types.js" */
@@ -24,18 +24,30 @@ export default function Account({ fragment }) {
 
 /** @param {{user: Schema<"Account"> | null}} props */
 function Settings({ user }) {
+  const [isErased, setErased] = useState(false);
   useTitle(t("your-account"));
+  if (isErased) return html`<${FormPage} title=${t("erased")} lead=${t("erased-text")}><a class="button" href="/">${t("all-events")}</a><//>`;
   if (!user || user.role === "guest") {
     return html`<${FormPage} title=${t("your-account")} lead=${t("log-in-first")}><a class="button" href=${loginUrl()}>${t("log-in")}</a><//>`;
   }
   const changePassword = async (/** @type {Values} */ { current, password }) => (await session.changePassword(current, password), t("password-changed"));
   const changeEmail = async (/** @type {Values} */ { email, current }) => (await api.post("/user/email", { email, password: current }), t("email-link-sent", { email }));
+  const rename = async (/** @type {Values} */ { name }) => (await session.rename(name), t("name-changed"));
+  const erase = async (/** @type {Values} */ { current }) => {
+    await session.erase(current);
+    setErased(true);
+    announce(t("erased"));
+    document.getElementById("main")?.focus();
+  };
   const logOut = async () => (await session.logOut(), navigate("/"));
   return html`<div class="page account">
     <div class="account-head">
       <div><h1>${user.name || t("your-account")}</h1><p class="soft">${user.email}</p></div>
       <button type="button" class="button" onClick=${logOut}>${t("log-out")}</button>
     </div>
+    <${Setting} name="name">
+      <${Form} outline submit=${t("change-name")} send=${rename}><${NameField} defaultValue=${user.name} /><//>
+    <//>
     <${Setting} name="email">
       <${Form} outline submit=${t("send-link")} send=${changeEmail}><${EmailField} /><${CurrentPasswordField} /><//>
     <//>
@@ -43,12 +55,32 @@ function Settings({ user }) {
       <${Form} outline submit=${t("change-password")} send=${changePassword}><${CurrentPasswordField} /><${NewPasswordField} /><//>
     <//>
     <${Setting} name="devices"><${Devices} /><//>
+    <${Setting} name="export"><${Export} /><//>
+    <${Setting} name="erase"><${Erase} send=${erase} /><//>
   </div>`;
 }
 
 /** @param {{name: string, children: import("../vendor/preact.js").ComponentChildren}} props */
 const Setting = ({ name, children }) =>
   html`<section class="setting" id="setting-${name}"><div><h2>${t(`setting-${name}`)}</h2><p>${t(`setting-${name}-text`)}</p></div><div>${children}</div></section>`;
+
+function Export() {
+  const { isBusy, error, run } = useAction();
+  const save = () => run(async () => download(await api.file("/user/export"), "my-data.json"));
+  return html`<${Failure} error=${error} />
+    <button type="button" class="button outline" aria-disabled=${isBusy} onClick=${save}>${t("export")}</button>`;
+}
+
+/** The form is in a dialog, so that a password manager and one click cannot erase an account. @param {{send: (values: Values) => Promise<void>}} props */
+function Erase({ send }) {
+  const [isOpen, setOpen] = useState(false);
+  return html`<button type="button" class="button outline" onClick=${() => setOpen(true)}>${t("erase")}</button>
+    ${isOpen &&
+    html`<${Dialog} title=${t("erase-question")} close=${() => setOpen(false)}>
+      <p>${t("erase-warning")}</p>
+      <${Form} submit=${t("erase-for-good")} send=${send}><${CurrentPasswordField} /><//>
+    <//>`}`;
+}
 
 /** `Firefox, Android` from a User-Agent header; the header itself if it names no browser. @param {string} agent */
 function deviceName(agent) {

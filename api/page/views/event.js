@@ -1,7 +1,7 @@
 // The page of one event: what it is, what it costs, and the one next step.
 
 import { ApiError } from "../api.js";
-import { longDate, money, refundText, shortDate, timeOf, venueText } from "../format.js";
+import { isOver, longDate, money, refundText, shortDate, timeOf, venueText } from "../format.js";
 import { Band } from "../poster.js";
 import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shop.js";
 import { t } from "../texts.js";
@@ -19,8 +19,10 @@ const REFRESH = 5000;
 /** @param {ViewProps} props */
 export default function Event({ params }) {
   const { data: event, error, reload } = useEvent(params.id);
+  // An ended sale shows no prices, and an archived event has none.
+  const hasPrices = event?.sale && !["closed", "cancelled"].includes(event.sale.state);
   /** @type {ReturnType<typeof useGet<Schema<"Prices">>>} */
-  const prices = useGet(event?.sale ? `/event/${params.id}/price` : null);
+  const prices = useGet(hasPrices ? `/event/${params.id}/price` : null);
   useInterval(() => void (document.hidden || (reload(), event?.moving_prices && prices.reload())), event ? REFRESH : null);
   useTitle(event?.name);
   useUser();
@@ -36,7 +38,7 @@ export default function Event({ params }) {
         ${event.status === "postponed" && event.previous_start &&
         html`<p class="notice">${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}</p>`}
         <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
-        ${session.isStaff && html`<p><a class="link" href="/e/${event.id}/queue">${t(event.sale?.queue ? "manage-queue" : "create-queue")}</a></p>`}
+        ${session.isStaff && hasPrices && html`<p><a class="link" href="/e/${event.id}/queue">${t(event.sale?.queue ? "manage-queue" : "create-queue")}</a></p>`}
       </section>
       <div class="event-about">
         ${event.description && html`<div class="description">${event.description.split(/\n\s*\n/).map((text) => html`<p>${text}</p>`)}</div>`}
@@ -75,16 +77,18 @@ function Facts({ event }) {
   const sameDay = (/** @type {string} */ at) => Math.abs(Date.parse(at) - Date.parse(event.starts_at)) < 12 * 3_600_000;
   const time = (/** @type {string} */ at) => (sameDay(at) ? timeOf(at, zone) : shortDate(at, zone));
   const transfers = entry.transfer_until ? t("transfer-until", { date: shortDate(entry.transfer_until, zone) }) : t("transfer-free");
+  const isComing = event.status !== "cancelled" && !isOver(event, api.now());
+  const calendar = isComing && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;
   const facts = {
     performers: event.performers.length > 0 && event.performers.map(({ name }) => html`<a class="performer" href="/search?q=${encodeURIComponent(name)}">${name}</a>`),
     doors: time(entry.doors_open_at),
-    starts: html`${shortDate(event.starts_at, zone)} <a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`,
+    starts: html`${shortDate(event.starts_at, zone)} ${calendar}`,
     ends: event.ends_at && t("about-time", { time: time(event.ends_at) }),
     venue: html`${venue.name}<br />${venue.address ?? venue.city}`,
     age: event.min_age && t("min-age", { age: event.min_age }),
-    limit: event.per_user_limit > 0 && t("per-person", { count: event.per_user_limit }),
-    refunds: event.prices.some(({ amount }) => amount > 0) && refundText(event.refunds, zone, api.now()),
-    transfer: entry.transfer ? transfers : t("transfer-never"),
+    limit: isComing && event.per_user_limit > 0 && t("per-person", { count: event.per_user_limit }),
+    refunds: isComing && event.prices.some(({ amount }) => amount > 0) && refundText(event.refunds, zone, api.now()),
+    transfer: isComing && (entry.transfer ? transfers : t("transfer-never")),
     organiser: organiser && html`${organiser.name}<br /><a class="link" href="mailto:${organiser.email}">${organiser.email}</a>`,
   };
   return html`<section>

@@ -13,6 +13,10 @@ password-hint = Mindestens 8 Zeichen. Drei zufällige Wörter eignen sich gut.
 
 your-account = Dein Konto
 log-in-first = Melde dich an, um dein Konto zu verwalten.
+setting-name = Name
+setting-name-text = Der Name deines Kontos.
+change-name = Namen ändern
+name-changed = Name geändert.
 setting-email = E-Mail
 setting-email-text = Gib eine neue Adresse ein, oder deine jetzige, um sie zu bestätigen. Sie gilt, sobald du den Link öffnest, den wir dorthin schicken.
 send-link = Link senden
@@ -27,6 +31,26 @@ unknown-device = Unbekanntes Gerät
 this-device = Dieses Gerät
 last-used = { $address }, zuletzt { $date }
 log-out-everywhere = Überall abmelden
+setting-export = Deine Daten
+setting-export-text = Eine Datei mit deinem Konto, deinen Bestellungen, Tickets und Geräten.
+export = Meine Daten herunterladen
+setting-erase = Konto löschen
+setting-erase-text = Wir löschen deinen Namen, deine E-Mail-Adresse und dein Passwort. Bestellungen bleiben ohne sie in den Büchern des Veranstalters.
+erase = Mein Konto löschen
+erase-question = Konto löschen?
+erase-warning = Das lässt sich nicht rückgängig machen. Du verlierst den Zugang zu früheren Bestellungen und deine Plätze auf Wartelisten.
+erase-for-good = Endgültig löschen
+erased = Dein Konto ist gelöscht.
+erased-text = Du kannst weiter als Gast Tickets kaufen oder ein neues Konto erstellen.
+error-erasure_refused = Dein Konto lässt sich gerade nicht löschen. Versuche es später noch einmal.
+error-erasure_refused-admin = Ein Admin-Konto lässt sich nicht löschen. Bitte zuerst einen anderen Admin, deine Rolle zu ändern.
+error-erasure_refused-email_change = Die Änderung deiner E-Mail-Adresse lässt sich noch rückgängig machen. Versuche es eine Woche danach noch einmal.
+error-erasure_refused-tickets = Du hast Tickets für eine kommende Veranstaltung. Gib sie zurück oder weiter, oder versuche es nach der Veranstaltung noch einmal.
+error-erasure_refused-hold = Für dich sind Plätze reserviert. Gib sie frei, oder warte, bis die Reservierung endet.
+error-erasure_refused-refund = Eine Erstattung an dich ist noch offen. Versuche es noch einmal, wenn du das Geld hast.
+error-erasure_refused-events = Du organisierst eine kommende Veranstaltung. Sage sie ab, oder versuche es danach noch einmal.
+error-erasure_refused-hand_over = Tickets, die du als Gast gekauft hast, sind noch nicht alle in deinem Konto. Öffne den Link in ihrer E-Mail noch einmal.
+error-erasure_refused-changing = Eine Bestellung oder ein Ticket von dir ändert sich gerade. Versuche es gleich noch einmal.
 
 ## Mailed links
 

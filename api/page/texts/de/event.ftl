@@ -9,6 +9,7 @@ opens-at = Der Verkauf beginnt am { $date }.
 next-published = Der Verkaufsstart steht noch nicht fest. Schau später wieder vorbei.
 next-paused = Bleib auf dieser Seite. Sie zeigt an, wenn der Verkauf weitergeht.
 next-closed = Tickets, die du schon hast, bleiben gültig.
+next-over = Sieh nach, was als Nächstes kommt.
 next-cancelled = Wenn du Tickets gekauft hast, bekommst du dein Geld zurück. Du musst nichts tun.
 moved-from = Verlegt vom { $date }. Tickets bleiben gültig.
 no-such-event = Diese Veranstaltung finden wir nicht.

@@ -13,6 +13,10 @@ password-hint = At least 8 characters. Three unrelated words work well.
 
 your-account = Your account
 log-in-first = Log in to manage your account.
+setting-name = Name
+setting-name-text = The name of your account.
+change-name = Change name
+name-changed = Name changed.
 setting-email = E-mail
 setting-email-text = Enter a new address, or your present one to confirm it. It counts once you open the link that we send there.
 send-link = Send link
@@ -27,6 +31,26 @@ unknown-device = Unknown device
 this-device = This device
 last-used = { $address }, last used { $date }
 log-out-everywhere = Log out everywhere
+setting-export = Your data
+setting-export-text = One file with your account, orders, tickets and devices.
+export = Download my data
+setting-erase = Delete your account
+setting-erase-text = We delete your name, e-mail address and password. Orders stay in the organiser’s books, without them.
+erase = Delete my account
+erase-question = Delete your account?
+erase-warning = This cannot be undone. You lose access to your past orders and your places on waiting lists.
+erase-for-good = Delete it for good
+erased = Your account is deleted.
+erased-text = You can still buy tickets as a guest, or create a new account.
+error-erasure_refused = Your account cannot be deleted right now. Try again later.
+error-erasure_refused-admin = An admin’s account cannot be deleted. Ask another admin to change your role first.
+error-erasure_refused-email_change = The change of your e-mail address can still be undone. Try again a week after it.
+error-erasure_refused-tickets = You have tickets for a coming event. Return or transfer them, or try again after the event.
+error-erasure_refused-hold = Seats are held for you. Release them, or wait until the hold has ended.
+error-erasure_refused-refund = A refund to you is not complete. Try again when you have the money.
+error-erasure_refused-events = You organise a coming event. Cancel it, or try again after the event.
+error-erasure_refused-hand_over = Tickets that you bought as a guest are not all in your account yet. Open the link in their e-mail again.
+error-erasure_refused-changing = An order or a ticket of yours is changing. Try again in a moment.
 
 ## Mailed links
 

@@ -9,6 +9,7 @@ opens-at = Sales open on { $date }.
 next-published = The organiser has not set a date for the sale. Check again later.
 next-paused = Stay on this page. It updates when sales continue.
 next-closed = Tickets that you already have stay valid.
+next-over = Find out what is on next.
 next-cancelled = If you bought tickets, you get your money back. You do not need to do anything.
 moved-from = Rescheduled from { $date }. Tickets stay valid.
 no-such-event = We can’t find this event.

@@ -1,8 +1,7 @@
 // What the seat page and the checkout share: the names of seats, messages, and the stepper.
 
-import { ApiError } from "../../api.js";
 import { listOf } from "../../format.js";
-import { hasText, t } from "../../texts.js";
+import { t } from "../../texts.js";
 import { messageOf } from "../../ui.js";
 import { html, useReducer } from "../../vendor/preact.js";
 
@@ -39,12 +38,7 @@ export function rowsOf(places) {
 export const placesText = (places) => rowsOf(places).map(({ text }) => text).join("; ");
 
 /** @param {import("../../checkout.js").Notice} notice */
-export function noticeText(notice) {
-  if ("id" in notice) return t(notice.id, notice.args);
-  const { error } = notice;
-  const detailed = error instanceof ApiError ? `error-${error.code}-${error.problem.reason ?? error.problem.decline_code}` : "";
-  return hasText(detailed) ? t(detailed) : messageOf(error);
-}
+export const noticeText = (notice) => ("id" in notice ? t(notice.id, notice.args) : messageOf(notice.error));
 
 /** A message of the checkout, if there is one. @param {{notice: import("../../checkout.js").Notice | null}} props */
 export function Message({ notice }) {

@@ -1,6 +1,6 @@
 // The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale, queue, or join the waiting list.
 
-import { countdown, longDate, saleNote, saleState } from "../../format.js";
+import { countdown, isOver, longDate, saleNote, saleState } from "../../format.js";
 import { useNow } from "../../shop.js";
 import { t } from "../../texts.js";
 import { Lazy } from "../../ui.js";
@@ -24,7 +24,8 @@ export function NextStep({ event, children: prices }) {
   const note = saleNote(event, now);
 
   if (state === "cancelled" || state === "closed") {
-    return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p><a class="button wide" href="/">${t("all-events")}</a>`;
+    const next = state === "closed" && isOver(event, now) ? "over" : state;
+    return html`<h2>${note?.text}</h2><p>${t(`next-${next}`)}</p><a class="button wide" href="/">${t("all-events")}</a>`;
   }
   if (state === "scheduled" && event.on_sale_at) {
     const { seconds, text } = countdown(Date.parse(event.on_sale_at), now);

@@ -1,7 +1,7 @@
 // What the user can do with a ticket: transfer it, return it, save it, or replace its code.
 
 import { newKey } from "../../api.js";
-import { money } from "../../format.js";
+import { isOver, money } from "../../format.js";
 import { api, session } from "../../shop.js";
 import { t } from "../../texts.js";
 import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../ui.js";
@@ -64,7 +64,7 @@ export function Actions({ ticket, wallet }) {
     <${Failure} error=${error} />
     <div>
       ${mayTransfer(ticket, api.now()) && opener("transfer")} ${state === "offered" && button(t("action-withdraw"), withdraw)}
-      ${refund && opener("refund")} ${isOwned(ticket) && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`}
+      ${refund && opener("refund")} ${isOwned(ticket) && !isOver(event, api.now()) && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`}
       ${admits && ticket.has_pdf && button(t("action-pdf"), savePdf)} ${admits && button(t("action-print"), () => print())}
       ${admits && state === "issued" && opener("reissue")}
     </div>

@@ -1,5 +1,7 @@
 // The user's tickets on this device, so that they open without a network or a quorum. Does not use the DOM.
 
+import { isOver } from "../../format.js";
+
 /** @import { List, Schema } from "../../types.js" */
 /** A ticket with `?expand=event`. @typedef {Omit<Schema<"Ticket">, "event"> & {event: Schema<"Event">}} Ticket */
 /** @typedef {{event: Schema<"Event">, summary: Schema<"EventSummary"> | undefined, tickets: Ticket[], isPast: boolean}} Group */
@@ -57,8 +59,7 @@ export function byEvent(tickets, now) {
   const inOrder = [...tickets].sort((a, b) => Number(isOwned(b)) - Number(isOwned(a)) || (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id));
   for (const ticket of inOrder) {
     const { event, event_summary: summary } = ticket;
-    const isPast = [event.entry.doors_close_at, event.ends_at ?? event.starts_at].every((end) => Date.parse(end) < now);
-    const group = groups.get(event.id) ?? { event, summary, tickets: [], isPast };
+    const group = groups.get(event.id) ?? { event, summary, tickets: [], isPast: isOver(event, now) };
     group.tickets.push(ticket);
     groups.set(event.id, group);
   }
