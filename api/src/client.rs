@@ -174,6 +174,11 @@ impl Client {
         self.call(Method::POST, path, Some(body.to_string().into_bytes()), Some(key)).await
     }
 
+    /// Uploads a JPEG image and returns its id.
+    pub async fn upload_jpeg(&self, image: Vec<u8>) -> Result<String, ClientError> {
+        id_of(&self.send(Method::POST, "/media", Some(("image/jpeg", image)), None).await?.json()?)
+    }
+
     /// Creates a performer and returns its id.
     pub async fn create_performer(&self, name: &str, genre: &str, key: &str) -> Result<String, ClientError> {
         id_of(&self.post("/performer", &json!({"name": name, "genre": genre}), key).await?)
@@ -226,10 +231,11 @@ impl Client {
     }
 
     async fn call(&self, method: Method, path: &str, body: Option<Vec<u8>>, key: Option<&str>) -> Result<Value, ClientError> {
-        self.send(method, path, body, key).await?.json()
+        self.send(method, path, body.map(|bytes| ("application/json", bytes)), key).await?.json()
     }
 
-    async fn send(&self, method: Method, path: &str, body: Option<Vec<u8>>, key: Option<&str>) -> Result<Received, ClientError> {
+    /// `body` is its media type and its bytes.
+    async fn send(&self, method: Method, path: &str, body: Option<(&str, Vec<u8>)>, key: Option<&str>) -> Result<Received, ClientError> {
         let mut last = ClientError::Unavailable("no endpoint responded".into());
         let mut unknown = false;
         for number in 0..TRIES {
@@ -244,8 +250,8 @@ impl Client {
             if let Some(key) = key {
                 request = request.header("Idempotency-Key", key);
             }
-            if let Some(body) = &body {
-                request = request.header("Content-Type", "application/json").body(body.clone());
+            if let Some((media_type, bytes)) = &body {
+                request = request.header("Content-Type", *media_type).body(bytes.clone());
             }
             last = match request.send().await {
                 Ok(response) => match receive(response).await {

@@ -111,12 +111,16 @@ impl<'a> Catalog<'a> {
             "theatre" | "classical" => 45,
             _ => 90,
         };
+        let mut images = Vec::new();
+        if let Some(photo) = show.photo {
+            images.push(self.client.upload_jpeg(photo.jpeg().to_vec()).await?);
+        }
         let body = json!({
             "name": show.name, "description": show.description, "category": show.category, "palette": show.palette,
             "venue": venue_id, "performers": show.performers.iter().map(|name| self.performers.get(name.as_str())).collect::<Vec<_>>(),
             "organiser": {"name": venue.name, "email": format!("{}@example.com", show.venue)}, "min_age": show.min_age,
             "starts_at": start, "ends_at": show.hours.map(|hours| start + hours.hours()), "on_sale_at": opens,
-            "entry": {"doors_before_s": doors_before_minutes * 60}, "refunds": {"who": "buyer"},
+            "entry": {"doors_before_s": doors_before_minutes * 60}, "refunds": {"who": "buyer"}, "images": images,
             "orphan_rule": show.category == "theatre" && show.sold_percent == 0,
             "currency": venue.currency, "pricing": show.follows_demand.then(|| pricing(show, &prices, now, start)), "prices": prices,
         });

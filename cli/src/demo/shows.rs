@@ -42,6 +42,23 @@ pub enum Plan {
     RaceTrack,
 }
 
+/// A file in `demo/photos`.
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Photo {
+    Coffee,
+    Rocket,
+}
+
+impl Photo {
+    pub fn jpeg(self) -> &'static [u8] {
+        match self {
+            Self::Coffee => include_bytes!("../../../demo/photos/coffee.jpg"),
+            Self::Rocket => include_bytes!("../../../demo/photos/rocket.jpg"),
+        }
+    }
+}
+
 /// An event, and the state of its sale when the demo is ready.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -52,6 +69,7 @@ pub struct Show {
     pub venue: String,
     pub performers: Vec<String>,
     pub palette: String,
+    pub photo: Option<Photo>,
     pub min_age: u8,
     /// The day, counted from today.
     in_days: i64,
