@@ -1,6 +1,6 @@
 // Events as posters: a card, a row of cards with a title, and the line of filters above them.
 
-import { isoDay, money, saleNote, shortDate, venueText } from "./format.js";
+import { isoDay, money, saleNote, shortDate, timeOf, venueText } from "./format.js";
 import { Poster } from "./poster.js";
 import { navigate } from "./router.js";
 import { api, rememberEvent, useGet } from "./shop.js";
@@ -44,6 +44,8 @@ export function priceText({ sale, prices }) {
 /** @param {{event: FullEvent, heading: "h2" | "h3"}} props */
 function Card({ event, heading }) {
   const note = saleNote(event, api.now());
+  const { starts_at: start, time_zone: zone } = event;
+  const date = isoDay(start, zone) === isoDay(api.now(), zone) ? html`<b>${t("today-at", { time: timeOf(start, zone) })}</b>` : shortDate(start, zone);
   const open = (/** @type {Event & {currentTarget: HTMLElement}} */ { currentTarget }) => {
     rememberEvent(event);
     document.querySelector(".is-opening")?.classList.remove("is-opening");
@@ -53,7 +55,7 @@ function Card({ event, heading }) {
     <a class="card" href="/e/${event.id}" onClick=${open}>
       <${Poster} event=${event} />
       <${heading}>${event.name}<//>
-      <p>${shortDate(event.starts_at, event.time_zone)}${event.status === "postponed" && `, ${t("rescheduled")}`}</p>
+      <p>${date}${event.status === "postponed" && `, ${t("rescheduled")}`}</p>
       <p class="soft">${venueText(event.venue)}</p>
       <p class="card-price"><span>${priceText(event)}</span> ${note && html`<span class=${note.isUrgent ? "signal" : "soft"}>${note.text}</span>`}</p>
     </a>

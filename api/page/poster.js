@@ -12,8 +12,8 @@ import { html, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
 /** The height of every drawing. Its width follows the shape of the element. */
 const HEIGHT = 500;
 const FONT = '800 100px "Archivo Headline"';
-/** The height of a capital letter, as a share of the font size. */
-const CAPITAL = 0.69;
+/** The heights of a capital letter and of an accent above it, as shares of the font size. */
+const [CAPITAL, ACCENT] = [0.69, 0.16];
 
 /** The CSS variables of an event's colours, for `style`. The class `tinted` paints an element with them. @param {Pick<Pictured, "colors">} event */
 export const colorsOf = ({ colors }) => ({ "--ground": colors.ground, "--shape": colors.shape, "--ink": colors.text });
@@ -130,12 +130,13 @@ function sizeFor(text, width) {
 function stack(lines, { width, isBanner }) {
   const [margin, gap] = [isBanner ? 44 : 26, 20];
   const sizes = lines.map((line) => Math.min(sizeFor(line, width - 2 * margin), isBanner ? Infinity : 420));
-  const [room, needed] = [HEIGHT - 2 * margin - gap * (lines.length - 1), sizes.reduce((sum, size) => sum + size * CAPITAL, 0)];
+  const heights = lines.map((line, index) => sizes[index] * (CAPITAL + (/\p{M}/u.test(line.normalize("NFD")) ? ACCENT : 0)));
+  const [room, needed] = [HEIGHT - 2 * margin - gap * (lines.length - 1), heights.reduce((sum, height) => sum + height, 0)];
   const scale = Math.min(1, room / needed);
   const left = isBanner ? margin + ((width - 2 * margin) * (1 - scale)) / 2 : margin;
   let baseline = margin - gap + (isBanner ? (room - needed * scale) / 2 : 0);
   const texts = lines.map((line, index) => {
-    baseline += sizes[index] * scale * CAPITAL + gap;
+    baseline += heights[index] * scale + gap;
     return html`<text x=${left} y=${baseline} font-size=${sizes[index] * scale} fill=${index % 2 ? "var(--ink)" : "var(--shape)"}>${line}</text>`;
   });
   // Staves fill what short names leave empty.
@@ -143,9 +144,11 @@ function stack(lines, { width, isBanner }) {
   return html`${texts}<path d=${staves.map((y) => `M${margin} ${y}H${width - margin}`).join("")} stroke="var(--ink)" stroke-width="3" />`;
 }
 
-/** The three longest words of the name, which are usually its composers. @param {Canvas} canvas */
+/** The three longest words of the name that are not in lower case, which are usually its composers. @param {Canvas} canvas */
 function names(canvas) {
-  const words = [...new Set(canvas.event.name.replace(/['’]s\b/g, "").toUpperCase().match(/\p{L}{2,}/gu))];
+  const words = [...new Set(canvas.event.name.replace(/['’]s\b/g, "").match(/\p{L}{2,}/gu))]
+    .filter((word) => !/^\p{Ll}+$/u.test(word))
+    .map((word) => word.toUpperCase());
   const longest = [...words].sort((a, b) => b.length - a.length).slice(0, 3);
   return longest.length > 0 ? stack(words.filter((word) => longest.includes(word)), canvas) : seats(canvas);
 }

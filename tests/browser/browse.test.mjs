@@ -11,7 +11,7 @@ const newWord = () => `Z${randomUUID().replace(/[^a-f]/g, "").padEnd(6, "k").sli
 
 scenario("a fan finds an event with the keyboard, and sees its price move", async (device) => {
   const name = `${newWord()} Quartet`;
-  const pricing = [{ type: "tiers", tiers: [{ places: 10, price: 8500 }, { price: 9900 }] }];
+  const pricing = [{ type: "tiers", tiers: [{ places: 4, price: 8500 }, { price: 9900 }] }];
   const event = await createEvent({ name, description: "Four strings.", pricing });
   await eventually("the suggestion", async () => (await call("GET", `/event/suggest?q=${name.slice(0, 6)}`)).data.length > 0);
   const page = await device();
@@ -30,7 +30,7 @@ scenario("a fan finds an event with the keyboard, and sees its price move", asyn
   assert.equal(await page.title(), `${name} – boxoffice`);
   assert.equal(await page.evaluate(() => document.activeElement.id), "main");
 
-  await asStaff("POST", `/event/${event.id}/hold`, { best: { quantity: 10 } });
+  await asStaff("POST", `/event/${event.id}/hold`, { best: { quantity: 4 } });
   await page.getByText("It was €85, and changed on").waitFor();
   await assertAccessible(page);
   await page.goBack();

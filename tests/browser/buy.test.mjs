@@ -8,9 +8,6 @@ import { asStaff, buy, call, createEvent, createPerson, eventually, hall } from 
 import { logIn } from "./devices.mjs";
 import { assertAccessible, DESKTOP, PHONE, scenario } from "./harness.mjs";
 
-/** Requests that pass through a service worker cannot be intercepted. */
-const INTERCEPTED = { serviceWorkers: "block" };
-
 const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 const button = (page, name) => page.getByRole("button", { name });
 
@@ -29,7 +26,7 @@ for (const [name, screen] of Object.entries({ desktop: DESKTOP, phone: PHONE }))
     const word = `Nocturne${randomUUID().slice(0, 6)}`;
     const event = await createEvent({ name: word });
     await eventually("the event in the search", async () => (await call("GET", `/event/search?q=${word}`)).data.length > 0);
-    const page = await device({ ...screen, ...INTERCEPTED, colorScheme: name === "phone" ? "dark" : "light" });
+    const page = await device({ ...screen, colorScheme: name === "phone" ? "dark" : "light" });
     const tap = (target) => (screen.hasTouch ? target.tap() : target.click());
     await useStripe(page);
     await page.goto(`/search?q=${word}`);
@@ -93,7 +90,7 @@ scenario("two people race for one seat: the keyboard user wins, and the other ke
 
 scenario("no failure of a payment loses the hold or the card's details", async (device) => {
   const event = await createEvent();
-  const page = await device({ ...PHONE, ...INTERCEPTED });
+  const page = await device(PHONE);
   await useStripe(page);
   await page.route("https://js.stripe.com/*/stripe.js", (route) => route.abort(), { times: 1 });
   await page.goto(`/e/${event.id}/seats`);
@@ -132,7 +129,7 @@ scenario("no failure of a payment loses the hold or the card's details", async (
 
 scenario("when the time is up, the same seats can be held again", async (device) => {
   const event = await createEvent();
-  const page = await device({ ...DESKTOP, ...INTERCEPTED, locale: "de-DE" });
+  const page = await device({ ...DESKTOP, locale: "de-DE" });
   await useStripe(page);
   await page.goto(`/e/${event.id}/seats`);
   await page.click(".offers .offer");

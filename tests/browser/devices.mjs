@@ -11,7 +11,8 @@ export const launch = () => chromium.launch({ executablePath: process.env.CHROMI
 
 /** A page in a new profile. `options` are those of Playwright's contexts. Paths are relative to the node. */
 export async function openPage(browser, options = DESKTOP) {
-  const usual = { baseURL: BASE_URL, locale: "en-GB", timezoneId: "Europe/Berlin", reducedMotion: "reduce" };
+  // A service worker downloads all files, and its requests cannot be intercepted.
+  const usual = { baseURL: BASE_URL, locale: "en-GB", timezoneId: "Europe/Berlin", reducedMotion: "reduce", serviceWorkers: "block" };
   const context = await browser.newContext({ ...usual, ...options });
   context.setDefaultTimeout(TIMEOUT);
   return context.newPage();

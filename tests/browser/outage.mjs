@@ -12,7 +12,7 @@ scenario("a ticket opens without a quorum", async (device) => {
   const [event, ada] = [await createEvent(), await createPerson()];
   const { tickets } = await buy(ada, event, [0]);
   const { code } = await call("GET", `/user/ticket/${tickets[0]}`, ada);
-  const page = await device({ ...PHONE, serviceWorkers: "block" });
+  const page = await device(PHONE);
   await logIn(page, ada);
   await page.getByText("Valid").waitFor();
 

@@ -84,7 +84,7 @@ async function walk(page, variant, fan) {
 
 /** The requests and compressed kilobytes of a first visit, without fonts, pictures and the layout. */
 async function weigh(browser, name, url, fan) {
-  const page = await openPage(browser, { ...PHONE, serviceWorkers: "block" });
+  const page = await openPage(browser, PHONE);
   if (fan) await logIn(page, fan);
   await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
   await page.goto(url, { waitUntil: "networkidle" });
@@ -111,7 +111,7 @@ const browser = await launch();
 try {
   const fan = await createFan();
   for (const variant of chosen.length > 0 ? chosen : Object.keys(VARIANTS)) {
-    const page = await openPage(browser, VARIANTS[variant]);
+    const page = await openPage(browser, { ...VARIANTS[variant], serviceWorkers: "allow" });
     await walk(page, variant, fan);
     await page.context().close();
   }

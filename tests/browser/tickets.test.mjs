@@ -13,7 +13,7 @@ for (const [name, options] of Object.entries({ phone: PHONE, desktop: { ...DESKT
   scenario(`a guest's codes scan offline after a reload, on a ${name}`, async (device) => {
     const [event, guest] = [await createEvent(), await createPerson({ isGuest: true })];
     const { tickets } = await buy(guest, event, [0, 1]);
-    const page = await device(options);
+    const page = await device({ ...options, serviceWorkers: "allow" });
     await page.goto(await mailedLink(guest.email, "guest"));
     await heading(page, "Your tickets");
     assert.equal(new URL(page.url()).hash, "#guest", "the token does not stay in the address");

@@ -188,7 +188,7 @@ function Terms({ event: { refunds, time_zone, min_age, organiser }, isFree }) {
     href && html` <a class="link" href=${href} target="_blank" rel="noopener">${text}</a>`;
   return html`<p class="hint terms">
     ${!isFree && refundText(refunds, time_zone, api.now())} ${min_age ? t("pay-age", { age: min_age }) : ""}
-    ${organiser && link(`mailto:${organiser.email}`, organiser.name)}
+    ${organiser && link(`mailto:${organiser.email}`, t("pay-contact", { name: organiser.name }))}
     ${link(site.terms_url, t("site-terms"))}${link(site.privacy_url, t("site-privacy"))}
   </p>`;
 }

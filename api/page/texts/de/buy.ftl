@@ -151,6 +151,7 @@ pay-instead = Stattdessen { $total } mit dieser Karte bezahlen
 pay-free = Kostenlose Tickets holen
 paying = Zahlung läuft …
 pay-waiting = Wir warten auf deine Bank …
+pay-contact = Kontakt: { $name }
 pay-age = Mindestalter: { $age }.
 release = Plätze freigeben
 release-tickets = Tickets freigeben

@@ -108,6 +108,7 @@ see-all = Alle
 show-more = Mehr anzeigen
 get-tickets = Tickets kaufen
 price-from = ab { $price }
+today-at = Heute, { $time }
 rescheduled = verlegt
 filters = Filter
 when-tonight = Heute Abend

@@ -151,6 +151,7 @@ pay-instead = Pay { $total } with this card instead
 pay-free = Get free tickets
 paying = Paying …
 pay-waiting = Waiting for your bank …
+pay-contact = Contact { $name }
 pay-age = Minimum age: { $age }.
 release = Release seats
 release-tickets = Release tickets

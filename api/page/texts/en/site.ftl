@@ -108,6 +108,7 @@ see-all = See all
 show-more = Show more
 get-tickets = Get tickets
 price-from = from { $price }
+today-at = Today, { $time }
 rescheduled = rescheduled
 filters = Filters
 when-tonight = Tonight

@@ -35,7 +35,9 @@ export function NextStep({ event, children: prices }) {
   }
   if (state !== "on_sale") return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p>${mustQueue && queue} ${prices}`;
   if (sale?.seats === 0 && !mustQueue) return html`<${Lazy} key="areas" load=${() => import("../buy/areas.js")} name="Areas" event=${event} />`;
-  if (sale?.available === 0) return html`<${Lazy} key="waitlist" load=${() => import("../buy/waitlist.js")} name="Waitlist" event=${event} />${prices}`;
+  if (sale?.available === 0) {
+    return html`<h2>${note?.text}</h2><${Lazy} key="waitlist" load=${() => import("../buy/waitlist.js")} name="Waitlist" event=${event} />${prices}`;
+  }
   return html`${mustQueue ? queue : html`<a class="button wide" href="/e/${id}/seats">${t("choose-seats")}</a>`}
     ${note && html`<p class="signal"><b>${note.text}</b></p>`} ${prices}`;
 }
