@@ -1,5 +1,7 @@
 // Chromium, and the devices that it plays.
 
+import { existsSync } from "node:fs";
+
 import { chromium } from "playwright-core";
 
 import { BASE_URL, PASSWORD, TIMEOUT } from "./cluster.mjs";
@@ -7,7 +9,10 @@ import { BASE_URL, PASSWORD, TIMEOUT } from "./cluster.mjs";
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true };
 
-export const launch = () => chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--no-sandbox", "--disable-gpu"] });
+/** The headless shell draws no windows, and needs half the time. */
+const executablePath = process.env.CHROMIUM ?? ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(existsSync);
+
+export const launch = () => chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
 
 /** A page in a new profile. `options` are those of Playwright's contexts. Paths are relative to the node. */
 export async function openPage(browser, options = DESKTOP) {

@@ -37,7 +37,7 @@ export function Waitlist({ event }) {
   if (!hasAccount) {
     return html`<div class="waitlist">
       <p>${t("wait-how")}</p>
-      <a class="button wide" href=${user ? "/account" : loginUrl()}>${t(user ? "wait-account" : "wait-log-in")}</a>
+      <a class="button wide" href=${user ? `${loginUrl()}#register` : loginUrl()}>${t(user ? "wait-account" : "wait-log-in")}</a>
     </div>`;
   }
   const max = Math.min(event.per_user_limit || QUANTITY_MAX, QUANTITY_MAX);
