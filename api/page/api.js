@@ -10,7 +10,7 @@ import { hasText, t } from "./texts.js";
  * @property {unknown} [body]
  * @property {string} [key] the idempotency key
  * @property {string} [pass] proves that the user entered from a queue
- * @property {(reason: string) => void} [onRetry]
+ * @property {() => void} [onRetry]
  * @property {number} [attempts] fewer than usual, for a caller that has something else to show
  */
 
@@ -18,7 +18,7 @@ import { hasText, t } from "./texts.js";
 export class ApiError extends Error {
   /**
    * @param {string} message for the user
-   * @param {{status?: number, code?: string, problem?: Problem, unknown?: boolean}} [facts]
+   * @param {{status?: number, code?: string, problem?: Problem, unknown?: boolean, isTemporary?: boolean}} [facts]
    */
   constructor(message, facts = {}) {
     super(message);
@@ -27,6 +27,8 @@ export class ApiError extends Error {
     this.problem = facts.problem ?? {};
     /** Whether the request may have taken effect. If so, retry with the same key. */
     this.unknown = facts.unknown ?? false;
+    /** Whether the same request, with the same key, may succeed later. */
+    this.isTemporary = facts.isTemporary ?? false;
   }
 }
 
@@ -73,7 +75,7 @@ export function newKey() {
  */
 export function backoff(attempt, retryAfter, random = Math.random) {
   const asked = Number(retryAfter);
-  if (retryAfter && Number.isFinite(asked)) return Math.min(asked * 1000, 5000) + random() * 250;
+  if (retryAfter && Number.isFinite(asked)) return asked * 1000 + random() * 250;
   return Math.min(200 * 2 ** attempt, 3000) * (0.5 + random() / 2);
 }
 
@@ -91,16 +93,20 @@ function parse(text, mustParse) {
   }
 }
 
+/** No attempt starts later than this after the first, in milliseconds. By then, the user deserves to know what is wrong. */
+const PATIENCE = 12_000;
+
 const sleep = (/** @type {number} */ ms) => new Promise((done) => setTimeout(done, ms));
 
 /** The client of one server, with one session. */
 export class Api {
   /**
-   * @param {{fetch?: typeof fetch, sleep?: (ms: number) => Promise<any>, attempts?: number}} [seams] for tests
+   * @param {{fetch?: typeof fetch, sleep?: (ms: number) => Promise<any>, clock?: () => number, attempts?: number}} [seams] for tests
    */
   constructor(seams = {}) {
     this.fetch = seams.fetch ?? ((/** @type {any} */ url, /** @type {any} */ init) => fetch(url, init));
     this.sleep = seams.sleep ?? sleep;
+    this.clock = seams.clock ?? (() => performance.now());
     this.attempts = seams.attempts ?? 8;
     /** @type {string | null} */
     this.token = null;
@@ -144,15 +150,16 @@ export class Api {
   }
 
   /**
-   * Sends a request until its outcome is known, at most `attempts` times. All attempts have the same key, so the request takes effect at
-   * most once.
+   * Sends a request until its outcome is known, at most `attempts` times and for about `PATIENCE`. All attempts have the same key, so the
+   * request takes effect at most once.
    * @param {string} method
    * @param {string} path
    * @param {Options} [options]
    * @returns {Promise<any>} the parsed body; its HTTP status is in `$status`, its revision in `$revision`
    */
   async request(method, path, options = {}) {
-    let renewed = false;
+    const deadline = this.clock() + PATIENCE;
+    let [renewed, wasUnknown] = [false, false];
     for (let attempt = 0; ; attempt++) {
       const { response, problem } = await this.once(method, path, options);
       if (response?.ok) return problem;
@@ -160,16 +167,21 @@ export class Api {
       const stale = status === 401 && problem?.code !== "bad_credentials" && path !== "/session/refresh";
       if (stale && !renewed && this.renew && (renewed = await this.renew())) continue;
       const code = problem?.code ?? (status === 0 ? "network" : String(status));
-      const again = status === 0 || [429, 502, 503, 504].includes(status) || code === "idempotency_in_flight";
+      const again = status === 0 || [429, 502, 503, 504].includes(status);
       const isOffline = status === 0 && globalThis.navigator?.onLine === false;
-      if (again && !isOffline && code !== "payments_unavailable" && attempt + 1 < (options.attempts ?? this.attempts)) {
-        options.onRetry?.(t(status === 0 ? "retry-network" : "retry-busy"));
-        await this.sleep(backoff(attempt, response?.headers.get("retry-after") ?? null));
+      const isUnknown = method !== "GET" && (status === 0 || (status >= 500 && status !== 503));
+      const isTemporary = again && code !== "payments_unavailable";
+      const pause = backoff(attempt, response?.headers.get("retry-after") ?? null);
+      if (isTemporary && !isOffline && attempt + 1 < (options.attempts ?? this.attempts) && this.clock() + pause < deadline) {
+        wasUnknown ||= isUnknown;
+        options.onRetry?.();
+        await this.sleep(pause);
         continue;
       }
-      const unknown = method !== "GET" && (status === 0 || (status >= 500 && status !== 503));
-      const message = status === 0 ? t("error-network") : explain(status, problem);
-      throw new ApiError(message, { status, code, problem, unknown });
+      // "Nothing happened" is only about this attempt. An earlier one may still take effect.
+      const isHidden = wasUnknown && isTemporary && !isUnknown;
+      const message = status === 0 ? t("error-network") : isHidden ? t("error-outcome_unknown") : explain(status, problem);
+      throw new ApiError(message, { status, code, problem, unknown: isUnknown || isHidden, isTemporary });
     }
   }
 

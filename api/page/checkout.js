@@ -307,7 +307,8 @@ export class Checkout {
   /** Forgets the key of a failed request if its outcome is known, and then returns the refusal. @param {unknown} error */
   settle(error) {
     if (!(error instanceof ApiError) || error.unknown) return null;
-    this.intent = null;
+    // A server that is busy now says nothing about an earlier request with this key.
+    if (!error.isTemporary) this.intent = null;
     return error;
   }
 

@@ -79,9 +79,9 @@ export class Session {
     this.enter(await this.api.post("/session", { email, password }));
   }
 
-  /** Starts a guest session. @param {string} email @param {string} [name] */
+  /** Starts a guest session. Each attempt counts towards the few e-mails that an address may get. @param {string} email @param {string} [name] */
   async asGuest(email, name) {
-    this.enter(await this.api.post("/user/guest", { email, name }));
+    this.enter(await this.api.post("/user/guest", { email, name }, { attempts: 2 }));
   }
 
   /** Corrects a guest's address. The tickets are sent to the new one. @param {string} email */

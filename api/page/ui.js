@@ -72,6 +72,9 @@ export function useAction() {
   return { ...state, run };
 }
 
+/** After this time, a form says that it is still trying, in milliseconds. */
+const SLOW_MS = 4000;
+
 /**
  * A form with one button. If `send` fails, the form says why and keeps the input. If it returns a text, the form shows that and is emptied.
  * @param {{submit: string, send: (values: Record<string, string>, data: FormData) => Promise<string | void>, outline?: boolean,
@@ -80,6 +83,11 @@ export function useAction() {
 export function Form({ submit, send, outline, children }) {
   const { isBusy, error, run } = useAction();
   const [said, setSaid] = useState("");
+  const [isSlow, setSlow] = useState(false);
+  useEffect(() => {
+    const timer = isBusy ? setTimeout(() => setSlow(true), SLOW_MS) : 0;
+    return () => (clearTimeout(timer), setSlow(false));
+  }, [isBusy]);
   const onSubmit = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
     event.preventDefault();
     const form = event.currentTarget;
@@ -97,6 +105,7 @@ export function Form({ submit, send, outline, children }) {
   return html`<form class="form" onSubmit=${onSubmit}>
     ${children}
     <${Failure} error=${error} />
+    ${isBusy && isSlow && html`<p class="notice" role="status">${t("retrying")}</p>`}
     ${said && html`<p class="notice good">${said}</p>`}
     <button class=${outline ? "button outline" : "button"} aria-disabled=${isBusy}>${submit}</button>
   </form>`;

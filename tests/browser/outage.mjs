@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { buy, call, createEvent, createPerson } from "./cluster.mjs";
+import { buy, call, createEvent, createPerson, eventually } from "./cluster.mjs";
 import { logIn } from "./devices.mjs";
 import { heading, PHONE, press, scan, scenario } from "./harness.mjs";
 
@@ -23,7 +23,7 @@ scenario("a ticket opens without a quorum", async (device) => {
     await page.reload();
     await press(page, "Show ticket");
     assert.equal(await scan(page), code);
-    await page.waitForResponse("/session/refresh");
+    await eventually("an attempt to restore the session", () => refreshes.length > 0);
     assert.ok(refreshes.every((response) => !response.ok()), "the cluster has no quorum");
     await press(page, "Close");
     await heading(page, "Midnight Radio");

@@ -16,7 +16,8 @@ function scripted(...answers) {
     const [status, body, headers] = answer;
     return new Response(body === undefined ? null : typeof body === "string" ? body : JSON.stringify(body), { status, headers });
   };
-  const api = new Api({ fetch, sleep: async () => {}, attempts: 4 });
+  let now = 0;
+  const api = new Api({ fetch, sleep: async (ms) => (now += ms), clock: () => now, attempts: 4 });
   return { api, calls };
 }
 
@@ -42,6 +43,24 @@ test("after the last attempt, the error says whether the request may have taken 
   assert.equal((await scripted(...busy).api.post("/x", {}).catch((caught) => caught)).unknown, false);
   assert.equal((await scripted([500, "<html>"]).api.post("/x", {}).catch((caught) => caught)).unknown, true);
   assert.equal((await scripted(...lost).api.get("/x").catch((caught) => caught)).unknown, false);
+});
+
+test("a busy server does not hide that an earlier attempt may take effect", async () => {
+  const down = [...Array(3)].map(() => [503, { code: "no_quorum" }]);
+  const error = await scripted([504, { code: "outcome_unknown" }], ...down).api.post("/x", {}).catch((caught) => caught);
+  assert.equal(error.unknown, true);
+  assert.match(error.message, /could not confirm/);
+  const refused = await scripted([504, {}], [402, { code: "payment_declined" }]).api.post("/x", {}).catch((caught) => caught);
+  assert.equal(refused.unknown, false);
+});
+
+test("retries end before the user has waited long", async () => {
+  const attempts = async (seconds) => {
+    const { api, calls } = scripted(...[...Array(4)].map(() => [503, { code: "no_quorum" }, { "retry-after": seconds }]));
+    await assert.rejects(api.get("/x"), { code: "no_quorum" });
+    return calls.length;
+  };
+  assert.deepEqual([await attempts("1"), await attempts("5"), await attempts("60")], [4, 3, 1]);
 });
 
 test("an expired token is renewed once", async () => {
@@ -70,9 +89,8 @@ test("problems become readable messages", () => {
   assert.match(explain(502, {}), /try again/i);
 });
 
-test("the delay follows the server's Retry-After, within bounds", () => {
+test("the delay follows the server's Retry-After, or grows up to a bound", () => {
   assert.equal(backoff(0, "2", () => 0), 2000);
-  assert.equal(backoff(0, "3600", () => 0), 5000);
   assert.ok(backoff(20, null, () => 1) <= 3000);
   assert.notEqual(newKey(), newKey());
   assert.match(newKey(), /^[0-9a-f]{32}$/);

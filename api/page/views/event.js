@@ -35,7 +35,7 @@ export default function Event({ params }) {
     <//>
     <div class="page event-body">
       <section class="event-buy" aria-label=${t("nav-tickets")}>
-        ${event.status === "postponed" && event.previous_start &&
+        ${event.status === "postponed" && event.previous_start && !isOver(event, api.now()) &&
         html`<p class="notice">${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}</p>`}
         <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
         ${session.isStaff && hasPrices && html`<p><a class="link" href="/e/${event.id}/queue">${t(event.sale?.queue ? "manage-queue" : "create-queue")}</a></p>`}

@@ -111,7 +111,6 @@ area-short = { $available ->
    *[other] { $area }: nur noch { $available } frei. Wir haben deine Auswahl angepasst. Prüfe sie, bevor du weitergehst.
 }
 repriced = Der Preis hat sich gerade geändert. Prüfe die neue Summe, bevor du weitergehst.
-retrying = Das dauert länger als sonst. Wir versuchen es weiter …
 
 ## A guest's details, and promo codes
 

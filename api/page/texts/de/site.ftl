@@ -69,8 +69,7 @@ refunds-fixed = { $amount } pro Ticket
 
 ## Failed requests, by the code of the problem. Each says what to do next.
 
-retry-network = Keine Verbindung. Wir versuchen es weiter …
-retry-busy = Gerade ist viel los. Wir versuchen es weiter …
+retrying = Das dauert länger als sonst. Wir versuchen es weiter …
 error-network = Keine Verbindung. Prüfe dein Netz und versuche es noch einmal.
 error-unreadable = Wir konnten die Antwort nicht lesen. Lade die Seite neu.
 error-unavailable = Der Shop antwortet nicht. Versuche es gleich noch einmal.
@@ -82,7 +81,7 @@ error-upgrading = Der Shop wird gerade aktualisiert. Versuche es in ein paar Min
 error-request_timeout = Deine Verbindung ist gerade zu langsam. Versuche es noch einmal.
 error-outcome_unknown = Wir konnten deine Anfrage nicht bestätigen. Versuche es noch einmal. Nichts wird doppelt gebucht oder bezahlt.
 error-internal = Bei uns ist etwas schiefgegangen. Sieh in deinen Tickets nach, bevor du es noch einmal versuchst.
-error-rate_limited = Zu viele Anfragen. Warte ein paar Sekunden und versuche es noch einmal.
+error-rate_limited = Zu viele Anfragen. Warte eine Minute und versuche es noch einmal.
 error-too_soon = Das ging zu schnell. Warte ein paar Sekunden und versuche es noch einmal.
 error-too_often = Das hast du zu oft gemacht. Versuche es später noch einmal.
 error-bad_credentials = E-Mail oder Passwort stimmt nicht. Versuche es noch einmal oder fordere ein neues Passwort an.

@@ -111,7 +111,6 @@ area-short = { $available ->
    *[other] { $area } has only { $available } left, so we changed your choice. Check it and continue.
 }
 repriced = The price has just changed. Check the new total before you continue.
-retrying = This takes longer than usual. Still trying …
 
 ## A guest's details, and promo codes
 

@@ -69,8 +69,7 @@ refunds-fixed = { $amount } per ticket
 
 ## Failed requests, by the code of the problem. Each says what to do next.
 
-retry-network = No connection. Trying again …
-retry-busy = It’s busy. Trying again …
+retrying = This takes longer than usual. Still trying …
 error-network = No connection. Check your network and try again.
 error-unreadable = We could not read the response. Reload the page.
 error-unavailable = The shop is not responding. Try again in a moment.
@@ -82,7 +81,7 @@ error-upgrading = The shop is being updated. Try again in a few minutes.
 error-request_timeout = Your connection is too slow right now. Try again.
 error-outcome_unknown = We could not confirm your request. Try again. Nothing is booked or charged twice.
 error-internal = Something went wrong on our side. Check your tickets before you try again.
-error-rate_limited = Too many requests. Wait a few seconds and try again.
+error-rate_limited = Too many requests. Wait a minute and try again.
 error-too_soon = That was too quick. Wait a few seconds and try again.
 error-too_often = You have done this too often. Try again later.
 error-bad_credentials = Wrong e-mail or password. Try again, or ask for a new password.
