@@ -42,6 +42,10 @@ export async function buyStates(page, shoot, event) {
   await show(".pay-action .error", "checkout-declined");
 
   const checkout = page.url();
+  await page.goto("/");
+  await page.locator(".card").first().waitFor();
+  await show(".running", "running-hold");
+  await page.click(".running a");
   await page.click(".release");
   await page.waitForURL(`**/e/${event.id}`);
   await reportExpired(page);

@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import { buyStates } from "./buy-states.mjs";
-import { buy, call, createPerson } from "./cluster.mjs";
+import { BASE_URL, buy, call, createPerson } from "./cluster.mjs";
 import { DESKTOP, launch, logIn, openPage, PHONE } from "./devices.mjs";
 
 const DARK = { colorScheme: "dark", locale: "de-DE" };
@@ -29,6 +29,7 @@ const kinds = {
   "event-queue": events.find(({ sale }) => sale?.queue),
 };
 const seated = events.find((event) => isOpen(event) && !event.moving_prices && event.sale.seats > 300 && event.sale.seats < 5000 && event.sale.from_price.amount > 0);
+const stadium = events.find((event) => isOpen(event) && event.sale.seats > 50_000);
 
 /** An account with two tickets. */
 async function createFan() {
@@ -65,12 +66,15 @@ async function walk(page, variant, fan) {
   await visit("logged-out", "/tickets");
   await visit("login", "/login");
   await visit("lost-tickets", "/account#forgot");
+  await visit("seats-arena", `/e/${kinds.event.id}/seats`, ".offer");
+  await visit("seats-stadium", `/e/${stadium.id}/seats`, ".offer");
   await buyStates(page, shoot, seated);
 
   await logIn(page, await createPerson());
   await visit("no-tickets", "/tickets", ".cards");
   await logIn(page, fan);
   await visit("account", "/account", ".devices li");
+  await scroll("account-data", "#setting-devices");
   await visit("going", `/tickets?order=${fan.order.id}`, ".going");
   await visit("tickets", "/tickets", ".stub");
   await visit("ticket", `/tickets/${fan.order.tickets[0]}`, ".code svg");
@@ -122,6 +126,8 @@ try {
   const weights = [];
   for (const [name, url] of Object.entries({ ...forAll, ...forFan })) weights.push(await weigh(browser, name, url, name in forFan && fan));
   console.table(weights);
+  const layout = await fetch(`${BASE_URL}/layout/${stadium.layout}/compact`, { headers: { "Accept-Encoding": "gzip" } });
+  console.log(`the stadium's layout: ${Math.round(layout.headers.get("content-length") / 1000)} kB`);
   console.log(`${folder}/sheet.png`);
 } finally {
   await browser.close();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { ApiError } from "../api.js";
 import { Checkout } from "../checkout.js";
 import { euros, held, problem, scripted } from "./plans.mjs";
 
@@ -32,6 +33,13 @@ test("hold, pay", async () => {
   assert.deepEqual(JSON.parse(kept.get("boxoffice.hold.evt_1")), { hold: held(), intent: null, name: "Show" });
   await checkout.pay("pm_test_ok");
   assert.deepEqual([checkout.phase, checkout.order, kept.size], ["done", "ord_1", 0]);
+});
+
+test("a hold of unknown outcome keeps its key while the cluster is down", async () => {
+  const down = new ApiError("down", { status: 503, code: "no_quorum", isTemporary: true });
+  const { checkout, calls } = begin(new ApiError("lost", { unknown: true }), down, held());
+  for (const _ of [1, 2, 3]) await checkout.holdWith(SEATS);
+  assert.deepEqual([checkout.phase, calls.length, new Set(calls.map(({ key }) => key)).size], ["held", 3, 1]);
 });
 
 test("holds carry the pass of the queue until it is over", async () => {
