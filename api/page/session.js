@@ -79,9 +79,9 @@ export class Session {
     this.enter(await this.api.post("/session", { email, password }));
   }
 
-  /** Starts a guest session. @param {string} email @param {string} [name] */
+  /** Starts a guest session. Each attempt counts towards the few e-mails that an address may get. @param {string} email @param {string} [name] */
   async asGuest(email, name) {
-    this.enter(await this.api.post("/user/guest", { email, name }));
+    this.enter(await this.api.post("/user/guest", { email, name }, { attempts: 2 }));
   }
 
   /** Corrects a guest's address. The tickets are sent to the new one. @param {string} email */
@@ -97,6 +97,17 @@ export class Session {
   /** Changes the password, which logs out all other devices. @param {string} old_password @param {string} password */
   async changePassword(old_password, password) {
     this.enter(await this.api.post("/user/password", { old_password, password }));
+  }
+
+  /** @param {string} name */
+  async rename(name) {
+    this.set(await this.api.request("PATCH", "/user", { body: { name }, key: newKey() }));
+  }
+
+  /** Erases the account, and what this device has of it. @param {string} password */
+  async erase(password) {
+    await this.api.request("DELETE", "/user", { body: { password } });
+    this.set(null);
   }
 
   /** @param {string} email */

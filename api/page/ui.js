@@ -1,5 +1,6 @@
 // The parts that forms and messages are made of.
 
+import { ApiError } from "./api.js";
 import { withAssets } from "./router.js";
 import { t } from "./texts.js";
 import { html, useEffect, useId, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
@@ -46,8 +47,9 @@ export function Field({ label, hint, ...input }) {
 /** An error, and a button to try again if there is `retry`. Nothing if there is no error. @param {{error?: unknown, retry?: () => void}} props */
 export function Failure({ error, retry }) {
   if (!error) return null;
+  const isFinal = error instanceof ApiError && error.status === 410;
   return html`<p class="notice error" role="alert">
-    ${messageOf(error)} ${retry && html`<button type="button" class="link" onClick=${retry}>${t("try-again")}</button>`}
+    ${messageOf(error)} ${retry && !isFinal && html`<button type="button" class="link" onClick=${retry}>${t("try-again")}</button>`}
   </p>`;
 }
 
@@ -70,6 +72,9 @@ export function useAction() {
   return { ...state, run };
 }
 
+/** After this time, a form says that it is still trying, in milliseconds. */
+const SLOW_MS = 4000;
+
 /**
  * A form with one button. If `send` fails, the form says why and keeps the input. If it returns a text, the form shows that and is emptied.
  * @param {{submit: string, send: (values: Record<string, string>, data: FormData) => Promise<string | void>, outline?: boolean,
@@ -78,6 +83,11 @@ export function useAction() {
 export function Form({ submit, send, outline, children }) {
   const { isBusy, error, run } = useAction();
   const [said, setSaid] = useState("");
+  const [isSlow, setSlow] = useState(false);
+  useEffect(() => {
+    const timer = isBusy ? setTimeout(() => setSlow(true), SLOW_MS) : 0;
+    return () => (clearTimeout(timer), setSlow(false));
+  }, [isBusy]);
   const onSubmit = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
     event.preventDefault();
     const form = event.currentTarget;
@@ -95,6 +105,7 @@ export function Form({ submit, send, outline, children }) {
   return html`<form class="form" onSubmit=${onSubmit}>
     ${children}
     <${Failure} error=${error} />
+    ${isBusy && isSlow && html`<p class="notice" role="status">${t("retrying")}</p>`}
     ${said && html`<p class="notice good">${said}</p>`}
     <button class=${outline ? "button outline" : "button"} aria-disabled=${isBusy}>${submit}</button>
   </form>`;

@@ -1,5 +1,7 @@
 // Chromium, and the devices that it plays.
 
+import { existsSync } from "node:fs";
+
 import { chromium } from "playwright-core";
 
 import { BASE_URL, PASSWORD, TIMEOUT } from "./cluster.mjs";
@@ -7,11 +9,15 @@ import { BASE_URL, PASSWORD, TIMEOUT } from "./cluster.mjs";
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true };
 
-export const launch = () => chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--no-sandbox", "--disable-gpu"] });
+/** The headless shell draws no windows, and needs half the time. */
+const executablePath = process.env.CHROMIUM ?? ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(existsSync);
+
+export const launch = () => chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
 
 /** A page in a new profile. `options` are those of Playwright's contexts. Paths are relative to the node. */
 export async function openPage(browser, options = DESKTOP) {
-  const usual = { baseURL: BASE_URL, locale: "en-GB", timezoneId: "Europe/Berlin", reducedMotion: "reduce" };
+  // A service worker downloads all files, and its requests cannot be intercepted.
+  const usual = { baseURL: BASE_URL, locale: "en-GB", timezoneId: "Europe/Berlin", reducedMotion: "reduce", serviceWorkers: "block" };
   const context = await browser.newContext({ ...usual, ...options });
   context.setDefaultTimeout(TIMEOUT);
   return context.newPage();

@@ -111,7 +111,6 @@ area-short = { $available ->
    *[other] { $area }: nur noch { $available } frei. Wir haben deine Auswahl angepasst. Prüfe sie, bevor du weitergehst.
 }
 repriced = Der Preis hat sich gerade geändert. Prüfe die neue Summe, bevor du weitergehst.
-retrying = Das dauert länger als sonst. Wir versuchen es weiter …
 
 ## A guest's details, and promo codes
 
@@ -151,6 +150,7 @@ pay-instead = Stattdessen { $total } mit dieser Karte bezahlen
 pay-free = Kostenlose Tickets holen
 paying = Zahlung läuft …
 pay-waiting = Wir warten auf deine Bank …
+pay-contact = Kontakt: { $name }
 pay-age = Mindestalter: { $age }.
 release = Plätze freigeben
 release-tickets = Tickets freigeben

@@ -1,6 +1,6 @@
 // The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale, queue, or join the waiting list.
 
-import { countdown, longDate, saleNote, saleState } from "../../format.js";
+import { countdown, isOver, longDate, saleNote, saleState } from "../../format.js";
 import { useNow } from "../../shop.js";
 import { t } from "../../texts.js";
 import { Lazy } from "../../ui.js";
@@ -24,7 +24,8 @@ export function NextStep({ event, children: prices }) {
   const note = saleNote(event, now);
 
   if (state === "cancelled" || state === "closed") {
-    return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p><a class="button wide" href="/">${t("all-events")}</a>`;
+    const next = state === "closed" && isOver(event, now) ? "over" : state;
+    return html`<h2>${note?.text}</h2><p>${t(`next-${next}`)}</p><a class="button wide" href="/">${t("all-events")}</a>`;
   }
   if (state === "scheduled" && event.on_sale_at) {
     const { seconds, text } = countdown(Date.parse(event.on_sale_at), now);
@@ -34,7 +35,9 @@ export function NextStep({ event, children: prices }) {
   }
   if (state !== "on_sale") return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p>${mustQueue && queue} ${prices}`;
   if (sale?.seats === 0 && !mustQueue) return html`<${Lazy} key="areas" load=${() => import("../buy/areas.js")} name="Areas" event=${event} />`;
-  if (sale?.available === 0) return html`<${Lazy} key="waitlist" load=${() => import("../buy/waitlist.js")} name="Waitlist" event=${event} />${prices}`;
+  if (sale?.available === 0) {
+    return html`<h2>${note?.text}</h2><${Lazy} key="waitlist" load=${() => import("../buy/waitlist.js")} name="Waitlist" event=${event} />${prices}`;
+  }
   return html`${mustQueue ? queue : html`<a class="button wide" href="/e/${id}/seats">${t("choose-seats")}</a>`}
     ${note && html`<p class="signal"><b>${note.text}</b></p>`} ${prices}`;
 }
