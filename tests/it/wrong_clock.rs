@@ -28,11 +28,18 @@ async fn a_clock_that_is_off_by_an_hour_affects_neither_sessions_nor_payments() 
     let at = |node: u64| Client::at(&cluster.url(node));
     let ada = register(&at(1), "ada").await;
     for from in 1..=3 {
-        let session = log_in(&at(from), &ada.email, PASSWORD).await.expect(201);
+        // A node that has just started may know only one other clock. Until it knows better, the tokens that it makes have a wrong time.
+        let accepted_by_all = async || {
+            let session = log_in(&at(from), &ada.email, PASSWORD).await.expect(201);
+            for to in 1..=3 {
+                if as_person(&at(to), &session).get("/user").await.status != 200 {
+                    return None;
+                }
+            }
+            Some(session)
+        };
+        let session = shop::eventually(&format!("all nodes to take a session of node {from}"), TIMEOUT, accepted_by_all).await;
         for to in 1..=3 {
-            // A node that has just started may know only one other clock, and cannot decide which of the two is wrong.
-            let knows = async || (as_person(&at(to), &session).get("/user").await.status == 200).then_some(());
-            shop::eventually(&format!("node {to} to take a session of node {from}"), TIMEOUT, knows).await;
             let made = as_person(&at(to), &session).post("/key", &json!({"name": format!("{from}-{to}"), "scopes": ["book"]})).await;
             assert_eq!(made.status, 201, "logged in at {from}, wrote at {to}: {}", made.text);
         }

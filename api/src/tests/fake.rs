@@ -137,6 +137,23 @@ fn plan() -> Plan {
     }
 }
 
+fn sale() -> SaleView {
+    SaleView {
+        seats: 20,
+        index: 0,
+        stage: SaleStage::OnSale,
+        until: None,
+        round: Some(ROUND),
+        has_queue: false,
+        available: 118,
+        held: 1,
+        sold: 1,
+        capacity: 120,
+        from_price: Some(9_900),
+        prices: Vec::new(),
+    }
+}
+
 impl Fake {
     /// An open event with every seat free.
     pub fn new() -> Arc<Self> {
@@ -285,22 +302,8 @@ impl Fake {
             palette: event.details.palette,
             min_age: event.details.min_age,
         };
-        let sale = SaleView {
-            seats: 20,
-            index: 0,
-            stage: SaleStage::OnSale,
-            until: None,
-            round: Some(ROUND),
-            has_queue: false,
-            available: 118,
-            held: 1,
-            sold: 1,
-            capacity: 120,
-            from_price: Some(9_900),
-            prices: Vec::new(),
-        };
         let performers = vec![self.the_performer()];
-        EventView { event: Arc::new(event), venue: self.the_venue(), performers, sale: Some(sale), media_base: "".into() }
+        EventView { event: Arc::new(event), venue: self.the_venue(), performers, sale: Some(sale()), media_base: "".into() }
     }
 
     fn page(&self) -> Page<EventView> {

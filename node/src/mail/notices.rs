@@ -18,6 +18,7 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
     let account = ledger.user(notice.user)?;
     let (name, is_cancelled) = (&event.event.name, is_cancelled(event));
     let order = |order: OrderId| ledger.order(notice.user, order);
+    let ticket = |id| format!("{}{}\n", facts(event), ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default());
     let (subject, text) = match notice.news {
         // A guest gets the same content in the e-mail with the link to their tickets.
         News::Ordered(_) if account.role == Role::Guest => return None,
@@ -44,29 +45,23 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
             let why = "Your bank has reversed the payment for this order, so its tickets are no longer valid.";
             (format!("Your tickets for {name} are no longer valid"), format!("{why}\n\n{}", ordered(ledger, event, &order(id)?)))
         }
-        News::Received(id) => {
-            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
-            (format!("Your ticket for {name}"), format!("The ticket is now yours.\n\n{}{place}\n", facts(event)))
-        }
+        News::Received(id) => (format!("Your ticket for {name}"), format!("The ticket is now yours.\n\n{}", ticket(id))),
         News::Given(id) => {
-            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
             let text = "The ticket that you offered was accepted. Your QR code for it is no longer valid.";
-            (format!("Your ticket for {name} was transferred"), format!("{text}\n\n{}{place}\n", facts(event)))
+            (format!("Your ticket for {name} was transferred"), format!("{text}\n\n{}", ticket(id)))
         }
         News::OfferDeclined(id) => {
-            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
             let text = "The ticket that you offered will not be accepted, so it stays yours. It has a new QR code.";
-            (format!("Your offer of a ticket for {name} has ended"), format!("{text}\n\n{}{place}\n", facts(event)))
+            (format!("Your offer of a ticket for {name} has ended"), format!("{text}\n\n{}", ticket(id)))
         }
         News::Lost(id) => {
-            let place = ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default();
             let (subject, text) = if is_cancelled {
                 (format!("Cancelled: {name}"), format!("{name} is cancelled. The buyer of your ticket gets the refund."))
             } else {
                 let text = "The buyer of your ticket returned it for a refund. It is no longer valid.";
                 (format!("Your ticket for {name} is no longer valid"), text.to_owned())
             };
-            (subject, format!("{text}\n\n{}{place}\n", facts(event)))
+            (subject, format!("{text}\n\n{}", ticket(id)))
         }
         // The event changed again since, and a later notice covers it; or it is cancelled, which has its own notice.
         News::Changed { starts_at, .. } if is_cancelled || starts_at != event.event.starts_at => return None,
