@@ -162,14 +162,15 @@ fn chart(name: &str, areas: &[(String, u32)]) -> Value {
     json!({"name": name, "categories": {"list": levels}, "subChart": {"generalAdmissionAreas": areas}})
 }
 
-/// Policies for prices that follow demand, much faster than in a real sale. The curve has about the pace of the simulated buyers, so prices
-/// move in both directions.
+/// Policies for prices that follow demand, much faster than in a real sale. The simulated buyers start ahead of the curve and are a
+/// little slower, so prices rise at first, and fall after about 40 minutes.
 fn pricing(show: &Show, prices: &[u64], now: Timestamp, start: Timestamp) -> Vec<Value> {
-    let points = [(now, show.sold_percent), (now + 90.minutes(), 75), (start, 100)];
+    let points = [(now, show.sold_percent / 2), (now + 80.minutes(), 75), (start, 100)];
     let curve = points.map(|(at, percent)| json!({"at": at, "sold_bps": percent * 100}));
     let policy = |&price: &u64| {
         json!({
-            "type": "demand", "curve": curve, "floor": price * 3 / 4, "ceiling": price * 3 / 2, "step_max": price / 50, "interval_s": 20,
+            "type": "demand", "curve": curve, "floor": price * 3 / 4, "ceiling": price * 3 / 2,
+            "step_max": price / 50, "interval_s": 20, "gain_bps": 2000,
         })
     };
     prices.iter().map(policy).collect()
