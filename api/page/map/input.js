@@ -173,10 +173,10 @@ export class MapInput {
     const { model } = this.map;
     const { x0, x1, y0, y1 } = this.view.visible();
     const isSeen = (/** @type {number} */ seat) => model.x[seat] > x0 && model.x[seat] < x1 && model.y[seat] > y0 && model.y[seat] < y1;
-    if (seats.length === 0 || (this.view.seatPixels >= SEATS_SHOWN * 1.5 && seats.every(isSeen))) return;
+    if (seats.length === 0 || (this.view.seatPixels >= SEAT_CLICK * 1.5 && seats.every(isSeen))) return;
     const xs = seats.map((seat) => model.x[seat]);
     const ys = seats.map((seat) => model.y[seat]);
-    const room = (model.pitch * Math.min(this.view.width, this.view.height)) / 40;
+    const room = (model.pitch * Math.min(this.view.width, this.view.height)) / 48;
     const box = { x0: Math.min(...xs) - room, x1: Math.max(...xs) + room, y0: Math.min(...ys) - room, y1: Math.max(...ys) + room };
     this.glideTo(this.view.target(box, 20));
   }

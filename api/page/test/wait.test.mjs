@@ -139,7 +139,7 @@ test("people learn what they can do", () => {
   const early = { state: "joining", distinct: 0, count: 9_900_000, sale: "scheduled" };
   assert.deepEqual([told({}, early).title, told({}, early).can], ["Join the queue", "join"]);
   assert.match(told({}, early).text, /^At 18 Dec, 19:50, a draw decides/);
-  assert.match(told({}).text, /^If you join now, you are number 9,999,871\. 94,000 seats are left\. Numbers above 60,000/);
+  assert.match(told({}).text, /^You are number 9,999,871 if you join now\. 94,000 seats are left\. Numbers above 60,000/);
   assert.deepEqual([told(at(), early).title, told(at(), early).can], ["You are in the queue", undefined]);
   const drawing = { ...early, state: "drawing" };
   assert.match(told(at(), drawing, { beacon: "drand quicknet" }).text, /^Now comes the draw\. It uses .* \(drand quicknet\) that nobody knows yet\.$/);

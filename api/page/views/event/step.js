@@ -29,7 +29,7 @@ export function NextStep({ event, children: prices }) {
   }
   if (state === "scheduled" && event.on_sale_at) {
     const { seconds, text } = countdown(Date.parse(event.on_sale_at), now);
-    return html`<h2 class="figures">${seconds > 2 * DAY ? t("opens-in-days", { days: Math.floor(seconds / DAY) }) : t("opens-in", { time: text })}</h2>
+    return html`<h2 class="figures">${seconds > 2 * DAY ? t("opens-in-days", { days: Math.round(seconds / DAY) }) : t("opens-in", { time: text })}</h2>
       <p>${t("opens-at", { date: longDate(event.on_sale_at, event.time_zone) })}</p>
       ${mustQueue && queue} ${prices}`;
   }

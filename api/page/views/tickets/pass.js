@@ -64,7 +64,7 @@ function Pass({ ticket, isShown }) {
   return html`<div class="pass" aria-hidden=${!isShown}>
     <p class="headline printed">${event.name}</p>
     <div class="code">${admits ? html`<${Code} text=${code} label=${t("code-of", { place: placeOf(ticket) })} />` : html`<p class="headline">${stateOf(ticket)}</p>`}</div>
-    <dl class=${letters > 16 ? "is-long" : ""}>
+    <dl class=${letters > 12 ? "is-long" : ""}>
       ${Object.entries(place).map(([name, value]) => html`<div><dt>${t(`place-label-${name}`)}</dt><dd class="headline">${value}</dd></div>`)}
     </dl>
     <p>
