@@ -46,6 +46,6 @@ addEventListener("click", followLink);
 addEventListener("navigated", show);
 addEventListener("popstate", show);
 for (const name of ["storage", "pageshow"]) addEventListener(name, () => session.follow());
-// No page waits for this: it is a write, which takes long or fails without a quorum.
-session.restore();
+// No page waits for this: it is a write, which takes long or fails without a quorum. Its errors need the texts.
+loadAsset("site.ftl").then(() => session.restore());
 show();

@@ -45,7 +45,7 @@ for (const [name, screen] of Object.entries({ desktop: DESKTOP, phone: PHONE }))
 
     await button(page, /accept/i).click();
     await sees(page, /You.re going!/);
-    assert.equal((await call("GET", `/event/${event.id}/seat`)).counts[0].sold, 2);
+    await eventually("two sold seats", async () => (await call("GET", `/event/${event.id}/seat`)).counts[0].sold === 2);
   });
 }
 

@@ -39,7 +39,10 @@ export function scenario(name, body) {
       console.log(complaints.join("\n"));
       throw error;
     } finally {
-      for (const page of pages) await page.context().close();
+      for (const page of pages) {
+        await page.unrouteAll({ behavior: "ignoreErrors" });
+        await page.context().close();
+      }
     }
   });
 }

@@ -144,7 +144,8 @@ scenario("a fan changes their name, downloads their data, and deletes their acco
   await page.getByText("Du hast Tickets für eine kommende Veranstaltung.").waitFor();
   await assertAccessible(page);
   await call("POST", `/user/ticket/${tickets[0]}/refund`, { ...ada, body: {} });
-  // The account is needed until the refund is complete.
+  await eventually("the refund", async () => (await call("GET", "/user/order", ada)).data[0].state === "refunded");
+  // The account is needed until the provider has confirmed the refund.
   await eventually("the erasure", async () => {
     await page.locator("dialog .button[aria-disabled=false]").waitFor();
     const [response] = await Promise.all([page.waitForResponse("/user"), press(page, "Endgültig löschen")]);
