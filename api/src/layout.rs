@@ -6,10 +6,11 @@ use std::sync::Arc;
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
 use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::plan::{AreaIndex, Plan, PlanIndex, Row, Seat, SeatIndex, Section, SectionIndex};
 use boxoffice_ledger::states::SaleState;
 
-use crate::backend::{Backend, BackendResult, Context, Freshness};
+use crate::backend::{Backend, BackendResult, Context, Failure, Freshness};
 use crate::cache::Cache;
 
 /// Offers in the cache. Each is small and shares its layout.
@@ -131,12 +132,21 @@ impl PriceLists {
     /// on a node that has not applied it yet.
     ///
     /// # Errors
-    /// Those of [`Backend::seat_map`].
+    /// Those of [`Backend::seat_map`], except that an archived event is found.
     pub async fn of_event(&self, backend: &dyn Backend, cx: Context, event: EventId) -> BackendResult<Arc<PriceList>> {
         if let Some(offer) = self.events.get(&event) {
             return Ok(offer);
         }
-        let map = backend.seat_map(Context { freshness: Freshness::Linearizable, ..cx }, event).await?.value;
+        let cx = Context { freshness: Freshness::Linearizable, ..cx };
+        let map = match backend.seat_map(cx, event).await {
+            // Staff can still read and change such an event. Nothing is sold, so it needs no prices.
+            Err(Failure::Rejected(Rejection::Archived, _)) => {
+                let event = backend.event(cx, None, event).await?.value.event;
+                let layout = self.layout(backend, cx, event.plan).await?;
+                return Ok(Arc::new(PriceList { layout, prices: Vec::new().into(), currency: event.terms.currency }));
+            }
+            found => found?.value,
+        };
         let layout = self.layout_of(map.layout, &map.plan);
         let prices = if map.price_versions.is_empty() { map.prices } else { Vec::new() };
         let offer = Arc::new(PriceList { layout, prices: prices.into(), currency: map.currency });

@@ -82,7 +82,7 @@ const STATUS: View = View { columns: &["node", "in_memory", "archived", "due", "
 const VERIFY: View = View { columns: &["node", "files", "missing"], advice: "Run `boxoffice archive repair`." };
 const REPAIR: View = View {
     columns: &["node", "files", "repaired", "missing"],
-    advice: "These nodes found no intact copy at other nodes or in their backups. See \"A file is lost\" in docs/archive.md.",
+    advice: "These nodes found no intact copy, or could not store it: their logs say which. See \"A file is lost\" in docs/archive.md.",
 };
 
 /// The responses of the named nodes.

@@ -1,5 +1,6 @@
 //! `boxoffice doctor`: finds problems on this machine and in the cluster before they do harm, and says how to fix each one.
 
+mod archive;
 mod cluster;
 mod deliveries;
 mod machine;

@@ -93,7 +93,7 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     assert!(early.status.code() == Some(4) && String::from_utf8_lossy(&early.stderr).contains("is not over"), "{early:?}");
 
     let (order, ticket) = (format!("/order/{}", id(&paid)), format!("/user/ticket/{}", paid["tickets"][0].as_str().expect("a ticket")));
-    let of_staff = ["ticket", "scan", "sale"].map(|report| format!("/event/{event}/{report}"));
+    let of_staff = ["ticket", "scan", "sale", "allocation"].map(|report| format!("/event/{event}/{report}"));
     let mut reads = vec![(&buyer, order.clone()), (&buyer, ticket.clone()), (&buyer, format!("/order/{unpaid}")), (&staff, order.clone())];
     reads.extend(of_staff.map(|path| (&staff, path)));
     move_start(&staff, &event, 2).await;
@@ -166,6 +166,10 @@ async fn files_are_repaired_copied_to_new_nodes_and_restored() {
     let reader = buyer_at(&cluster, 2);
     let _ = reader.send_once(reader.request("GET", &order)).await.expect("a response").problem(503, "archive_unavailable");
     assert_eq!((metric(&cluster, 2, "files_missing").await, cluster.command(&["archive", "verify"]).status.code()), (1.0, Some(8)));
+    assert!(String::from_utf8_lossy(&cluster.command(&["doctor"]).stdout).contains("n2 lacks the files of 1 events"));
+    let postpone = staff.request("POST", &format!("/event/{event}/postpone")).header("Idempotency-Key", new_key());
+    let postponed = staff.send_once(postpone.json(&json!({"starts_at": at_second(3600)}))).await;
+    let _ = postponed.expect("a response").problem(503, "archive_unavailable");
     cluster.json(&["archive", "repair", "-o", "json"]).expect("the backup has the file");
     assert_eq!((reader.get(&order).await.expect(200), metric(&cluster, 2, "files_missing").await), (receipt.clone(), 0.0));
 

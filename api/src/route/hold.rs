@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{EventId, HoldId, OrderId, UserId};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::promos::{self, PromoReason};
-use boxoffice_ledger::states::{HoldState, SaleState};
+use boxoffice_ledger::states::HoldState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -96,13 +96,7 @@ async fn create(
     let shape = shape(&body, app.config.seats_per_hold_max)?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
     let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
-    let offer = app.offers.of_event(&*app.backend, write.cx, event).await.map_err(|failure| match failure {
-        // The same response as when the layout is cached, and the ledger refuses the hold.
-        Failure::Rejected(Rejection::Archived, at) => {
-            Failure::Rejected(Rejection::SaleNotOn { state: SaleState::Closed, opens_at: None }, at)
-        }
-        other => other,
-    })?;
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
     let (choice, expect_total) = choice(&body, shape, &offer)?;
     let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
     let input = HoldInput { choice, expect_total, promo, sale_round, has_entered };

@@ -149,7 +149,8 @@ async fn read_image(configs: &[Config], image: MediaHash) -> Option<Bytes> {
 /// Adds the files of archived events, each from the first node that has it intact.
 async fn add_archive_files(target: &Target, configs: &[Config], files: Vec<ListedFile>) -> anyhow::Result<()> {
     let get = |listed: ListedFile| async move { configs.iter().find_map(|config| Files::of(&config.data_dir).read(listed.id)) }.boxed();
-    for listed in StoredFiles::default().add(target, &mut files.into_iter(), &get).await?.iter().filter(|listed| listed.is_needed) {
+    let mut stored = StoredFiles::intact(target).await?;
+    for listed in stored.add(target, &mut files.into_iter(), &get).await?.iter().filter(|listed| listed.is_needed) {
         print_progress(format!("warning: no node has the file of {}, so its orders are not in the backup", listed.event));
     }
     Ok(())

@@ -68,6 +68,7 @@ pub async fn check_cluster(connection: &Connection, payments_max: Option<u32>) -
     let samples: Vec<&Sample> = responded.iter().map(|response| &response.sample).collect();
     findings.extend(super::deliveries::check_deliveries(&samples));
     findings.extend(super::payments::check(&samples));
+    findings.push(super::archive::check(&samples));
     findings.push(check_backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
     if let Some(per_second) = payments_max {
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;

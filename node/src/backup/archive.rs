@@ -1,4 +1,5 @@
 //! Archive files in backups. Each is stored once, under its name, for all backups of a cluster. They are never deleted.
+//! All backups depend on that one copy, so each full backup verifies it.
 //!
 //! A file is copied before the log entry that lists it, and so are the files that an event had earlier. So a restore to any time finds the
 //! file that was the newest then.
@@ -9,12 +10,15 @@ use anyhow::ensure;
 use boxoffice_ledger::ids::{ArchiveId, EventId};
 use boxoffice_ledger::seats::ListedFile;
 use bytes::Bytes;
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, join_all};
 
 use super::format::name;
 use super::media::{get_file, put_file};
 use super::target::Target;
 use crate::archive::files::is_file;
+
+/// A bucket takes tens of milliseconds for a read.
+const READS_AT_ONCE: usize = 16;
 
 /// Reads a file; `None` when it is not available.
 pub type Get<'a> = &'a (dyn Fn(ListedFile) -> BoxFuture<'a, Option<Bytes>> + Send + Sync);
@@ -24,6 +28,24 @@ pub type Get<'a> = &'a (dyn Fn(ListedFile) -> BoxFuture<'a, Option<Bytes>> + Sen
 pub struct StoredFiles(Option<HashSet<ArchiveId>>);
 
 impl StoredFiles {
+    /// Reads all files of a target, and counts only the intact ones. So [`StoredFiles::add`] replaces the others.
+    ///
+    /// # Errors
+    /// When the target cannot be listed.
+    pub async fn intact(target: &Target) -> anyhow::Result<Self> {
+        let mut intact = HashSet::new();
+        for ids in stored_ids(target).await?.chunks(READS_AT_ONCE) {
+            let files = join_all(ids.iter().map(|id| read(target, *id)).collect::<Vec<_>>()).await;
+            for (id, file) in ids.iter().zip(files) {
+                match file {
+                    Ok(file) => intact.extend(file.map(|_| *id)),
+                    Err(error) => tracing::warn!("an archive file in the backup will be replaced: {error:#}"),
+                }
+            }
+        }
+        Ok(Self(Some(intact)))
+    }
+
     /// Adds the files that the target does not have yet. Returns those that were not available; the next call tries them again.
     ///
     /// # Errors
@@ -36,7 +58,7 @@ impl StoredFiles {
     ) -> anyhow::Result<Vec<ListedFile>> {
         let stored = match &mut self.0 {
             Some(stored) => stored,
-            unknown => unknown.insert(target.names_in(name::ARCHIVE).await?.iter().filter_map(|name| name.parse().ok()).collect()),
+            unknown => unknown.insert(stored_ids(target).await?.into_iter().collect()),
         };
         let (new, mut missing) = (files.filter(|listed| !stored.contains(&listed.id)).collect::<Vec<_>>(), Vec::new());
         for listed in new {
@@ -54,6 +76,10 @@ impl StoredFiles {
         }
         Ok(missing)
     }
+}
+
+async fn stored_ids(target: &Target) -> anyhow::Result<Vec<ArchiveId>> {
+    Ok(target.names_in(name::ARCHIVE).await?.iter().filter_map(|name| name.parse().ok()).collect())
 }
 
 /// Reads a file; `None` when the target does not have it.

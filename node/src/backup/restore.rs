@@ -148,9 +148,11 @@ impl Plan {
                 written.with_context(|| format!("cannot write group {group} to {}", dir.display()))?;
             }
             for image in &images {
-                match media::read(target, *image).await? {
-                    Some(bytes) => crate::media::restore(&config.media, dir, *image, bytes).await?,
-                    None => told(format!("image {image} is not in the backup")),
+                match media::read(target, *image).await {
+                    Ok(Some(bytes)) => crate::media::restore(&config.media, dir, *image, bytes).await?,
+                    Ok(None) => told(format!("image {image} is not in the backup")),
+                    // All backups share this copy, so no other one would restore either.
+                    Err(error) => told(format!("image {image} is left out: {error:#}")),
                 }
             }
             restore_archive(target, state, dir, told).await?;

@@ -76,12 +76,14 @@ impl Service {
         stub.is_archived && self.catalog.read().event(stub.event).is_some_and(|event| is_running(event, self.clock()))
     }
 
-    /// Brings an archived event back if it has just got a new date. If this fails, the archive worker does it within a minute.
-    pub(super) async fn recall_if_running(&self, cx: Context, event: EventId) {
-        let Some(stub) = self.seats(event).ok().and_then(|seats| seats.read().stubs().archived(event).cloned()) else { return };
-        if self.fresh(cx, CATALOG).await.is_ok() && self.is_running_again(&stub) {
-            let _ = Box::pin(self.recall(cx, event)).await;
+    /// Brings an archived event back before it gets these dates, unless they are past too. If it is archived again in between, the archive
+    /// worker recalls it within a minute.
+    pub(super) async fn recall_if_running(&self, cx: Context, event: &Event) -> BackendResult<()> {
+        let is_archived = self.seats(event.id).is_ok_and(|seats| seats.read().stubs().archived(event.id).is_some());
+        if is_archived && is_running(event, self.clock()) {
+            Box::pin(self.recall(cx, event.id)).await?;
         }
+        Ok(())
     }
 
     /// The other nodes that have a replica of a group, with or without a vote.

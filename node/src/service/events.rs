@@ -332,12 +332,14 @@ impl Service {
     async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let id = event.id;
+        if let Err(refusal) = self.recall_if_running(cx, &event).await {
+            self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
+        }
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         if let CatalogOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        self.recall_if_running(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, id).await;
         self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
         let view = self.event_view(id).ok_or(Failure::Unknown)?;
         Ok(applied.written(view))

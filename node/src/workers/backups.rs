@@ -241,10 +241,12 @@ impl LeaderState {
         let config = &service.backups.config;
         let reading = Reading { standing: Arc::clone(&service.backups.standing), mib_per_second: config.mib_per_second };
         let about = service.about_backups()?;
-        let begun = tokio::select! {
-            begun = chain::begin(target, &about, backup, &cut, &reading) => begun?,
+        let begin = async { anyhow::Ok((chain::begin(target, &about, backup, &cut, &reading).await?, StoredFiles::intact(target).await?)) };
+        let (begun, intact) = tokio::select! {
+            begun = begin => begun?,
             never = extend(service, target, previous, &mut self.archive_files) => match never {},
         };
+        self.archive_files = intact;
         let missing = add_lists(service, target, backup).await;
         let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
         add_images(service, target, &mut self.images).await?;

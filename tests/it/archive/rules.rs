@@ -12,6 +12,7 @@ use boxoffice_tests::shop::{self, eventually, id};
 use serde_json::json;
 
 use super::{archive, metric, move_start, put_on_sale};
+use crate::backup::flip;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn backups_and_the_cache_follow_an_event_with_two_files() {
@@ -52,7 +53,10 @@ async fn broken_rules(planted: &'static str) -> Vec<&'static str> {
     let complete = inside(&folder).into_iter().filter(|backup| backup.join("manifest").exists()).count();
     fs::remove_file(&files).expect("it is there");
     assert_eq!(back_up(&cluster).await, "done");
-    assert!(files.join(newest).exists());
+    let intact = fs::read(files.join(&newest)).expect("the backup has the file");
+    flip(&files.join(&newest));
+    assert_eq!(back_up(&cluster).await, "done");
+    assert_eq!(fs::read(files.join(&newest)).expect("it is there"), intact, "a full backup replaces a damaged copy");
 
     let rules = [
         (has_refund, "a reader misses a refund"),
