@@ -24,7 +24,7 @@ const kinds = {
   event: events.find((event) => isOpen(event) && event.moving_prices && event.sale.seats > 0),
   "event-photo": events.find((event) => isOpen(event) && event.images.length > 0),
   "event-no-seats": events.find((event) => isOpen(event) && event.sale.seats === 0),
-  "event-soon": events.find(({ sale }) => sale?.state === "scheduled" && !sale.queue),
+  "event-soon": events.findLast(({ sale }) => sale?.state === "scheduled" && !sale.queue),
   "event-sold-out": events.find(({ sale }) => sale?.state === "on_sale" && sale.available === 0),
   "event-queue": events.find(({ sale }) => sale?.queue),
 };
