@@ -53,7 +53,7 @@ export function explain(status, problem) {
  * @param {Partial<Schema<"FieldError">>} error
  */
 function explainField({ pointer = "", detail, code }) {
-  const name = pointer.split("/").filter((part) => /\D/.test(part)).pop();
+  const name = pointer.startsWith("?") ? "query" : pointer.split("/").filter((part) => /\D/.test(part)).pop();
   const known = [`invalid-${name}-${code}`, `invalid-${name}`].find(hasText);
   if (known) return t(known);
   const field = name?.replaceAll("_", " ");
@@ -95,6 +95,8 @@ function parse(text, mustParse) {
 
 /** No attempt starts later than this after the first, in milliseconds. By then, the user deserves to know what is wrong. */
 const PATIENCE = 12_000;
+
+const isOffline = () => globalThis.navigator?.onLine === false;
 
 const sleep = (/** @type {number} */ ms) => new Promise((done) => setTimeout(done, ms));
 
@@ -159,6 +161,7 @@ export class Api {
    */
   async request(method, path, options = {}) {
     const deadline = this.clock() + PATIENCE;
+    const wasOffline = isOffline();
     let [renewed, wasUnknown] = [false, false];
     for (let attempt = 0; ; attempt++) {
       const { response, problem } = await this.once(method, path, options);
@@ -168,11 +171,11 @@ export class Api {
       if (stale && !renewed && this.renew && (renewed = await this.renew())) continue;
       const code = problem?.code ?? (status === 0 ? "network" : String(status));
       const again = status === 0 || [429, 502, 503, 504].includes(status);
-      const isOffline = status === 0 && globalThis.navigator?.onLine === false;
+      const hasNoNetwork = status === 0 && isOffline();
       const isUnknown = method !== "GET" && (status === 0 || (status >= 500 && status !== 503));
       const isTemporary = again && code !== "payments_unavailable";
       const pause = backoff(attempt, response?.headers.get("retry-after") ?? null);
-      if (isTemporary && !isOffline && attempt + 1 < (options.attempts ?? this.attempts) && this.clock() + pause < deadline) {
+      if (isTemporary && !hasNoNetwork && attempt + 1 < (options.attempts ?? this.attempts) && this.clock() + pause < deadline) {
         wasUnknown ||= isUnknown;
         options.onRetry?.();
         await this.sleep(pause);
@@ -180,7 +183,8 @@ export class Api {
       }
       // "Nothing happened" is only about this attempt. An earlier one may still take effect.
       const isHidden = wasUnknown && isTemporary && !isUnknown;
-      const message = status === 0 ? t("error-network") : isHidden ? t("error-outcome_unknown") : explain(status, problem);
+      const unanswered = isUnknown && !wasOffline ? "error-interrupted" : "error-network";
+      const message = status === 0 ? t(unanswered) : isHidden ? t("error-outcome_unknown") : explain(status, problem);
       throw new ApiError(message, { status, code, problem, unknown: isUnknown || isHidden, isTemporary });
     }
   }

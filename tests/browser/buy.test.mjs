@@ -88,6 +88,23 @@ scenario("two people race for one seat: the keyboard user wins, and the other ke
   await sees(slow, "Pay €170.00");
 });
 
+scenario("a guest whose seats are taken while they type gets no other seats without being asked", async (device) => {
+  const event = await createEvent();
+  const page = await device(PHONE);
+  await page.goto(`/e/${event.id}/seats`);
+  await page.click(".offers .offer");
+  await page.click(CONTINUE);
+  await typeGuest(page);
+  const seats = await page.evaluate(() => JSON.parse(Object.entries(sessionStorage).find(([key]) => key.includes("selection"))[1]).seats);
+  await buy(await createPerson(), event, seats);
+  await page.getByText("were just taken").first().waitFor({ state: "attached" });
+  await page.click("dialog .button");
+  await page.locator("dialog").waitFor({ state: "detached" });
+  await button(page, "Take them").click();
+  await page.click(CONTINUE);
+  await sees(page, "Pay €");
+});
+
 scenario("no failure of a payment loses the hold or the card's details", async (device) => {
   const event = await createEvent();
   const page = await device(PHONE);
@@ -119,7 +136,7 @@ scenario("no failure of a payment loses the hold or the card's details", async (
     await page.context().setOffline(true);
     await route.abort();
   });
-  await fails("No connection. Check your network");
+  await fails("this may or may not have gone through");
   await page.unroute("**/pay");
   await page.context().setOffline(false);
   await page.click(PAY);

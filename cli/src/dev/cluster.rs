@@ -141,7 +141,8 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -
             payment: provider.payment(),
             site: Site::default(),
             accounts: Accounts::default(),
-            mail: Mail { dir: Some(data.join("mail")), ..Mail::default() },
+            // One origin for all links, because a browser keeps its session by origin.
+            mail: Mail { dir: Some(data.join("mail")), links: Some(members[0].http.clone()), ..Mail::default() },
             allowed_origins: Vec::new(),
             media: Media::default(),
             tickets: TicketKeys::default(),

@@ -79,6 +79,7 @@ error-not_ready = Der Shop startet gerade. Versuche es gleich noch einmal.
 error-restoring = Der Shop wird gerade gewartet. Versuche es in ein paar Minuten noch einmal.
 error-upgrading = Der Shop wird gerade aktualisiert. Versuche es in ein paar Minuten noch einmal.
 error-request_timeout = Deine Verbindung ist gerade zu langsam. Versuche es noch einmal.
+error-interrupted = Die Verbindung ist abgebrochen. Vielleicht hat es trotzdem geklappt. Prüfe dein Netz und versuche es noch einmal. Nichts wird doppelt gebucht oder bezahlt.
 error-outcome_unknown = Wir konnten deine Anfrage nicht bestätigen. Versuche es noch einmal. Nichts wird doppelt gebucht oder bezahlt.
 error-internal = Bei uns ist etwas schiefgegangen. Sieh in deinen Tickets nach, bevor du es noch einmal versuchst.
 error-rate_limited = Zu viele Anfragen. Warte eine Minute und versuche es noch einmal.
@@ -94,6 +95,7 @@ error-link_over = Dieser Link ist abgelaufen oder wurde schon benutzt. Fordere e
 error-event_archived = Diese Veranstaltung ist vorbei. An Plätzen und Tickets lässt sich nichts mehr ändern. Bei Fragen hilft der Veranstalter.
 error-archive_unavailable = Wir können die Daten dieser vergangenen Veranstaltung gerade nicht lesen. Versuche es später noch einmal.
 error-limit = Pro Person gibt es höchstens { $limit } Tickets, und du hast schon { $have }. Wähle weniger.
+invalid-query = Danach können wir nicht suchen. Kürze den Text oder entferne einen Filter.
 invalid-email = Gib eine E-Mail-Adresse wie ada@example.com ein.
 invalid-password-too_common = Dieses Passwort ist zu leicht zu erraten. Nimm zum Beispiel drei Wörter, die nichts miteinander zu tun haben.
 

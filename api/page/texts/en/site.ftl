@@ -79,6 +79,7 @@ error-not_ready = The shop is starting. Try again in a moment.
 error-restoring = The shop is closed for maintenance. Try again in a few minutes.
 error-upgrading = The shop is being updated. Try again in a few minutes.
 error-request_timeout = Your connection is too slow right now. Try again.
+error-interrupted = The connection broke, so this may or may not have gone through. Check your network and try again. Nothing is booked or charged twice.
 error-outcome_unknown = We could not confirm your request. Try again. Nothing is booked or charged twice.
 error-internal = Something went wrong on our side. Check your tickets before you try again.
 error-rate_limited = Too many requests. Wait a minute and try again.
@@ -94,6 +95,7 @@ error-link_over = This link has expired or was already used. Ask for a new one.
 error-event_archived = This event is over, so its seats and tickets can no longer change. For questions, ask the organiser.
 error-archive_unavailable = We can’t read the records of this past event right now. Try again later.
 error-limit = The limit is { $limit } tickets per person, and you already have { $have }. Choose fewer.
+invalid-query = We can’t search for that. Shorten the text, or remove a filter.
 invalid-email = Enter an e-mail address such as ada@example.com.
 invalid-password-too_common = This password is too easy to guess. Try three unrelated words.
 

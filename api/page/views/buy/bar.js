@@ -108,14 +108,17 @@ const typed = { email: "", name: "" };
 function Details({ sale: { selection, checkout }, hasCode, send, close }) {
   const user = useUser();
   const [showsCode, setShowsCode] = useState(hasCode || selection.promo !== "");
+  const [chosen] = useState(selection.quantity());
   // With nothing selected, a code is only kept for later.
-  const isOnlyCode = useState(hasCode && selection.quantity() === 0)[0];
+  const isOnlyCode = hasCode && chosen === 0;
   const isGuest = (useState(!user)[0] || !user) && !isOnlyCode;
   const submit = async () => {
     if (isOnlyCode) return close();
     const address = typed.email.trim();
     if (!session.user) await session.asGuest(address, typed.name.trim());
     else if (isGuest && address.toLowerCase() !== session.user.email.toLowerCase()) await session.correctEmail(address);
+    // Seats were taken while the dialog covered the page, which says so and offers others.
+    if (selection.quantity() < chosen) return close();
     const refused = await send();
     if (!checkout.hold && !refused) close();
     if (!refused) return;

@@ -17,7 +17,7 @@ import { isOwned, mayTransfer, refundOf } from "./wallet.js";
 /** @param {{ticket: Ticket, wallet: Wallet}} props */
 export function Actions({ ticket, wallet }) {
   // A dialog keeps its key, so that a second attempt after a lost response has no second effect.
-  const [open, setOpen] = useState(/** @type {{name: string, key: string} | null} */ (null));
+  const [open, setOpen] = useState(/** @type {{name: string, key: string, refund: ReturnType<typeof refundOf>} | null} */ (null));
   const [said, setSaid] = useState("");
   const { error, run } = useAction();
   const { id, state, code, event } = ticket;
@@ -31,7 +31,7 @@ export function Actions({ ticket, wallet }) {
   };
   const button = (/** @type {string} */ label, /** @type {() => unknown} */ action) =>
     html`<button type="button" class="link" onClick=${() => (setSaid(""), run(action))}>${label}</button>`;
-  const opener = (/** @type {string} */ name) => button(t(`action-${name}`), () => setOpen({ name, key: newKey() }));
+  const opener = (/** @type {string} */ name) => button(t(`action-${name}`), () => setOpen({ name, key: newKey(), refund }));
   const withdraw = async () => (await api.request("DELETE", `${path}/transfer`, { key: newKey() }), changed(t("withdrawn")));
   const savePdf = async () => download(await api.file(`${path}.pdf`), `${id}.pdf`);
 
@@ -44,6 +44,8 @@ export function Actions({ ticket, wallet }) {
         <${Form} submit=${t("send-ticket")} send=${send}><${Field} label=${t("friend-email")} name="to" type="email" maxlength="254" autocomplete="off" /><//>`;
     },
     refund: (key) => {
+      // If only the response was lost, the ticket no longer names an amount.
+      const refund = open?.refund;
       const send = async () => {
         /** @type {Schema<"Refund">} */
         const { amount } = await api.post(`${path}/refund`, {}, { key });
