@@ -8,6 +8,7 @@
 //!   |  archive_files            the archive files on the disks: where they must be, and their loss
 //!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit; a node that loses acknowledged data
 //!   |  revert                   a running node goes back to an earlier state, with its memory
+//!   |  late_copy                a copy of a refused hold reaches a node that is behind
 //!   |  watch, verdict, cuts     checks during the run, at its end, and after a restore to any time
 //!  world       the nodes: `boxoffice_node::sim::Node`, the real product
 //!   |  network, disk, clock, provider   the simulated environment
@@ -22,6 +23,7 @@ pub mod cuts;
 pub mod data_loss;
 pub mod disk;
 pub mod history;
+pub mod late_copy;
 pub mod nemesis;
 pub mod network;
 pub mod options;

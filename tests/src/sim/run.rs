@@ -19,7 +19,7 @@ use super::queue::Queue;
 use super::trace::{Trace, Violation};
 use super::watch::Watch;
 use super::world::World;
-use super::{stage, verdict};
+use super::{late_copy, stage, verdict};
 
 /// The result of a run.
 #[derive(Clone, Debug, Default)]
@@ -103,6 +103,9 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         stop.store(true, Ordering::Relaxed);
         while clients.join_next().await.is_some() {}
         verdict::check(world, history, &events, queue.as_deref(), past.as_deref(), &away).await;
+        if away.is_empty() && !world.trace.is_broken() {
+            late_copy::run(world).await;
+        }
     };
     tokio::select! {
         biased;

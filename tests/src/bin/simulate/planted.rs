@@ -22,7 +22,7 @@ pub const BUGS: [(&str, u64); 34] = [
     ("holds-by-wall-time", 6),
     ("ack-before-commit", 2),
     ("forget-idempotency", 2),
-    ("rounds-repeat", 8),
+    ("rounds-repeat", 6),
     ("join-before-commit", 1),
     ("number-not-checked", 1),
     ("threshold-before-commit", 1),
