@@ -183,8 +183,13 @@ export class Api {
       }
       // "Nothing happened" is only about this attempt. An earlier one may still take effect.
       const isHidden = wasUnknown && isTemporary && !isUnknown;
-      const unanswered = isUnknown && !wasOffline ? "error-interrupted" : "error-network";
-      const message = status === 0 ? t(unanswered) : isHidden ? t("error-outcome_unknown") : explain(status, problem);
+      const isRead = method === "GET" || path === "/session/refresh";
+      let message;
+      if (status === 0) message = t(isUnknown && !wasOffline ? "error-interrupted" : "error-network");
+      else if (isHidden) message = t("error-outcome_unknown");
+      // The text for a refused write says that nothing was booked. A read cannot know that.
+      else if (isRead && ["no_quorum", "overloaded"].includes(code)) message = t("error-unavailable");
+      else message = explain(status, problem);
       throw new ApiError(message, { status, code, problem, unknown: isUnknown || isHidden, isTemporary });
     }
   }

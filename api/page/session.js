@@ -107,7 +107,7 @@ export class Session {
   /** Erases the account, and what this device has of it. @param {string} password */
   async erase(password) {
     await this.api.request("DELETE", "/user", { body: { password } });
-    this.set(null);
+    this.leave();
   }
 
   /** @param {string} email */
@@ -130,12 +130,18 @@ export class Session {
   /** Logs out on this device, also if the server is unreachable. */
   async logOut() {
     await this.api.request("DELETE", "/session", { attempts: 2 }).catch(() => {});
-    this.set(null);
+    this.leave();
   }
 
   /** Ends all sessions of the account, including this one. */
   async logOutEverywhere() {
     await this.api.request("DELETE", "/session?all=true", { key: newKey() });
+    this.leave();
+  }
+
+  /** Forgets the user, and the mailed links that this tab has opened: they would let the next person at the device back in. */
+  leave() {
+    for (const key of Object.keys(globalThis.sessionStorage ?? {})) if (key.startsWith("boxoffice.link.")) sessionStorage.removeItem(key);
     this.set(null);
   }
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 
 import { CARDS, CONTINUE, continueAsGuest, PAY, reportExpired, typeCard, typeGuest, useStripe } from "./buying.mjs";
-import { asStaff, buy, call, createEvent, createPerson, eventually, hall } from "./cluster.mjs";
+import { asStaff, buy, call, createEvent, createPerson, eventually, hall, newEmail } from "./cluster.mjs";
 import { logIn } from "./devices.mjs";
 import { assertAccessible, DESKTOP, PHONE, scenario } from "./harness.mjs";
 
@@ -88,7 +88,7 @@ scenario("two people race for one seat: the keyboard user wins, and the other ke
   await sees(slow, "Pay €170.00");
 });
 
-scenario("a guest whose seats are taken while they type gets no other seats without being asked", async (device) => {
+scenario("a guest whose seats are taken while they type gets no others unasked, and can correct their address", async (device) => {
   const event = await createEvent();
   const page = await device(PHONE);
   await page.goto(`/e/${event.id}/seats`);
@@ -102,6 +102,11 @@ scenario("a guest whose seats are taken while they type gets no other seats with
   await page.locator("dialog").waitFor({ state: "detached" });
   await button(page, "Take them").click();
   await page.click(CONTINUE);
+  await button(page, "Wrong address?").click();
+  const email = newEmail();
+  await page.fill("dialog [name=email]", email);
+  await page.keyboard.press("Enter");
+  await page.locator(".mail-to").getByText(email).waitFor();
   await sees(page, "Pay €");
 });
 

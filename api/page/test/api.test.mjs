@@ -95,3 +95,10 @@ test("the delay follows the server's Retry-After, or grows up to a bound", () =>
   assert.notEqual(newKey(), newKey());
   assert.match(newKey(), /^[0-9a-f]{32}$/);
 });
+
+test("only a refused write is said to have had no effect", async () => {
+  const down = () => scripted([503, { code: "no_quorum" }]).api;
+  await assert.rejects(down().post("/x", {}, { attempts: 1 }), { message: /nothing was booked/ });
+  await assert.rejects(down().get("/order/o", { attempts: 1 }), { message: /^The shop is not responding/ });
+  await assert.rejects(scripted(new TypeError("lost")).api.post("/x", {}, { attempts: 1 }), { message: /may or may not/ });
+});

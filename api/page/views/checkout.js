@@ -1,5 +1,6 @@
 // The checkout: what is held and for how long, the way to pay, and one button. The card's form stays in place whatever happens to the hold.
 
+import { AddressDialog } from "../address.js";
 import { ApiError } from "../api.js";
 import { Checkout, selectionPlace } from "../checkout.js";
 import { announcement, countdown, money, refundText, shortDate, venueText } from "../format.js";
@@ -139,6 +140,7 @@ function useBank(checkout) {
 function Payment({ event, hold, checkout, provider }) {
   const [method, setMethod] = useState(/** @type {{getToken: import("./buy/methods.js").GetToken} | null} */ (null));
   const { isBusy, error, run } = useAction();
+  const [isCorrecting, setIsCorrecting] = useState(false);
   const bank = useBank(checkout);
   const user = useUser();
   const isFree = hold.total.amount === 0;
@@ -158,7 +160,10 @@ function Payment({ event, hold, checkout, provider }) {
   const offer = isFree ? t("pay-free") : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
   const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : "pay-waiting" }[String(checkout.phase)];
   return html`<form class="payment" onSubmit=${onSubmit}>
-    <p class="mail-to"><span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b></p>
+    <p class="mail-to">
+      <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
+      ${user?.role === "guest" && html`<button type="button" class="link" onClick=${() => setIsCorrecting(true)}>${t("wrong-address")}</button>`}
+    </p>
     <div hidden=${isFree}>
       ${!isFree && name === "stripe" && html`<${StripeCard} publishableKey=${key} total=${hold.total} onReady=${setMethod} />`}
       ${name === "sandbox" && html`<${TestCards} onReady=${setMethod} />`}
@@ -179,7 +184,8 @@ function Payment({ event, hold, checkout, provider }) {
     html`<button type="button" class="link release" onClick=${() => run(release)}>
       ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
     </button>`}
-  </form>`;
+  </form>
+  ${isCorrecting && html`<${AddressDialog} close=${() => setIsCorrecting(false)} />`}`;
 }
 
 /** @param {{event: FullEvent, isFree: boolean}} props */

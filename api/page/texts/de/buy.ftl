@@ -16,7 +16,10 @@ kind-companion = Begleitplatz
 kind-restricted = eingeschränkte Sicht
 accessible = barrierefrei
 unreserved = Freie Platzwahl
-free-from = { $count } frei, ab { $price }
+free-from = { $amount ->
+    [0] { $count } frei
+   *[other] { $count } frei, ab { $price }
+}
 
 ## The map and the seat list
 

@@ -16,7 +16,10 @@ kind-companion = companion seat
 kind-restricted = restricted view
 accessible = accessible
 unreserved = No seat numbers
-free-from = { $count } free, from { $price }
+free-from = { $amount ->
+    [0] { $count } free
+   *[other] { $count } free, from { $price }
+}
 
 ## The map and the seat list
 

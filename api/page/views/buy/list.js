@@ -24,7 +24,7 @@ export function SeatList({ sale, look }) {
       <button type="button" class="offer" aria-disabled=${level < 0} onClick=${() => level < 0 || open()}>
         <i class=${level < 0 ? "dot sold" : "dot"} style=${{ color: look.colors[level] }} />
         <b>${name}</b>
-        <span class="soft figures">${level < 0 ? t("sale-sold-out") : t("free-from", { count, price: money(prices.of(level)) })}</span>
+        <span class="soft figures">${level < 0 ? t("sale-sold-out") : t("free-from", { count, amount: prices.of(level).amount, price: money(prices.of(level)) })}</span>
       </button>
     </li>`;
   const sectionLine = (/** @type {{name: string}} */ { name }, /** @type {number} */ index) =>

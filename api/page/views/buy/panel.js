@@ -73,7 +73,7 @@ export function Offers({ sale, look, wish, offers, take }) {
         <i class="dot" style=${{ color: look.colors[level] }} />
         <b>${title}</b>
         <small>${note}</small>
-        <span class="figures"><b>${money(prices.of(level))}</b>${wish.quantity > 1 && html` <small>${t("each")}</small>`}</span>
+        <span class="figures"><b>${money(prices.of(level))}</b>${wish.quantity > 1 && prices.of(level).amount > 0 && html` <small>${t("each")}</small>`}</span>
       </button>
     </li>`;
   const seatLines = offers.map(({ seats, level }) => {

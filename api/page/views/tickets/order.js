@@ -1,5 +1,6 @@
 // What the user sees after paying, or on their return from the bank.
 
+import { AddressDialog } from "../../address.js";
 import { ApiError } from "../../api.js";
 import { longDate, money } from "../../format.js";
 import { colorsOf, Poster } from "../../poster.js";
@@ -9,7 +10,7 @@ import { session, useGet, useInterval } from "../../shop.js";
 import { t } from "../../texts.js";
 import { announce, Dialog, Failure } from "../../ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
-import { AccountOffer, AddressForm } from "./guest.js";
+import { AccountOffer } from "./guest.js";
 import { isOwned } from "./wallet.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -23,7 +24,7 @@ export function Order({ id, event, wallet }) {
   const isUnknown = error instanceof ApiError && error.status === 404;
   const isUnpaid = order ? ["awaiting_payment", "failed"].includes(order.state) : isUnknown;
   const tickets = wallet.tickets?.filter((ticket) => ticket.order === id && isOwned(ticket)) ?? [];
-  useInterval(reload, isUnknown ? 3000 : null);
+  useInterval(reload, error ? 3000 : null);
   useEffect(() => {
     const stored = storedHolds().find((one) => (order ? one.hold.id === order.hold : one.event === event));
     const [eventId, hold] = order ? [order.event, order.hold] : [event, stored?.hold.id];
@@ -38,7 +39,8 @@ export function Order({ id, event, wallet }) {
   const state = order?.state === "confirmed" ? "paid" : order && !isUnpaid ? "over" : "waiting";
   return html`<div class="page empty order-waiting">
     <h1>${t(`order-${state}`)}</h1>
-    ${error && !isUnknown ? html`<${Failure} error=${error} retry=${reload} />` : html`<p>${t(`order-${state}-text`)}</p>`}
+    <p>${t(`order-${state}-text`)}</p>
+    ${!isUnknown && html`<${Failure} error=${error} retry=${reload} />`}
   </div>`;
 }
 
@@ -64,7 +66,7 @@ function Going({ order, tickets }) {
       </p>
       ${order && order.total.amount > 0 && html`<p class="good"><b>${t("paid-total", { total: money(order.total, { exact: true }) })}</b></p>`}
       ${role === "guest" && html`<p><button type="button" class="link" onClick=${() => setOpen("account")}>${t("offer-account")}</button></p>`}
-      ${open === "address" && html`<${Dialog} title=${t("wrong-address")} close=${close}><${AddressForm} done=${close} /><//>`}
+      ${open === "address" && html`<${AddressDialog} close=${close} />`}
       ${open === "account" && html`<${Dialog} title=${t("offer-account")} close=${close}><${AccountOffer} why=${t("why-account")} /><//>`}
     </div>`;
 }
