@@ -140,7 +140,9 @@ async fn a_buyer_uses_https_while_certificates_are_replaced() {
             let taken = async || (metric(&cluster, node, &left).await < 21.0 * 86_400.0).then_some(());
             shop::eventually("the new certificate", TIMEOUT, taken).await;
         }
-        shop::eventually("a warning", TIMEOUT, async || cluster.log(node).contains("expires in 19 days").then_some(())).await;
+        // It still has 20 days if the node looks in the second in which it was made.
+        let warns = async || ["expires in 19 days", "expires in 20 days"].into_iter().find(|text| cluster.log(node).contains(text));
+        shop::eventually("a warning", TIMEOUT, warns).await;
     }
     for (seat, node) in (1..=3).zip(1..=3) {
         let buyer = buyer.moved_to(&cluster.url(node));
