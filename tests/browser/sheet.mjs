@@ -1,6 +1,6 @@
 // Makes one sheet with screenshots of every page and state, and prints what each page weighs. It needs the demo of `boxoffice dev`.
 //
-//   BASE_URL=http://127.0.0.1:7480 npm run sheet -- FOLDER [VARIANT ...]
+//   BASE_URL=http://127.0.0.1:7480 SANDBOX_URL=http://127.0.0.1:7486 npm run sheet -- FOLDER [VARIANT ...]
 
 import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
