@@ -11,6 +11,7 @@ use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use tokio::time::{Instant, sleep};
 
@@ -45,6 +46,11 @@ impl Past {
         let (rng, event) = (Rng::new(world.options.seed, "staff"), stage::put_on_sale(world, "past", 1, ORDERS, PRICE).await[0]);
         let buyer = UserId::new(BEGIN_US / 1000, Slot::new(9), u128::from(rng.next()));
         let mut past = Self { event, world: Arc::clone(world), rng, history: Arc::clone(history), buyer, orders: Vec::new() };
+        // A hold before the sale has opened is refused, and so is every repeat of it.
+        let is_open = |ledger: &SeatLedger| ledger.event(event).is_some_and(|sale| sale.state() == SaleState::OnSale);
+        while world.up().into_iter().all(|node| past.inspect(node, is_open) != Some(true)) {
+            sleep(PAUSE).await;
+        }
         for seat in (0..ORDERS).map(SeatIndex) {
             if let Done::Hold(held) = past.insist(Op::Hold(event, vec![seat], None)).await {
                 past.insist(Op::Pay(event, held.hold)).await;
