@@ -190,7 +190,7 @@ impl Past {
     }
 }
 
-/// The true time in so many milliseconds.
+/// The time `ms` milliseconds from now, by a correct clock.
 fn in_ms(world: &World, ms: u64) -> Timestamp {
     Timestamp(BEGIN_US + world.trace.now_us() + ms * 1000)
 }
