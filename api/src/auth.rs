@@ -17,6 +17,7 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use boxoffice_ledger::accounts::KeyEpoch;
+use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{SessionId, UserId};
 use jsonwebtoken::{Algorithm, Header, Validation};
 use parking_lot::{Mutex, RwLock};
@@ -75,6 +76,9 @@ struct Claims {
     ver: Option<u32>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     sid: Option<String>,
+    /// The bits of its scopes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    scp: Option<u32>,
 }
 
 impl Tokens {
@@ -115,7 +119,13 @@ impl Tokens {
     /// Issues a token for this caller, signed with the key for holders of the cluster's secret. It is valid for `ttl` from `now_us`
     /// (microseconds since the Unix epoch), or until the next rotation. The account need not exist.
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
-        self.sign(&self.standing, &Grant { caller, version: None, session: None }, ttl, now_us)
+        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes: None }, ttl, now_us)
+    }
+
+    /// Like [`Tokens::issue`], for the device of a steward: the token can do nothing but scan.
+    pub fn issue_for_scans(&self, user: UserId, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
+        let (caller, scopes) = (Caller { user, role: Role::Gate }, Some(Scopes::from_iter([Scope::Scan])));
+        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes }, ttl, now_us)
     }
 
     /// Issues a token of a session, signed with the newest key.
@@ -141,6 +151,7 @@ impl Tokens {
             jti: BASE64.encode(name),
             ver: grant.version,
             sid: grant.session.map(|session| session.to_string()),
+            scp: grant.scopes.map(Scopes::bits),
         };
         Ok(jsonwebtoken::encode(&header, &claims, &key.signing)?)
     }
@@ -217,7 +228,12 @@ impl Tokens {
         // The result is cached no longer than the key is valid.
         let expires_s = until_us.map_or(claims.exp, |until| claims.exp.min(until / 1_000_000));
         Some(VerifiedToken {
-            grant: Grant { caller, version: claims.ver, session },
+            grant: Grant {
+                caller,
+                version: claims.ver,
+                session,
+                scopes: claims.scp.map(|bits| Scopes::from_bits(bits).unwrap_or_default()),
+            },
             expires_s,
             issued_ms: is_standing.then_some(claims.iat_ms),
         })

@@ -28,11 +28,15 @@ pub enum Who {
     Visitor,
     /// An account with an access token.
     Person(Grant),
-    /// A program with an API key.
+    /// A program with an API key, or a device with a token that has scopes.
     Program(Caller, Scopes),
 }
 
 impl Who {
+    fn with_token(grant: Grant) -> Self {
+        grant.scopes.map_or(Self::Person(grant), |scopes| Self::Program(grant.caller, scopes))
+    }
+
     /// The account that the request acts for.
     pub fn caller(&self) -> Option<Caller> {
         match self {
@@ -72,12 +76,12 @@ async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -
             let (caller, scopes) = Box::pin(api_key::holder(&*app.backend, *cx, text)).await?.ok_or_else(HttpProblem::unauthenticated)?;
             Who::Program(caller, scopes)
         }
-        Some(token) => Who::Person(app.grant_of(token).ok_or_else(HttpProblem::unauthenticated)?),
+        Some(token) => Who::with_token(app.grant_of(token).ok_or_else(HttpProblem::unauthenticated)?),
         // An expired cookie makes the caller a visitor. It is not an error.
         None => match cookie(headers, SESSION_COOKIE).and_then(|token| app.grant_of(token)) {
             None => Who::Visitor,
             Some(_) if method != Verb::Get && !same_origin(headers) => return Err(cross_site()),
-            Some(grant) => Who::Person(grant),
+            Some(grant) => Who::with_token(grant),
         },
     })
 }

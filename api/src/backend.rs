@@ -27,6 +27,7 @@ mod price;
 mod promo;
 mod queue;
 mod reads;
+mod records;
 mod sale;
 mod search;
 mod tickets;
@@ -58,6 +59,7 @@ pub use price::*;
 pub use promo::*;
 pub use queue::*;
 pub use reads::*;
+pub use records::*;
 pub use sale::*;
 pub use search::*;
 pub use tickets::*;
@@ -71,6 +73,7 @@ pub trait Backend:
     + Catalog
     + Booking
     + Orders
+    + Records
     + Tickets
     + Transfers
     + Gates

@@ -7,12 +7,13 @@ use boxoffice_ledger::states::{HoldState, OrderState, RefundState, SeatState};
 use strum::VariantNames;
 
 /// Every type of change.
-pub const KINDS: [&str; 41] = [
+pub const KINDS: [&str; 43] = [
     "event.created",
     "event.published",
     "event.updated",
     "event.postponed",
     "event.cancelled",
+    "event.deleted",
     "sale.moved",
     "price.changed",
     "seat.available",
@@ -49,6 +50,7 @@ pub const KINDS: [&str; 41] = [
     "ticket.void",
     "ticket.checked_in",
     "ticket.checked_out",
+    "ticket.scan_undone",
 ];
 
 /// Represents [`KINDS`] in schemas.
@@ -67,6 +69,7 @@ pub fn kind(change: &Change) -> Option<&'static str> {
             EventChange::Updated => "event.updated",
             EventChange::Postponed => "event.postponed",
             EventChange::Cancelled => "event.cancelled",
+            EventChange::Deleted => "event.deleted",
             EventChange::Provisioned | EventChange::Figures => return None,
         },
         Change::Sale { .. } => "sale.moved",
@@ -101,6 +104,7 @@ pub fn kind(change: &Change) -> Option<&'static str> {
             TicketChange::Void => "ticket.void",
             TicketChange::CheckedIn => "ticket.checked_in",
             TicketChange::CheckedOut => "ticket.checked_out",
+            TicketChange::ScanUndone => "ticket.scan_undone",
         },
         _ => return None,
     })

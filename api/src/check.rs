@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
+use jiff::tz::TimeZone;
 
 use crate::backend::{Bound, Problem};
 use crate::error::HttpProblem;
@@ -36,6 +37,16 @@ impl Check {
     /// Every problem that was found.
     pub fn found(self) -> Result<(), Vec<Problem>> {
         if self.problems.is_empty() { Ok(()) } else { Err(self.problems) }
+    }
+
+    /// The problems that were found, for a check that someone else completes.
+    pub fn into_problems(self) -> Vec<Problem> {
+        self.problems
+    }
+
+    /// Whether a problem with this field was found. Checks that depend on the field are then left out.
+    pub fn has_problem(&self, pointer: &str) -> bool {
+        self.problems.iter().any(|problem| problem.pointer == pointer)
     }
 
     /// Checks one line of text for display: not empty, no control characters, no overrides of the text direction. Returns it
@@ -115,6 +126,22 @@ impl Check {
             self.add_problem(pointer, "in_the_past", "must be in the future");
         }
         at
+    }
+
+    /// Parses a time without an offset, in a time zone. `None` if it is not valid, or if clocks skip or repeat it there.
+    pub fn local_time(&mut self, pointer: &str, text: &str, zone: &TimeZone) -> Option<Timestamp> {
+        if let Some(at) = timestamp(text) {
+            return Some(at);
+        }
+        let Some(local) = text.parse::<jiff::civil::DateTime>().ok().filter(|_| text.contains(':')) else {
+            self.add_problem(pointer, "invalid_time", "must be a date with a time, such as 2031-05-01T19:30");
+            return None;
+        };
+        let at = zone.to_ambiguous_timestamp(local).unambiguous().ok();
+        if at.is_none() {
+            self.add_problem(pointer, "ambiguous_time", "the clocks change at that time: add the offset from UTC, such as +02:00");
+        }
+        Some(Timestamp(u64::try_from(at?.as_microsecond()).unwrap_or(0)))
     }
 
     /// Parses the ISO 4217 code of a currency that is in use. `None` if it is not one.

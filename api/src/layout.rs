@@ -8,7 +8,6 @@ use boxoffice_ledger::ids::{EventId, PlanHash};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::plan::{AreaIndex, Plan, PlanIndex, Row, Seat, SeatIndex, Section, SectionIndex};
-use boxoffice_ledger::states::SaleState;
 
 use crate::backend::{Backend, BackendResult, Context, Failure, Freshness};
 use crate::cache::Cache;
@@ -88,11 +87,11 @@ impl LocatedSeat<'_> {
     }
 }
 
-/// The layout of an event, and its prices if they are fixed. Neither changes once the sale has been opened.
+/// The layout and the currency of a published event, which never change.
 #[derive(Clone)]
 pub struct PriceList {
     pub layout: Arc<Layout>,
-    /// Price of each level, in minor units. Empty if prices change over time.
+    /// Price of each level, in minor units. Empty unless the caller has added the current ones: staff can correct any price.
     pub prices: Arc<[u64]>,
     pub currency: Currency,
 }
@@ -148,12 +147,8 @@ impl PriceLists {
             found => found?.value,
         };
         let layout = self.layout_of(map.layout, &map.plan);
-        let prices = if map.price_versions.is_empty() { map.prices } else { Vec::new() };
-        let offer = Arc::new(PriceList { layout, prices: prices.into(), currency: map.currency });
-        // Until the sale opens, a level with a fixed price can still get another price policy.
-        if map.state != SaleState::Published {
-            self.events.put(event, Arc::clone(&offer));
-        }
+        let offer = Arc::new(PriceList { layout, prices: Vec::new().into(), currency: map.currency });
+        self.events.put(event, Arc::clone(&offer));
         Ok(offer)
     }
 

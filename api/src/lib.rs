@@ -45,6 +45,7 @@ mod cursor;
 mod endpoint;
 mod event_version;
 mod exchange;
+mod export;
 mod extract;
 mod fast_path;
 mod headers;

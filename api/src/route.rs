@@ -6,10 +6,14 @@ pub mod allocation;
 pub mod archive;
 pub mod backup;
 pub mod change;
+pub mod door_list;
 pub mod event;
-pub mod event_details;
+pub mod event_body;
 pub mod event_edit;
 pub mod event_list;
+pub mod event_orders;
+pub mod event_terms;
+pub mod event_tickets;
 pub mod gate;
 pub mod guest;
 pub mod hold;
@@ -18,6 +22,7 @@ pub mod inspection;
 pub mod key;
 pub mod layout;
 pub mod linked_data;
+pub mod managed_events;
 pub mod media;
 pub mod member;
 pub mod node;
@@ -33,6 +38,7 @@ pub mod queue_control;
 pub mod queue_draw;
 pub mod queue_pass;
 pub mod refund;
+pub mod report;
 pub mod sale;
 pub mod scan;
 pub mod search;
@@ -63,6 +69,7 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
             event::routes,
             event_list::routes,
             event_edit::routes,
+            managed_events::routes,
             sale::routes,
             seat::routes,
             layout::routes,
@@ -73,15 +80,28 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
     routes.tag("Search", "Full-text search, suggestions, and imports of events.", &[search::routes, import::routes]);
     routes.tag("Booking", "Holds, payments, orders and refunds.", &[hold::routes, payment::routes, order::routes, refund::routes]);
     routes.tag(
+        "Sales records",
+        "The orders, tickets and takings of an event, for those who manage it.",
+        &[event_orders::routes, event_tickets::routes, report::routes],
+    );
+    routes.tag(
         "Queues",
         "Waiting rooms of events with more interest than seats, the draw of the order, and waiting lists of sold-out events.",
-        &[queue::routes, queue_pass::routes, queue_draw::routes, queue_control::routes, wait::routes, waitlist::routes],
+        &[
+            queue::routes,
+            queue_pass::routes,
+            queue_draw::routes,
+            queue_control::routes,
+            queue_control::limit_routes,
+            wait::routes,
+            waitlist::routes,
+        ],
     );
     routes.tag("Promotions", "Promo codes, and allocations: seats that require a promo code.", &[promo::routes, allocation::routes]);
     routes.tag("Prices", "Current prices, price policies, and the history of price changes.", &[price::routes, price_policy::routes]);
     routes.tag("Tickets", "The caller's tickets, and their transfer to other people.", &[ticket::routes, transfer::routes]);
-    routes.tag("Gates", "Online and offline scans of tickets, and their statistics.", &[scan::routes, gate::routes]);
-    routes.tag("Catalog", "Venues with their seating plans, and performers.", &[venue::routes, performer::routes]);
+    routes.tag("Gates", "Online and offline scans of tickets, and their statistics.", &[scan::routes, gate::routes, door_list::routes]);
+    routes.tag("Catalog", "Venues with their seating plans, and performers.", &[venue::routes, venue::layout_routes, performer::routes]);
     routes.tag("Images", "Images and posters of events.", &[media::routes]);
     routes.tag(
         "Accounts",

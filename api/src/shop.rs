@@ -1,4 +1,4 @@
-//! The URLs of the shop. One template serves all of them: it names the page's scripts, and has its first data and its link preview. The
+//! The URLs of the shop, the console and the gate. One template serves all of them: it names the page's scripts, and has its first data and its link preview. The
 //! scripts in `page/` draw the rest. A page is the same for all visitors, so caches can serve it.
 
 use askama::Template;
@@ -39,11 +39,12 @@ impl<'a> Page<'a> {
             ["search"] => ("search", None),
             ["e", event] => ("event", Some(event)),
             ["e", event, "seats"] => ("seats", Some(event)),
-            ["e", event, "queue"] => ("queue", Some(event)),
             ["checkout", _, _] => ("checkout", None),
             ["tickets"] | ["tickets", _] => ("tickets", None),
             ["login"] => ("login", None),
             ["account"] => ("account", None),
+            ["console", ..] => ("console", None),
+            ["gate"] => ("gate", None),
             _ => return None,
         };
         Some(Self { view, event })
@@ -128,7 +129,7 @@ impl<'a> Preview<'a> {
         let (event, venue) = (&view.event, &view.venue);
         let zone = jiff::tz::TimeZone::get(&venue.time_zone).unwrap_or(jiff::tz::TimeZone::UTC);
         let start = i64::try_from(event.starts_at.0).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok()).unwrap_or_default();
-        let start = start.to_zoned(zone).strftime("%a %-d %b %Y, %H:%M").to_string();
+        let start = if event.is_undated { "Postponed".into() } else { start.to_zoned(zone).strftime("%a %-d %b %Y, %H:%M").to_string() };
         let place = if venue.city.is_empty() { venue.name.clone() } else { format!("{}, {}", venue.name, venue.city) };
         let mut description = event.description.split_whitespace().collect::<Vec<_>>().join(" ");
         if let Some((end, _)) = description.char_indices().nth(SUMMARY_CHARS_MAX) {

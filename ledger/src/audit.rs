@@ -65,7 +65,7 @@ pub enum AuditAction {
     /// Staff refunded an order or some of its tickets.
     #[n(12)]
     OrderRefunded,
-    /// An event was created or changed.
+    /// An event was created or changed, or a draft was deleted.
     #[n(13)]
     EventChanged,
     /// A venue was created or changed.
@@ -77,13 +77,13 @@ pub enum AuditAction {
     /// A request was denied. These entries have a separate trail, so that a flood of them does not displace the others.
     #[n(16)]
     RequestDenied,
-    /// A promo code was created, enabled or disabled.
+    /// A promo code was created or changed.
     #[n(17)]
     PromoChanged,
     /// Staff set seats aside for an allocation, or put them back on sale.
     #[n(18)]
     SeatsAllocated,
-    /// A coordinator changed the price policy of a level.
+    /// A coordinator changed the price or the price policy of a level.
     #[n(19)]
     PricePolicyChanged,
     /// The state of a node changed: it was invited, drained, activated again or removed.
@@ -104,6 +104,18 @@ pub enum AuditAction {
     /// The owner of an account had it erased.
     #[n(31)]
     AccountErased,
+    /// Staff changed the capacity of an area.
+    #[n(40)]
+    CapacityChanged,
+    /// Staff sold tickets at the box office.
+    #[n(41)]
+    SoldInPerson,
+    /// Staff took back the entry of a ticket.
+    #[n(42)]
+    ScanUndone,
+    /// Staff exported orders or tickets, loaded a door list, or printed or mailed the tickets of an order.
+    #[n(43)]
+    DataExported,
 }
 
 /// An entry of the audit trail.

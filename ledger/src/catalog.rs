@@ -139,7 +139,7 @@ impl CatalogLedger {
         self.summaries.get(&event)
     }
 
-    /// Events without a sale in their event group, except cancelled ones; ascending.
+    /// Events whose sale, or whose newest terms, their event group does not have yet, except cancelled ones; ascending.
     pub fn unprovisioned(&self) -> impl Iterator<Item = EventId> + '_ {
         self.unprovisioned.iter()
     }
@@ -219,7 +219,14 @@ impl CatalogLedger {
                     ledger.put_event(event, changes)
                 })
             }
-            CatalogCommand::Provisioned { event } => reply_of(self.set_provisioned(*event, changes)),
+            CatalogCommand::DeleteEvent { request, event } => {
+                self.run_once(request.changes(event.slot()), Ok(()), |ledger| ledger.delete_draft(*event, changes))
+            }
+            CatalogCommand::Exported { request, event, .. } => self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
+                let known = ledger.event(*event).ok_or_else(|| put::not_found("event"))?;
+                Ok(CatalogOutcome::Stored { id: event.0, version: known.version })
+            }),
+            CatalogCommand::Provisioned { event, terms } => reply_of(self.set_provisioned(*event, *terms, changes)),
             CatalogCommand::Told { event, news } => reply_of(self.mark_announced(*event, *news)),
             CatalogCommand::Summaries(lines) => reply_of(check::summaries(lines).and_then(|()| self.set_summaries(lines, changes))),
             CatalogCommand::Views(lines) => reply_of(check::views(lines).map(|()| self.count_views(lines, changes))),

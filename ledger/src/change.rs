@@ -224,6 +224,9 @@ pub enum TicketChange {
     /// It has a new code.
     #[n(7)]
     Reissued,
+    /// Staff took back its last entry.
+    #[n(8)]
+    ScanUndone,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
@@ -243,11 +246,14 @@ pub enum EventChange {
     Postponed,
     #[n(4)]
     Cancelled,
-    /// Its event group created the sale.
+    /// Its event group created the sale, or took corrected terms.
     #[n(5)]
     Provisioned,
     #[n(6)]
     Figures,
+    /// It was a draft, and is deleted.
+    #[n(7)]
+    Deleted,
 }
 
 /// The position of a change in the history of its group. Its text form, `chg_<group>_<index>_<number>`, is the id of the change.

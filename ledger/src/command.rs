@@ -11,6 +11,7 @@ mod places;
 mod queue;
 mod roles;
 mod seats;
+mod terms;
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -21,11 +22,8 @@ pub use money::{MoneyCommand, RefundPolicy, RefundWho};
 pub use places::{Performer, Venue};
 
 use crate::ids::{PlanHash, UserId};
-use crate::money::Currency;
 use crate::plan::{AreaIndex, SeatIndex, SectionIndex};
-use crate::pricing::Policy;
-use crate::tickets::EntryTerms;
-use crate::time::{Millis, Timestamp};
+use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr};
 
@@ -37,6 +35,7 @@ pub use erasure::ErasureCommand;
 pub use queue::QueueCommand;
 pub use roles::{Role, Scope, Scopes};
 pub use seats::SeatCommand;
+pub use terms::SaleTerms;
 
 /// A piece of a content-addressed blob (an encoded plan). Repeats are harmless. The ledger checks only sizes and order; the node that
 /// creates the chunks checks that the content matches the hash.
@@ -52,44 +51,6 @@ pub struct BlobChunk {
     pub offset: u32,
     #[cbor(n(3), with = "minicbor::bytes")]
     pub bytes: Vec<u8>,
-}
-
-/// The terms on which an event is sold.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct SaleTerms {
-    #[n(0)]
-    pub currency: Currency,
-    /// The price of each level of the plan, in minor units, by level index.
-    #[n(1)]
-    pub prices: Vec<u64>,
-    /// The most tickets one user may hold or own at a time, over all price levels. 0 = no limit.
-    #[n(2)]
-    pub per_user_limit: u32,
-    /// How many holds one user may release or let expire within a day before the next hold must wait, longer each time
-    /// ([`crate::seats::Lapses`]). 0 = no limit.
-    #[n(3)]
-    pub lapses_max: u32,
-    /// The TTL of a hold: 2 to 30 minutes.
-    #[n(4)]
-    pub hold_ttl: Millis,
-    /// Whether to refuse a choice that leaves a single free seat between taken ones.
-    #[n(5)]
-    pub orphan_rule: bool,
-    /// The earliest time of a hold; `None` = as soon as the sale is open.
-    #[n(6)]
-    pub opens_at: Option<Timestamp>,
-    /// Whether the sale stays closed until its coordinator opens it.
-    #[n(7)]
-    pub opens_by_hand: bool,
-    /// The refund policy for buyers and staff.
-    #[n(8)]
-    pub refunds: RefundPolicy,
-    /// When tickets admit, and whether they may be transferred.
-    #[n(9)]
-    pub entry: EntryTerms,
-    /// The price policy of each level, by level index; empty = all prices are fixed.
-    #[n(10)]
-    pub pricing: Vec<Policy>,
 }
 
 /// Limits of a hold beyond the terms of its event. The node that receives the request fills them in, and the ledger enforces them.
@@ -116,6 +77,10 @@ pub struct HoldBounds {
     /// The sale round in which the buyer requested the hold. It is refused in any other round. `None` = any round.
     #[n(6)]
     pub sale_round: Option<u64>,
+    /// Whether staff hold the seats at the box office. Then blocked seats can be held, too, and only `sales_end` and a cancellation
+    /// refuse the hold: the state of the online sale, the queue, the limits of buyers and the rules for neighbouring seats do not apply.
+    #[n(7)]
+    pub is_in_person: bool,
 }
 
 impl HoldBounds {
@@ -169,13 +134,13 @@ pub enum Choice {
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SaleAction {
-    /// Published -> OnSale.
+    /// Published or Closed -> OnSale.
     #[n(0)]
     Open,
     /// OnSale -> Paused: no new holds; payments that have started may finish.
     #[n(1)]
     Pause,
-    /// Paused -> OnSale.
+    /// Paused or Closed -> OnSale.
     #[n(2)]
     Resume,
     /// OnSale or Paused -> Closed.

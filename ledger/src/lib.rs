@@ -41,6 +41,7 @@ pub mod requests;
 pub mod seats;
 mod snapshot;
 pub mod states;
+pub mod ticket_types;
 pub mod tickets;
 pub mod time;
 pub mod webhooks;

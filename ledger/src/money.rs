@@ -9,6 +9,9 @@ use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 pub struct Currency([u8; 3]);
 
 impl Currency {
+    /// The code of ISO 4217 for no currency.
+    pub const NONE: Self = Self(*b"XXX");
+
     /// Parses a code. `None` = it is not three upper-case ASCII letters.
     pub fn parse(code: &str) -> Option<Self> {
         let bytes: [u8; 3] = code.as_bytes().try_into().ok()?;

@@ -13,12 +13,14 @@
 //! provider change nothing: `Failed` cannot overwrite an authorization, and an authorization cannot revive a failed attempt.
 
 mod dispute;
+mod movements;
 mod refund;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
+pub use movements::{Movement, Takings, included_tax};
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
 
 use crate::codec::{self, CodecError};
@@ -27,8 +29,10 @@ use crate::money::Currency;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::promos::Applied;
 use crate::states::{AttemptState, OrderState};
+use crate::ticket_types::TypeNumber;
 use crate::time::{Millis, Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 /// The most payment attempts of one order that may fail because of the buyer or their card.
 pub const DECLINES_MAX: usize = 3;
@@ -74,7 +78,7 @@ pub struct Ticket {
     pub place: TicketPlace,
     #[n(1)]
     pub level: LevelIndex,
-    /// The amount paid, in minor units: the price minus a share of the discount.
+    /// The amount paid, in minor units: the price for its type, minus a share of the discount.
     #[n(2)]
     pub price: u64,
     /// Incremented by each change, from 1.
@@ -83,6 +87,9 @@ pub struct Ticket {
     /// Whether the ticket is void. Final.
     #[n(4)]
     pub void: bool,
+    /// `None` = the full price.
+    #[n(5)]
+    pub ticket_type: Option<TypeNumber>,
 }
 
 /// One attempt to pay an order.
@@ -183,6 +190,33 @@ pub struct Order {
     /// A keyed hash of the payment card, or of the network address if a guest's order is free; 0 = unknown.
     #[n(15)]
     pub card: u64,
+    /// Set if it was sold at the box office. The provider then knows nothing of it.
+    #[cbor(n(16), with = "crate::codec::shared", has_nil)]
+    pub in_person: Option<Arc<InPerson>>,
+}
+
+/// A sale at the box office.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct InPerson {
+    #[n(0)]
+    pub seller: UserId,
+    #[n(1)]
+    pub tender: Tender,
+}
+
+/// How a buyer pays at the box office.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Tender {
+    #[n(0)]
+    Cash,
+    /// By card, at a terminal that is not connected to boxoffice.
+    #[n(1)]
+    Terminal,
+    /// Not at all: the total of the order is zero.
+    #[n(2)]
+    Free,
 }
 
 /// The effect of a message about an attempt.

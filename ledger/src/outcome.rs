@@ -10,6 +10,7 @@ use crate::plan::{AreaIndex, SeatIndex};
 use crate::promos::PromoReason;
 use crate::queue::{QueueReason, QueueSession};
 use crate::states::{HoldState, SaleState, SeatState};
+use crate::ticket_types::TicketQuote;
 use crate::tickets::{LastScan, ScanReason, TicketOutcome};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
@@ -44,6 +45,9 @@ pub struct HoldInfo {
     /// Its order, once a payment has been started.
     #[n(10)]
     pub order: Option<OrderId>,
+    /// If the event has ticket types: its tickets, first those of the seats and then those of the areas.
+    #[n(11)]
+    pub tickets: Option<Vec<TicketQuote>>,
 }
 
 /// Why a command was refused, in order of precedence: the first reason that applies is reported.

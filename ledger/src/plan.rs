@@ -85,6 +85,13 @@ impl Plan {
     pub fn capacity(&self) -> u32 {
         self.areas.iter().fold(self.seat_count(), |people, area| people.saturating_add(area.capacity))
     }
+
+    /// The number of seats and places of a price level.
+    pub fn capacity_of(&self, level: LevelIndex) -> u32 {
+        let seats = self.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats).filter(|seat| seat.level == level);
+        let areas = self.areas.iter().filter(|area| area.level == level);
+        areas.fold(seats.count() as u32, |people, area| people.saturating_add(area.capacity))
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]

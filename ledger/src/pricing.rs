@@ -8,7 +8,7 @@
 //!           s   share of the places that are sold or count as sold
 //!           s*  share that should be sold by now: a curve, linear between its points
 //! ```
-//! A price never leaves its bounds, and never depends on the buyer.
+//! Only a correction by staff moves a price out of its bounds, and a price never depends on the buyer.
 
 mod curve;
 mod simulate;

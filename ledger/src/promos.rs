@@ -57,7 +57,7 @@ impl Discount {
     }
 }
 
-/// The terms of a code, fixed when it is created.
+/// The terms of a code. Its discount and its allocation never change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct PromoTerms {
     #[n(0)]
@@ -80,6 +80,9 @@ pub struct PromoTerms {
     /// When the code expires.
     #[n(6)]
     pub until: Option<Timestamp>,
+    /// The most tickets over all uses; `None` = no limit.
+    #[n(7)]
+    pub tickets_max: Option<u32>,
 }
 
 /// Commands for the codes and allocations of an event.
@@ -98,13 +101,17 @@ pub enum PromoAction {
         #[n(2)]
         currency: Option<Currency>,
     },
-    /// Disable or enable a code. Existing holds keep it.
+    /// Disable or enable a code, or change its limits and its validity. Existing holds keep it.
     #[n(1)]
-    Switch {
+    Change {
         #[n(0)]
         code: String,
+        /// `None` = unchanged.
         #[n(1)]
-        active: bool,
+        active: Option<bool>,
+        /// No limit can be lower than what is used already. `None` = unchanged.
+        #[n(2)]
+        terms: Option<PromoTerms>,
     },
     /// Set seats and places aside for an allocation, or put them back on sale.
     #[n(2)]
@@ -134,7 +141,7 @@ pub enum PromoReason {
     /// The code has expired.
     #[n(1)]
     Expired,
-    /// The limit of uses, of uses per account, or the budget is reached.
+    /// The limit of uses, of uses per account, of tickets, or the budget is reached.
     #[n(2)]
     UsedUp,
     /// The code opens an allocation, and some of the chosen seats are not part of it.
@@ -158,6 +165,9 @@ pub struct Applied {
     /// The allocation of the seats and places.
     #[n(2)]
     pub allocation: Option<AllocationIndex>,
+    /// The number of tickets.
+    #[n(3)]
+    pub tickets: u32,
 }
 
 /// Normalises a code: trims white space and converts to upper case. `None` if the result is not valid: codes consist of letters of any

@@ -64,7 +64,7 @@ pub enum Identity {
     Partner,
 }
 
-/// The terms of a queue. They are public and fixed when the queue is created.
+/// The terms of a queue. They are public. Staff can change only `active_max` and `rate_max`.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct QueueTerms {
     /// When early joining ends. A restore from a backup can move it to a later time.
@@ -200,6 +200,14 @@ pub enum QueueAction {
     /// Let a person enter once, as soon as anyone may, with three times the usual session: for people who cannot wait or be quick.
     #[n(3)]
     Bypass(#[n(0)] PersonId),
+    /// Change how many people may choose seats at a time, and how many turns come within a second; `None` = unchanged. Positions stay.
+    #[n(4)]
+    Limit {
+        #[n(0)]
+        active_max: Option<u32>,
+        #[n(1)]
+        rate_max: Option<u32>,
+    },
 }
 
 /// The time in which a person can hold seats.

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use crate::ids::{EventId, OrderId, TicketId, UserId};
 use crate::money::Currency;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
+use crate::ticket_types::TypeNumber;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
@@ -19,6 +20,9 @@ pub const GATE_USERS_MAX: usize = 100;
 
 /// The longest time between the start of an event and the opening or closing of its doors: 30 days.
 pub const DOORS_MAX: Millis = Millis::from_mins(30 * 24 * 60);
+
+/// By default, the doors stay open for at least this long after the start.
+pub const DOORS_AFTER: Millis = Millis::from_mins(12 * 60);
 
 /// How long a ticket stays offered: 7 days.
 pub const OFFER_TTL: Millis = Millis::from_mins(7 * 24 * 60);
@@ -37,6 +41,9 @@ pub enum Reentry {
     /// This many times in total, with or without exit scans; at least 1.
     #[n(2)]
     Times(#[n(0)] u32),
+    /// Again after each exit scan, and on each new day without one.
+    #[n(3)]
+    Daily,
 }
 
 /// The terms of entry and of transfers.
@@ -47,9 +54,9 @@ pub struct EntryTerms {
     /// How long before the event's start the doors open; at most [`DOORS_MAX`].
     #[n(1)]
     pub doors_before: Millis,
-    /// How long after the event's start the doors close; at most [`DOORS_MAX`].
+    /// How long after the event's start the doors close; at most [`DOORS_MAX`]. `None` = when the event ends, but not before [`DOORS_AFTER`].
     #[n(2)]
-    pub doors_after: Millis,
+    pub doors_after: Option<Millis>,
     /// Whether tickets may be transferred to other accounts.
     #[n(3)]
     pub transfer: bool,
@@ -59,15 +66,9 @@ pub struct EntryTerms {
 }
 
 impl Default for EntryTerms {
-    /// One entry, from six hours before to twelve hours after the start. Tickets may be transferred.
+    /// One entry, from six hours before the start until the event is over. Tickets may be transferred.
     fn default() -> Self {
-        Self {
-            reentry: Reentry::None,
-            doors_before: Millis::from_mins(6 * 60),
-            doors_after: Millis::from_mins(12 * 60),
-            transfer: true,
-            transfer_until: None,
-        }
+        Self { reentry: Reentry::None, doors_before: Millis::from_mins(6 * 60), doors_after: None, transfer: true, transfer_until: None }
     }
 }
 
@@ -76,17 +77,18 @@ impl EntryTerms {
     pub fn invalid_field(&self) -> Option<&'static str> {
         match () {
             () if self.reentry == Reentry::Times(0) => Some("a ticket must admit at least once"),
-            () if self.doors_before > DOORS_MAX || self.doors_after > DOORS_MAX => {
+            () if self.doors_before > DOORS_MAX || self.doors_after.is_some_and(|after| after > DOORS_MAX) => {
                 Some("doors must open and close within 30 days of the start")
             }
             () => None,
         }
     }
 
-    /// The opening and the closing time of the doors for an event with this start.
-    pub fn doors(&self, starts_at: Timestamp) -> (Timestamp, Timestamp) {
+    /// The opening and the closing time of the doors for an event with this start and duration.
+    pub fn doors(&self, starts_at: Timestamp, duration: Option<Millis>) -> (Timestamp, Timestamp) {
         let before = self.doors_before.0.saturating_mul(1000);
-        (Timestamp(starts_at.0.saturating_sub(before)), starts_at.plus(self.doors_after))
+        let after = self.doors_after.unwrap_or(duration.map_or(DOORS_AFTER, |duration| duration.max(DOORS_AFTER)));
+        (Timestamp(starts_at.0.saturating_sub(before)), starts_at.plus(after))
     }
 }
 
@@ -138,6 +140,12 @@ pub struct Scan {
     /// The account that scans, which must be registered at the gate; `None` = the coordinator or staff.
     #[n(6)]
     pub by: Option<UserId>,
+    /// Whether staff found the ticket in the door list instead of reading its code. The epoch of the claim is then ignored.
+    #[n(7)]
+    pub is_by_hand: bool,
+    /// When the day of the scan began at the venue, for [`Reentry::Daily`].
+    #[n(8)]
+    pub day_began: Timestamp,
 }
 
 /// Commands for tickets and gates.
@@ -158,6 +166,26 @@ pub enum TicketAction {
         /// Whether the gate is closed, so that no account may scan there.
         #[n(2)]
         is_closed: bool,
+    },
+    /// Let one more account scan at a gate. Registers the gate, or opens it again.
+    #[n(7)]
+    AddScanner {
+        #[n(0)]
+        gate: String,
+        #[n(1)]
+        user: UserId,
+    },
+    /// Take back the last entry of a ticket, so that it admits again.
+    #[n(8)]
+    UndoScan {
+        #[n(0)]
+        ticket: TicketId,
+        /// Refuse unless the ticket was last scanned at this gate; `None` = any gate.
+        #[n(1)]
+        gate: Option<String>,
+        /// The account that asks, which must be registered at that gate; `None` = the coordinator or staff.
+        #[n(2)]
+        by: Option<UserId>,
     },
     /// Offer a ticket to the account with this e-mail address. The old code becomes invalid at once, and the offer is valid for
     /// [`OFFER_TTL`].
@@ -271,6 +299,9 @@ pub struct LastScan {
     pub at: Timestamp,
     #[n(1)]
     pub gate: String,
+    /// See [`Scan::is_by_hand`].
+    #[n(2)]
+    pub is_by_hand: bool,
 }
 
 /// A recorded scan.
@@ -391,6 +422,9 @@ pub struct TicketRecord {
     pub moved: bool,
     #[n(16)]
     pub offer: Option<TicketOffer>,
+    /// `None` = the full price.
+    #[n(17)]
+    pub ticket_type: Option<TypeNumber>,
 }
 
 impl TicketRecord {

@@ -55,6 +55,12 @@ pub fn request(purpose: &[u8], object: u128, change: &[u8]) -> Request {
     Request { id: RequestId(u128::from_le_bytes(id)), fingerprint: 0 }
 }
 
+/// An id in this slot that has all other bits from `seed`, so that every retry of a request gets the same one.
+pub fn in_slot(seed: u128, slot: Slot) -> u128 {
+    const SLOT_BITS: u128 = 0xfff << 68;
+    (seed & !SLOT_BITS) | (u128::from(slot.number()) << 68)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

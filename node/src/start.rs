@@ -207,6 +207,7 @@ pub(crate) fn assemble(
         pacer: outside.pacer,
         payment_events: payment::health::EventStats::default(),
         hold_limiters: config.groups.event_groups().map(|group| (group, HoldLimiter::default())).collect(),
+        sale_scans: Arc::new(Semaphore::new(crate::service::SCANS_MAX)),
         sold_out_holds: config.groups.event_groups().map(|group| (group, Semaphore::new(SOLD_OUT_HOLDS_MAX))).collect(),
         bank_time_ms: config.payment.bank_time_ms(),
         keyring: outside.keyring,

@@ -18,6 +18,10 @@ pub trait Catalog: Send + Sync + 'static {
     /// Venues, ordered by id.
     async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>>;
     async fn venue(&self, cx: Context, venue: VenueId) -> BackendResult<Read<Arc<Venue>>>;
+    /// The venue with this name in this city that the caller would use for a new event. Case and accents do not matter.
+    async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>>;
+    /// Stores a seating plan that events can then name by its hash.
+    async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash>;
     /// Creates a venue (`target` is `None`), or changes the one that is at the given version.
     async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput)
     -> BackendResult<Written<Arc<Venue>>>;

@@ -1,12 +1,12 @@
 //! Gates and scans.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::tickets::TicketState;
+use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::time::Timestamp;
 
 use super::{
-    BackendResult, Caller, Context, EventTicket, GateInput, GateView, OfflineScan, Page, Read, ScanInput, ScanReport, ScanView, TicketKey,
-    Uploaded, WriteContext, Written,
+    BackendResult, Caller, Context, Found, GateInput, GateView, OfflineScan, Read, ScanInput, ScanReport, ScanView, TicketKey, Uploaded,
+    WriteContext, Written,
 };
 
 #[async_trait]
@@ -28,16 +28,19 @@ pub trait Gates: Send + Sync + 'static {
     async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<GateView>>;
     /// Statistics of an event's gates for its coordinator, with at most `limit` conflicts, from number `from` on.
     async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>>;
-    /// The tickets of an event for its coordinator, ordered by id.
-    async fn event_tickets(
+    /// A page of the tickets of an event, for everyone who may scan there, until the doors close. It is recorded in the audit trail.
+    async fn door_list(
         &self,
         cx: Context,
         caller: Caller,
         event: EventId,
-        state: Option<TicketState>,
+        after: Option<TicketId>,
         limit: usize,
-        cursor: Option<&str>,
-    ) -> BackendResult<Read<Page<EventTicket>>>;
+    ) -> BackendResult<Read<Found<TicketId>>>;
+    /// Registers a new user id at a gate. Returns it with the time at which the doors close.
+    async fn add_scanner(&self, write: WriteContext, event: EventId, gate: String) -> BackendResult<Written<(UserId, Timestamp)>>;
+    /// Takes back the last entry of a ticket. With a gate, only if the ticket was last scanned there.
+    async fn undo_scan(&self, write: WriteContext, event: EventId, ticket: TicketId, gate: Option<String>) -> BackendResult<Written<()>>;
     /// The keys that sign ticket codes, oldest first.
     fn ticket_keys(&self) -> Vec<TicketKey>;
 }

@@ -20,6 +20,8 @@ pub struct Grant {
     pub version: Option<u32>,
     /// The session that the token belongs to.
     pub session: Option<SessionId>,
+    /// Limits the token like an API key with these scopes; `None` = no limit.
+    pub scopes: Option<Scopes>,
 }
 
 /// Whether an access token may still be used.

@@ -1,14 +1,14 @@
 //! Payments, refunds and disputes, as values for the [`Backend`](super::Backend) trait.
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, TicketId};
-use boxoffice_ledger::orders::DisputeState;
+use boxoffice_ledger::orders::{DisputeState, Takings};
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::states::{AttemptState, RefundState};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::SaleStage;
-use crate::wire::{MoneyOut, Named, Rfc3339, Text, object};
+use crate::wire::{CurrencyCode, MoneyOut, Named, Rfc3339, Text, object};
 
 /// The state of a payment, and the buyer's next step. These are fields of the hold or order that is paid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -130,6 +130,40 @@ pub struct SaleStatus {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refunds: Option<RefundCounts>,
     pub incidents: Incidents,
+    /// The number of buyers on the waiting list.
+    pub waiting: usize,
+    pub currency: Text<CurrencyCode>,
+    pub takings: TakingsOut,
+}
+
+/// Sums of tickets and money. Amounts are in minor units.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Takings")]
+pub struct TakingsOut {
+    /// Tickets that were issued, including those that were refunded later.
+    pub tickets: u64,
+    pub refunded_tickets: u64,
+    /// What buyers paid, after discounts.
+    pub gross: u64,
+    /// What promo codes took off.
+    pub discounts: u64,
+    /// What buyers got back or will. Failed refunds are not included.
+    pub refunded: u64,
+    /// Lost disputes.
+    pub charged_back: u64,
+    /// Disputes that are not decided yet. They are still part of `net`.
+    pub disputed: u64,
+    /// `gross` less `refunded` and `charged_back`. The provider's fees are not deducted.
+    pub net: i64,
+    /// The tax that `net` includes. It is rounded once per order.
+    pub tax: i64,
+}
+
+impl From<Takings> for TakingsOut {
+    fn from(takings: Takings) -> Self {
+        let Takings { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, tax } = takings;
+        Self { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, net: takings.net(), tax }
+    }
 }
 
 /// Orders with a failed refund or a dispute.

@@ -35,6 +35,8 @@ pub struct PriceHistory {
 #[async_trait]
 pub trait Pricing: Send + Sync + 'static {
     async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>>;
+    /// The current price of each level as this node knows it, in minor units; empty if it does not have the sale.
+    fn current_prices(&self, event: EventId) -> Vec<u64>;
     /// The price changes of one level, or of all.
     async fn price_history(
         &self,
@@ -53,5 +55,7 @@ pub trait Pricing: Send + Sync + 'static {
 pub struct PolicyChange {
     pub level: LevelIndex,
     pub policy: Policy,
+    /// The corrected price from which the policy starts, in minor units; `None` = the current one.
+    pub price: Option<u64>,
     pub reason: String,
 }

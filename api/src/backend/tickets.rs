@@ -5,6 +5,7 @@ use std::sync::Arc;
 use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::seats::{Conflict, DeadCode, Gate};
+use boxoffice_ledger::ticket_types::TicketType;
 use boxoffice_ledger::tickets::{Direction, LastScan, ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
@@ -39,14 +40,6 @@ pub enum Drawing {
     Pdf,
 }
 
-/// A ticket as the event's coordinator sees it.
-#[derive(Clone, Debug)]
-pub struct EventTicket {
-    pub ticket: TicketRecord,
-    pub state: TicketState,
-    pub scanned: Option<LastScan>,
-}
-
 /// An offer of a ticket to another account.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transfer {
@@ -67,11 +60,19 @@ pub struct GateInput {
     pub is_closed: bool,
 }
 
+/// How a ticket was identified at a gate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Shown {
+    /// Its code, as it was read.
+    Code(String),
+    /// Staff found it in the door list.
+    Ticket(TicketId),
+}
+
 /// A scan at an online gate.
 #[derive(Clone, Debug)]
 pub struct ScanInput {
-    /// The code as it was read.
-    pub code: String,
+    pub shown: Shown,
     pub gate: String,
     /// A random number from the device that identifies this scan.
     pub nonce: String,
@@ -84,6 +85,7 @@ pub struct ScanInput {
 #[derive(Clone, Debug)]
 pub struct ScanView {
     pub ticket: TicketRecord,
+    pub ticket_type: Option<TicketType>,
     /// The initials of its owner, for the staff at the gate; empty if this node does not know them.
     pub initials: String,
     pub direction: Direction,
@@ -95,8 +97,7 @@ pub struct ScanView {
 /// A scan that a gate made while it was offline.
 #[derive(Clone, Debug)]
 pub struct OfflineScan {
-    /// The code as it was read.
-    pub code: String,
+    pub shown: Shown,
     /// A random number from the device that identifies this scan.
     pub nonce: String,
     /// Time of the scan, by the device's clock.
@@ -126,9 +127,13 @@ pub struct TicketKey {
 /// Everything that a gate needs to work offline.
 #[derive(Clone, Debug)]
 pub struct GateView {
+    /// The IANA time zone of the venue.
+    pub time_zone: String,
+    /// The number of valid tickets.
+    pub issued: u32,
+    /// The number of tickets that were ever admitted.
+    pub admitted: u32,
     pub event: Arc<Event>,
-    /// When its doors open and close.
-    pub doors: (Timestamp, Timestamp),
     /// Codes that no longer admit although their signature is valid, ordered by ticket.
     pub dead: Vec<DeadCode>,
 }

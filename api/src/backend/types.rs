@@ -6,12 +6,11 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_ledger::command::{Event, EventStatus, Organiser, Palette, Performer, Role, SaleTerms, Venue};
-use boxoffice_ledger::ids::{EventId, HoldId, MediaHash, OrderId, PerformerId, Request, TicketId, UserId, VenueId};
+use boxoffice_ledger::command::{Event, Performer, Role, Venue};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, PerformerId, Request, TicketId, UserId, VenueId};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::orders::Confirmation;
+use boxoffice_ledger::orders::{Confirmation, Tender};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
-use boxoffice_ledger::pricing::Policy;
 use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::time::Timestamp;
@@ -331,6 +330,10 @@ pub struct OrderView {
     pub disputes: Vec<DisputeView>,
     /// Payment attempts, oldest first. For staff only.
     pub attempts: Vec<AttemptView>,
+    /// The tax rate in basis points, and the tax that the total includes in minor units.
+    pub tax: Option<(u32, u64)>,
+    /// How it was paid, if it was sold at the box office.
+    pub in_person: Option<Tender>,
 }
 
 /// A ticket with its event.
@@ -387,64 +390,6 @@ pub struct NewAccount {
     pub password: String,
 }
 
-/// The input for a new event. The backend checks that the ids exist.
-#[derive(Clone, Debug)]
-pub struct NewEvent {
-    pub name: String,
-    pub description: String,
-    /// Such as "sport".
-    pub category: String,
-    pub venue: VenueId,
-    pub performers: Vec<PerformerId>,
-    pub starts_at: Timestamp,
-    /// `None` = unknown.
-    pub ends_at: Option<Timestamp>,
-    /// When its sale ends; `None` = at the start of the event.
-    pub sales_end: Option<Timestamp>,
-    pub terms: SaleTerms,
-    /// Draft, or Published with an open sale.
-    pub status: EventStatus,
-    /// Images, the main one first.
-    pub images: Vec<MediaHash>,
-    pub details: EventDetails,
-}
-
-/// The optional details of an event that are only shown. `None` leaves a field unchanged.
-#[derive(Clone, Debug, Default)]
-pub struct EventDetails {
-    pub organiser: Option<Organiser>,
-    pub palette: Option<Palette>,
-    /// In years; 0 = no limit.
-    pub min_age: Option<u8>,
-}
-
-impl EventDetails {
-    pub fn apply(self, event: &mut Event) {
-        event.organiser = self.organiser.or(event.organiser.take());
-        event.palette = self.palette.or(event.palette);
-        event.min_age = self.min_age.or(event.min_age).filter(|age| *age > 0);
-    }
-}
-
-/// The changes to an event. `None` leaves a field unchanged.
-#[derive(Clone, Debug, Default)]
-pub struct EventPatch {
-    pub name: Option<String>,
-    pub description: Option<String>,
-    /// Such as "sport".
-    pub category: Option<String>,
-    /// A new start also moves the end, by the same time.
-    pub starts_at: Option<Timestamp>,
-    pub ends_at: Option<Timestamp>,
-    pub sales_end: Option<Timestamp>,
-    pub performers: Option<Vec<PerformerId>>,
-    /// The price policy of each level. It can be set here only until the event's group has the event.
-    pub pricing: Option<Vec<Policy>>,
-    /// Images, the main one first.
-    pub images: Option<Vec<MediaHash>>,
-    pub details: EventDetails,
-}
-
 /// The input for a new venue, or the changes to one. `None` leaves a field unchanged. A new venue needs a name, a city and a time zone.
 #[derive(Clone, Debug, Default)]
 pub struct VenueInput {
@@ -464,12 +409,4 @@ pub struct PerformerInput {
     pub name: Option<String>,
     /// Such as "orchestra".
     pub genre: Option<String>,
-}
-
-/// The result of creating an event.
-#[derive(Clone, Debug)]
-pub struct CreatedEvent {
-    pub view: EventView,
-    /// Whether its seats can be held now. Otherwise they can be held soon (202).
-    pub ready: bool,
 }

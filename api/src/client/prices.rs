@@ -59,6 +59,7 @@ struct Change {
     taken: Option<u32>,
     policy: Option<PricePolicyBody>,
     reason: Option<String>,
+    corrected_price: Option<u64>,
 }
 
 #[derive(Deserialize)]
@@ -227,6 +228,7 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
             policy: policy(&change.policy.ok_or_else(|| lacks("policy"))?)?,
             taken: taken?,
             reason: change.reason.unwrap_or_default(),
+            price: change.corrected_price,
         },
         other => return Err(ClientError::Response(format!("unknown cause of a price change: {other}"))),
     };
@@ -251,9 +253,9 @@ mod tests {
             changed().cause,
             PriceCause::TierExhausted { tier: 1, taken: 5 },
             PriceCause::TierReopened { tier: 0, taken: 4 },
-            PriceCause::Policy { policy: tiers, taken: 3, reason: "slow".into() },
-            PriceCause::Policy { policy: demand(), taken: 3, reason: "fast".into() },
-            PriceCause::Policy { policy: Policy::Fixed, taken: 0, reason: "enough".into() },
+            PriceCause::Policy { policy: tiers, taken: 3, reason: "slow".into(), price: None },
+            PriceCause::Policy { policy: demand(), taken: 3, reason: "fast".into(), price: None },
+            PriceCause::Policy { policy: Policy::Fixed, taken: 0, reason: "enough".into(), price: Some(25) },
         ];
         for cause in causes {
             let change = PriceChange { cause, ..changed() };

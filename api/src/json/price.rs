@@ -102,6 +102,9 @@ pub struct PriceChangeOut {
     /// The coordinator's reason for the change.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
+    /// The price that staff set, in minor units.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    corrected_price: Option<u64>,
 }
 
 /// The inputs of a price step.
@@ -138,6 +141,7 @@ impl PriceChangeOut {
             taken: None,
             policy: None,
             reason: None,
+            corrected_price: None,
         };
         match &change.cause {
             PriceCause::Demand(inputs) => {
@@ -154,8 +158,8 @@ impl PriceChangeOut {
             PriceCause::TierExhausted { tier, taken } | PriceCause::TierReopened { tier, taken } => {
                 (out.tier, out.taken) = (Some(*tier), Some(*taken));
             }
-            PriceCause::Policy { policy, taken, reason } => {
-                out.taken = Some(*taken);
+            PriceCause::Policy { policy, taken, reason, price } => {
+                (out.taken, out.corrected_price) = (Some(*taken), *price);
                 (out.policy, out.reason) = (Some(PricePolicyOut::new(policy)), Some(reason.clone()));
             }
         }

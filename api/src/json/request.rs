@@ -163,3 +163,8 @@ pub struct PlacesBody {
     #[schemars(range(min = 1))]
     pub quantity: u32,
 }
+
+/// For a field that `null` clears. With `#[serde(default)]`, a missing field is `None`, and `null` is `Some(None)`.
+pub fn nullable<'de, D: Deserializer<'de>, T: Deserialize<'de>>(deserializer: D) -> Result<Option<Option<T>>, D::Error> {
+    Option::deserialize(deserializer).map(Some)
+}

@@ -5,9 +5,9 @@ use std::fmt;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Redirect};
-use boxoffice_ledger::command::{Event, EventStatus, Palette, RefundWho, SaleTerms};
+use boxoffice_ledger::command::{Event, EventStatus, Palette};
 use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, PlanHash, VenueId};
-use boxoffice_ledger::tickets::{EntryTerms, Reentry};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
@@ -15,7 +15,8 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantNames};
 
-use super::event_details::OrganiserJson;
+use super::event_body::OrganiserJson;
+use super::event_terms::{EntryOut, PolicyOut, TicketTypeOut};
 use super::linked_data;
 use super::performer::PerformerOut;
 use super::venue::VenueOut;
@@ -24,7 +25,7 @@ use crate::compression::Coding;
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{EVENTS, OPTIONAL, Routes};
 use crate::extract::{Path, PathParam};
-use crate::json::{Expand, MoneyOut, Named, Rfc3339, Text, money};
+use crate::json::{Expand, MoneyOut, Named, PricePolicyOut, Rfc3339, Text, money};
 use crate::page_cache::{PageKind, Rendered};
 use crate::palette::{self, Colors};
 use crate::response::HttpResult;
@@ -39,7 +40,7 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}", OPTIONAL, EVENTS, show)
         .summary("getEvent", "Retrieve an event")
         .description(
-            "Only its owner and operators can see a draft. Add `.jsonld` to the id, or send `Accept: application/ld+json`, to get \
+            "Only those who manage it can see a draft. Add `.jsonld` to the id, or send `Accept: application/ld+json`, to get \
              schema.org data. Add `.ics`, or send `Accept: text/calendar`, to get a calendar entry. The revision has two parts: that of \
              the catalog and that of the event's group.",
         )
@@ -137,6 +138,10 @@ pub struct EventOut<'a> {
     /// The start before the event was postponed.
     #[serde(skip_serializing_if = "Option::is_none")]
     previous_start: Option<Rfc3339>,
+    /// Whether the event is postponed to a date that is not known yet. `starts_at` is then the old start, and the doors, the end of the
+    /// sale and other times that follow the start are in the distant future.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    date_unknown: bool,
     venue: Ref<VenueId, VenueOut<'a>>,
     performers: Vec<Ref<PerformerId, PerformerOut<'a>>>,
     layout: Text<PlanHash>,
@@ -145,6 +150,17 @@ pub struct EventOut<'a> {
     /// Whether a price can change. GET /event/{id}/price has the details.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     moving_prices: bool,
+    /// The price policies of a draft, by level.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pricing: Vec<PricePolicyOut>,
+    /// What buyers can choose at checkout, besides the full price.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ticket_types: Vec<TicketTypeOut<'a>>,
+    /// The rate of the tax that the prices include, in basis points.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tax_bps: Option<u32>,
+    /// Whether the sale opens by itself.
+    open_sale: bool,
     per_user_limit: u32,
     lapses_max: u32,
     hold_ttl_s: u64,
@@ -188,7 +204,7 @@ impl PublicStatus {
     fn of(event: &Event) -> Self {
         match event.status {
             EventStatus::Draft => Self::Draft,
-            EventStatus::Published if event.previous_start.is_some() => Self::Postponed,
+            EventStatus::Published if event.previous_start.is_some() || event.is_undated => Self::Postponed,
             EventStatus::Published => Self::Published,
             EventStatus::Cancelled => Self::Cancelled,
         }
@@ -229,6 +245,22 @@ struct SaleOut {
     from_price: Option<MoneyOut>,
 }
 
+impl SaleOut {
+    fn new(sale: &SaleView, currency: Currency) -> Self {
+        Self {
+            state: Named(sale.stage),
+            sale_round: sale.round.map(Text),
+            queue: sale.has_queue,
+            available: sale.available,
+            held: sale.held,
+            sold: sale.sold,
+            capacity: sale.capacity,
+            seats: sale.seats,
+            from_price: sale.from_price.map(|amount| money(amount, currency)),
+        }
+    }
+}
+
 impl<'a> EventOut<'a> {
     /// An event. `expand` selects the references that are included as whole objects.
     pub fn new(view: &'a EventView, expand: Expand) -> Self {
@@ -239,17 +271,6 @@ impl<'a> EventOut<'a> {
         } else {
             event.performers.iter().map(|&performer| Ref::Id(Text(performer))).collect()
         };
-        let sale = view.sale.as_ref().map(|sale: &SaleView| SaleOut {
-            state: Named(sale.stage),
-            sale_round: sale.round.map(Text),
-            queue: sale.has_queue,
-            available: sale.available,
-            held: sale.held,
-            sold: sale.sold,
-            capacity: sale.capacity,
-            seats: sale.seats,
-            from_price: sale.from_price.map(|amount| money(amount, currency)),
-        });
         Self {
             object: "event",
             id: Text(event.id),
@@ -262,6 +283,7 @@ impl<'a> EventOut<'a> {
             starts_local: LocalTime::new(event.starts_at, &view.venue.time_zone),
             ends_at: event.ends_at().map(Rfc3339),
             previous_start: event.previous_start.map(Rfc3339),
+            date_unknown: event.is_undated,
             venue: if expand.venue { Ref::Whole(VenueOut::new(&view.venue)) } else { Ref::Id(Text(event.venue)) },
             performers,
             layout: Text(event.plan),
@@ -271,6 +293,10 @@ impl<'a> EventOut<'a> {
                 .map(|(level, &amount)| PriceOut { level, price: money(amount, currency) })
                 .collect(),
             moving_prices: !event.terms.pricing.is_empty() || view.sale.as_ref().is_some_and(|sale| !sale.prices.is_empty()),
+            pricing: event.terms.pricing.iter().filter(|_| event.status == EventStatus::Draft).map(PricePolicyOut::new).collect(),
+            ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
+            tax_bps: event.tax_bps,
+            open_sale: !event.terms.opens_by_hand,
             per_user_limit: event.terms.per_user_limit,
             lapses_max: event.terms.lapses_max,
             hold_ttl_s: event.terms.hold_ttl.0 / 1000,
@@ -278,14 +304,14 @@ impl<'a> EventOut<'a> {
             refunds: PolicyOut::new(event),
             on_sale_at: event.terms.opens_at.map(Rfc3339),
             sales_end_at: Rfc3339(event.sales_end()),
-            entry: EntryOut::new(&event.terms.entry, event.starts_at),
+            entry: EntryOut::new(event),
             images: event.images.iter().map(|&image| ImageOut::new(image, &view.media_base)).collect(),
             poster: format!("/event/{}/poster.svg", event.id),
             palette: Named(palette),
             colors: Colors::of(palette),
-            organiser: event.organiser.as_ref().map(OrganiserJson::new),
+            organiser: event.organiser.as_ref().map(|known| OrganiserJson { name: known.name.clone(), email: known.email.clone() }),
             min_age: event.min_age,
-            sale,
+            sale: view.sale.as_ref().map(|sale| SaleOut::new(sale, currency)),
             version: event.version,
             revision: None,
         }
@@ -302,40 +328,6 @@ impl<'a> EventOut<'a> {
 pub fn present_prices(view: &EventView) -> &[u64] {
     let moving = view.sale.as_ref().map(|sale| &*sale.prices).filter(|prices| !prices.is_empty());
     moving.unwrap_or(&view.event.terms.prices)
-}
-
-/// The rules for entry to an event.
-#[derive(Serialize, JsonSchema)]
-pub struct EntryOut {
-    #[schemars(extend("enum" = ["none", "out_then_in", "times"]))]
-    reentry: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    times: Option<u32>,
-    doors_open_at: Rfc3339,
-    doors_close_at: Rfc3339,
-    transfer: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    transfer_until: Option<Rfc3339>,
-}
-
-impl EntryOut {
-    /// The rules for an event with this start.
-    pub fn new(terms: &EntryTerms, starts_at: Timestamp) -> Self {
-        let (open, close) = terms.doors(starts_at);
-        let (reentry, times) = match terms.reentry {
-            Reentry::None => ("none", None),
-            Reentry::OutThenIn => ("out_then_in", None),
-            Reentry::Times(times) => ("times", Some(times)),
-        };
-        Self {
-            reentry,
-            times,
-            doors_open_at: Rfc3339(open),
-            doors_close_at: Rfc3339(close),
-            transfer: terms.transfer,
-            transfer_until: terms.transfer_until.map(Rfc3339),
-        }
-    }
 }
 
 /// A time in RFC 3339 with the offset of a time zone. In UTC if the zone is unknown.
@@ -379,24 +371,6 @@ impl ImageOut {
     /// An image. `base` is the start of its URL.
     fn new(image: MediaHash, base: &str) -> Self {
         Self { id: Text(image), url: format!("{base}/media/{image}") }
-    }
-}
-
-/// An event's refund policy.
-#[derive(Serialize, JsonSchema)]
-struct PolicyOut {
-    who: Named<RefundWho>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    until: Option<Rfc3339>,
-    keep_bps: u32,
-    keep_fixed: MoneyOut,
-}
-
-impl PolicyOut {
-    fn new(event: &Event) -> Self {
-        let SaleTerms { refunds, currency, .. } = &event.terms;
-        let keep_fixed = money(refunds.keep_fixed, *currency);
-        Self { who: Named(refunds.who), until: event.refunds_until().map(Rfc3339), keep_bps: refunds.keep_bps, keep_fixed }
     }
 }
 

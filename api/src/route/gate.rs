@@ -1,24 +1,33 @@
 //! The gates of an event: who may scan there, and the data for offline scans.
 
+use std::time::Duration;
+
 use axum::extract::State;
+use axum::http::StatusCode;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::seats::DeadCode;
 use boxoffice_ledger::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX};
+use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::event::EntryOut;
+use super::event_terms::{EntryOut, TicketTypeOut};
 use super::ticket::{JwkOut, key_list};
+use crate::auth::TTL_MAX;
 use crate::backend::{Caller, Context, GateInput, GateView, TicketKey, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
 use crate::error::Code::WrongState;
+use crate::error::{Code, HttpProblem};
 use crate::extract::{Json, Path, PathParam};
 use crate::headers;
-use crate::json::Text;
+use crate::json::{Rfc3339, Text};
 use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::state::App;
+
+/// How long after the doors close a steward can still upload offline scans.
+const UPLOAD_TIME: Millis = Millis::from_mins(24 * 60);
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -37,6 +46,17 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"name": "North 2", "users": ["usr_01jz3p7kq8v2c4m6n8r0t2w4y6"]}))
         .response(204, "The gate is saved.")
         .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
+    routes
+        .post("/event/{id}/gate/{name}/token", COORDINATOR, EVENTS, create_token)
+        .summary("createGateToken", "Let a steward without an account scan at a gate")
+        .description(
+            "Creates or opens the gate, and registers a new user id there. The token can do nothing but scan. It admits nobody and reads no \
+             names once the doors have closed, but lasts a day longer, so that offline scans can be uploaded. It lasts at most 30 days. \
+             Closing the gate ends it.",
+        )
+        .response(201, "The token.")
+        .written()
         .problems(&[WrongState]);
     routes
         .delete("/event/{id}/gate/{name}", COORDINATOR, EVENTS, close)
@@ -86,6 +106,39 @@ async fn close(State(app): State<App>, write: WriteContext, Path((event, name)):
     Ok(NoContent::written(&app.backend.set_gate(write, event, gate).await?))
 }
 
+async fn create_token(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, GateName(name))): Path<(EventId, GateName)>,
+) -> JsonResult<GateTokenOut> {
+    let mut check = Check::default();
+    let gate = check.line("/name", &name, GATE_CHARS_MAX);
+    check.done()?;
+    let done = app.backend.add_scanner(write, event, gate.clone()).await?;
+    let ((user, doors_close), now) = (done.value, app.now());
+    let ttl = Duration::from_millis(doors_close.plus(UPLOAD_TIME).since(now).0).min(TTL_MAX);
+    let token =
+        app.tokens.issue_for_scans(user, ttl, now.0).map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
+    let fields = [("event", event.to_string()), ("gate", gate.clone()), ("token", token.clone())];
+    let page = format!("/gate#{}", form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish());
+    let expires_at = Rfc3339(now.plus(Millis::from_secs(ttl.as_secs())));
+    let out = GateTokenOut { object: "gate_token", gate, user: Text(user), token, page, expires_at };
+    Ok(JsonResponse::written(&done, out).status(StatusCode::CREATED))
+}
+
+/// Access to one gate.
+#[derive(Serialize, JsonSchema)]
+struct GateTokenOut {
+    #[schemars(extend("const" = "gate_token"))]
+    object: &'static str,
+    gate: String,
+    user: Text<UserId>,
+    token: String,
+    /// The path of the scanner page. The token is in the fragment, which browsers do not send to servers.
+    page: String,
+    expires_at: Rfc3339,
+}
+
 /// Body of `POST /event/{id}/gate`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -105,7 +158,14 @@ struct GateOut<'a> {
     object: &'static str,
     event: Text<EventId>,
     name: &'a str,
+    /// Gates must use these times of the doors. Those in a code may have been corrected since.
     entry: EntryOut,
+    time_zone: &'a str,
+    ticket_types: Vec<TicketTypeOut<'a>>,
+    /// The number of valid tickets.
+    issued: u32,
+    /// The number of tickets that were admitted.
+    admitted: u32,
     keys: Vec<JwkOut>,
     /// `[ticket, first valid epoch]`, with null for a void ticket. Ordered by ticket.
     revoked: Vec<(Text<TicketId>, Option<u32>)>,
@@ -117,7 +177,11 @@ impl<'a> GateOut<'a> {
             object: "gate",
             event: Text(gate.event.id),
             name: &gate.event.name,
-            entry: EntryOut::new(&gate.event.terms.entry, gate.event.starts_at),
+            entry: EntryOut::new(&gate.event),
+            time_zone: &gate.time_zone,
+            ticket_types: gate.event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
+            issued: gate.issued,
+            admitted: gate.admitted,
             keys: key_list(keys),
             revoked: gate.dead.iter().map(|dead: &DeadCode| (Text(dead.ticket), dead.good_from)).collect(),
         }

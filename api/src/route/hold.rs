@@ -1,4 +1,4 @@
-//! Holds: create, show, extend and release them. `payment` pays them.
+//! Holds: create, show, extend and release them, and choose their ticket types. `payment` pays them.
 
 use std::collections::HashSet;
 use std::net::IpAddr;
@@ -6,10 +6,12 @@ use std::net::IpAddr;
 use axum::extract::State;
 use boxoffice_ledger::command::Choice;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, UserId};
+use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::promos::{self, PromoReason};
 use boxoffice_ledger::states::HoldState;
+use boxoffice_ledger::ticket_types::{TicketQuote, TypeNumber};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -33,6 +35,40 @@ use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::state::{App, AppState};
 
 pub fn routes(routes: &mut Routes) {
+    create_route(routes);
+    routes
+        .get("/event/{id}/hold/{hold}", GUEST, BOOK, show)
+        .summary("getHold", "Retrieve a hold")
+        .response(200, "The hold, with the state of its payment.")
+        .read()
+        .problems(&[HoldExpired, HoldEnded]);
+    routes
+        .patch("/event/{id}/hold/{hold}", GUEST, BOOK, set_types)
+        .summary("setTicketTypes", "Choose the ticket types of a hold")
+        .description("Possible until a payment is started. Reduced types cannot be combined with a discount code.")
+        .request(json!({"ticket_types": [null, "Child"]}))
+        .response(200, "The hold, with its new total.")
+        .written()
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, WrongState]);
+    routes
+        .delete("/event/{id}/hold/{hold}", GUEST, BOOK, release)
+        .summary("releaseHold", "Release a hold")
+        .response(204, "The hold is released, and its seats are available again.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, WrongState]);
+    routes
+        .post("/event/{id}/hold/{hold}/extend", GUEST, BOOK, extend)
+        .summary("extendHold", "Extend a hold")
+        .description(
+            "A hold can last at most three times its original duration. Guests, and accounts without a confirmed e-mail address, can \
+             extend it only after a payment attempt.",
+        )
+        .response(200, "The hold.")
+        .written()
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, TooOften, TooSoon, SaleNotOn, WrongState]);
+}
+
+fn create_route(routes: &mut Routes) {
     routes
         .post("/event/{id}/hold", GUEST, BOOK, create)
         .summary("createHold", "Hold seats")
@@ -61,28 +97,6 @@ pub fn routes(routes: &mut Routes) {
             Restoring,
             WrongState,
         ]);
-    routes
-        .get("/event/{id}/hold/{hold}", GUEST, BOOK, show)
-        .summary("getHold", "Retrieve a hold")
-        .response(200, "The hold, with the state of its payment.")
-        .read()
-        .problems(&[HoldExpired, HoldEnded]);
-    routes
-        .delete("/event/{id}/hold/{hold}", GUEST, BOOK, release)
-        .summary("releaseHold", "Release a hold")
-        .response(204, "The hold is released, and its seats are available again.")
-        .header("Boxoffice-Revision", true)
-        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, WrongState]);
-    routes
-        .post("/event/{id}/hold/{hold}/extend", GUEST, BOOK, extend)
-        .summary("extendHold", "Extend a hold")
-        .description(
-            "A hold can last at most three times its original duration. Guests, and accounts without a confirmed e-mail address, can \
-             extend it only after a payment attempt.",
-        )
-        .response(200, "The hold.")
-        .written()
-        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, TooOften, TooSoon, SaleNotOn, WrongState]);
 }
 
 async fn create(
@@ -93,18 +107,24 @@ async fn create(
     pass: PassHeader,
     Json(body): Json<HoldBody>,
 ) -> JsonResult<HoldOut<'static>> {
-    let shape = shape(&body, app.config.seats_per_hold_max)?;
+    let shape = shape(&body, if body.in_person { HOLD_ITEMS_MAX as usize } else { app.config.seats_per_hold_max })?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
     let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
     let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
     let (choice, expect_total) = choice(&body, shape, &offer)?;
     let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
-    let input = HoldInput { choice, expect_total, promo, sale_round, has_entered };
+    let input = HoldInput { choice, expect_total, promo, sale_round, has_entered, is_in_person: body.in_person };
     let done = app.backend.hold(buyer_context(&app, write), event, input).await.map_err(|failure| {
         if let Failure::Rejected(Rejection::PromoRefused { reason: PromoReason::Unknown }, _) = failure {
             app.limits.wrong_promo(from);
         }
-        from_failure(failure, Some(&offer))
+        match failure {
+            // Alternatives have a price.
+            Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => {
+                from_failure(failure, Some(&PriceList { prices: app.backend.current_prices(event).into(), ..PriceList::clone(&offer) }))
+            }
+            _ => from_failure(failure, Some(&offer)),
+        }
     })?;
     let hold = HoldOut::new(&done.value, Some(&offer), Some(event)).at(done.revision);
     Ok(JsonResponse::written(&done, hold).created(format!("/event/{event}/hold/{}", done.value.hold)))
@@ -125,6 +145,17 @@ async fn show(
     let read = app.backend.get_hold(cx, caller, event, hold).await?;
     let offer = app.offers.of_event(&*app.backend, cx, event).await?;
     Ok(JsonResponse::read(&read, HoldOut::new(&read.value.hold, Some(&offer), Some(event)).paying(read.value.payment.as_ref())))
+}
+
+async fn set_types(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+    Json(body): Json<TypesBody>,
+) -> JsonResult<HoldOut<'static>> {
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
+    let done = app.backend.set_ticket_types(write, event, hold, body.ticket_types).await?;
+    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, Some(&offer), Some(event)).at(done.revision)))
 }
 
 async fn release(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> HttpResult<NoContent> {
@@ -243,15 +274,18 @@ fn resolve_section(check: &mut Check, layout: &Layout, section: &AreaRef) -> Opt
     found
 }
 
+pub fn resolve_area(layout: &Layout, area: &AreaRef) -> Option<AreaIndex> {
+    match area {
+        AreaRef::Index(index) => u16::try_from(*index).ok().filter(|&at| usize::from(at) < layout.plan().areas.len()).map(AreaIndex),
+        AreaRef::Name(name) => layout.area_by_name(name),
+    }
+}
+
 /// Resolves areas that are given by index or name. A duplicate is an error.
 pub fn resolve_areas(check: &mut Check, layout: &Layout, areas: &[PlacesBody]) -> Vec<(AreaIndex, u32)> {
     let mut found: Vec<(AreaIndex, u32)> = Vec::new();
     for (at, places) in areas.iter().enumerate() {
-        let index = match &places.area {
-            AreaRef::Index(index) => u16::try_from(*index).ok().filter(|&at| usize::from(at) < layout.plan().areas.len()).map(AreaIndex),
-            AreaRef::Name(name) => layout.area_by_name(name),
-        };
-        match index {
+        match resolve_area(layout, &places.area) {
             None => check.add_problem(format!("/areas/{at}/area"), "no_such_area", "this event has no such area"),
             Some(index) if found.iter().any(|&(other, _)| other == index) => {
                 check.add_problem(format!("/areas/{at}/area"), "duplicate", "is listed twice");
@@ -279,6 +313,19 @@ struct HoldBody {
     /// The `sale_round` that the buyer saw with the event or its seats. Holds that name it are refused faster when nothing is left.
     #[schemars(with = "Option<Text<SaleRound>>")]
     sale_round: Option<String>,
+    /// For those who manage the event: hold the seats at the box office, until the doors close. Blocked seats can be held too, and the
+    /// queue, the limits of buyers and the state of the online sale do not apply. Pay the hold with `in_person`.
+    #[serde(default)]
+    in_person: bool,
+}
+
+/// Body of `PATCH /event/{id}/hold/{hold}`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct TypesBody {
+    /// The name of a type for each of the hold's `tickets`, or null for the full price.
+    #[schemars(length(max = HOLD_ITEMS_MAX))]
+    ticket_types: Vec<Option<String>>,
 }
 
 /// A request for the best available seats.
@@ -311,6 +358,9 @@ pub struct HoldOut<'a> {
     seats: Vec<SeatOut<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     areas: Vec<AreaOut<'a>>,
+    /// If the event has ticket types: one ticket for each seat, then one for each place in the areas.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tickets: Option<Vec<HeldTicketOut>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     promo: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -327,6 +377,17 @@ pub struct HoldOut<'a> {
     revision: Option<Text<Revision>>,
 }
 
+/// A ticket of a hold, before any discount.
+#[derive(Serialize, JsonSchema)]
+struct HeldTicketOut {
+    /// The index in the event's `ticket_types`. Absent for the full price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket_type: Option<usize>,
+    price: MoneyOut,
+    /// The price at which the seat was held. The prices of types follow from it.
+    full_price: MoneyOut,
+}
+
 impl<'a> HoldOut<'a> {
     /// A hold with the names of its seats.
     pub fn new(hold: &HoldInfo, offer: Option<&'a PriceList>, event: Option<EventId>) -> Self {
@@ -336,6 +397,11 @@ impl<'a> HoldOut<'a> {
             area: layout.and_then(|layout| layout.plan().areas.get(usize::from(area.0))).map(|area| area.name.as_str()),
             quantity: Some(quantity),
         });
+        let ticket = |quote: &TicketQuote| HeldTicketOut {
+            ticket_type: quote.ticket_type.map(TypeNumber::index),
+            price: money(quote.price, hold.currency),
+            full_price: money(quote.full_price, hold.currency),
+        };
         Self {
             object: "hold",
             id: Text(hold.hold),
@@ -343,6 +409,7 @@ impl<'a> HoldOut<'a> {
             state: Named(hold.state),
             seats: hold.seats.iter().map(|&seat| SeatOut::named(seat, layout.and_then(|layout| layout.place(seat)))).collect(),
             areas: areas.collect(),
+            tickets: hold.tickets.as_ref().map(|quotes| quotes.iter().map(ticket).collect()),
             promo: hold.promo.clone(),
             discount: hold.promo.as_ref().map(|_| money(hold.discount, hold.currency)),
             total: money(hold.total, hold.currency),

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::event_edit::{PER_USER, PER_USER_MAX};
+use super::event_body::{PER_USER, PER_USER_MAX};
 use crate::backend::{Caller, Context, ImportItem, ImportOutcome, ImportPlace, ImportTally, Problem};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};

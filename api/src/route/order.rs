@@ -3,6 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::command::OrderRecord;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId};
+use boxoffice_ledger::orders::Tender;
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
 use serde::ser::SerializeSeq;
@@ -61,6 +62,15 @@ pub struct OrderOut {
     #[serde(skip_serializing_if = "Option::is_none")]
     discount: Option<MoneyOut>,
     total: MoneyOut,
+    /// The rate of the tax that the total includes, in basis points.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tax_bps: Option<u32>,
+    /// The tax that the total includes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tax: Option<MoneyOut>,
+    /// How it was paid, if it was sold at the box office. Staff hand back its refunds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    in_person: Option<Named<Tender>>,
     /// All refunds except failed ones, including those made at the payment provider.
     refunded: MoneyOut,
     /// The amount of lost disputes.
@@ -118,6 +128,9 @@ impl OrderOut {
             promo: order.promo.as_ref().map(|(code, _)| code.clone()),
             discount: order.promo.as_ref().map(|&(_, discount)| money(discount, order.currency)),
             total: money(order.total, order.currency),
+            tax_bps: order.tax.map(|(bps, _)| bps),
+            tax: order.tax.map(|(_, tax)| money(tax, order.currency)),
+            in_person: order.in_person.map(Named),
             refunded: money(order.refunded, order.currency),
             charged_back: (order.charged_back > 0).then(|| money(order.charged_back, order.currency)),
             owed: (order.owed > 0).then(|| money(order.owed, order.currency)),
@@ -143,6 +156,9 @@ impl OrderOut {
             promo: None,
             discount: None,
             total: money(paid.total, paid.currency),
+            tax_bps: None,
+            tax: None,
+            in_person: None,
             refunded: money(0, paid.currency),
             charged_back: None,
             owed: None,

@@ -4,7 +4,8 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use boxoffice_cluster_config::payment::ProviderKind;
 use boxoffice_ledger::ids::{EventId, HoldId};
-use boxoffice_ledger::limits::PAYMENT_METHOD_BYTES_MAX;
+use boxoffice_ledger::limits::{PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX};
+use boxoffice_ledger::orders::Tender;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -12,8 +13,8 @@ use serde_json::json;
 use super::hold::HoldOut;
 use super::order::OrderOut;
 use crate::backend::Failure;
-use crate::backend::{Context, Payment, WriteContext};
-use crate::check::Check;
+use crate::backend::{Context, InPersonSale, Payment, Person, WriteContext};
+use crate::check::{Check, email};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::error::Code::{
@@ -84,12 +85,12 @@ async fn pay(
     Path((event, hold)): Path<(EventId, HoldId)>,
     Json(body): Json<PayBody>,
 ) -> HttpResult<OneOf<OrderOut, HoldOut<'static>>> {
-    let method = body.payment_method.unwrap_or_default();
-    let mut check = Check::default();
-    check.optional_line("/payment_method", &method, PAYMENT_METHOD_BYTES_MAX);
-    check.done()?;
     let offer = app.offers.cached(event);
-    let done = app.backend.pay(write, event, hold, method).await.map_err(|failure| not_paid(failure, offer.as_deref()))?;
+    let paid = match body.in_person_sale()? {
+        Some(sale) => app.backend.sell_in_person(write, event, hold, sale).await,
+        None => app.backend.pay(write, event, hold, body.payment_method.unwrap_or_default()).await,
+    };
+    let done = paid.map_err(|failure| not_paid(failure, offer.as_deref()))?;
     match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
         (_, Some(order)) => Ok(OneOf::First(JsonResponse::written(&done, order))),
         (Payment::Pending(view), None) => {
@@ -139,4 +140,34 @@ pub struct PayBody {
     /// A confirmation token from Stripe.js (`ctoken_...`), or the id of a payment method (`pm_...`). Not needed if the total is zero.
     #[schemars(length(max = PAYMENT_METHOD_BYTES_MAX))]
     pub payment_method: Option<String>,
+    /// For those who manage the event: how the buyer pays at the box office. The order is confirmed at once, without the provider.
+    in_person: Option<Named<Tender>>,
+    /// With `in_person`: the buyer's name, for the door list.
+    #[schemars(length(max = PERSON_NAME_CHARS_MAX))]
+    name: Option<String>,
+    /// With `in_person`: the address to which the tickets are mailed. Without one, POST /order/{id}/print has them.
+    email: Option<String>,
+}
+
+impl PayBody {
+    /// Checks the body. `None` for a payment through the provider.
+    fn in_person_sale(&self) -> HttpResult<Option<InPersonSale>> {
+        let mut check = Check::default();
+        check.optional_line("/payment_method", self.payment_method.as_deref().unwrap_or_default(), PAYMENT_METHOD_BYTES_MAX);
+        for (pointer, field) in [("/name", &self.name), ("/email", &self.email)] {
+            if field.is_some() && self.in_person.is_none() {
+                check.add_problem(pointer, "conflict", "is only for a sale with in_person");
+            }
+        }
+        if self.in_person.is_some() && self.payment_method.is_some() {
+            check.add_problem("/payment_method", "conflict", "must not be combined with in_person");
+        }
+        let name = check.optional_line("/name", self.name.as_deref().unwrap_or_default(), PERSON_NAME_CHARS_MAX);
+        let email = self.email.as_deref().filter(|text| !text.trim().is_empty()).map_or(Some(String::new()), email);
+        if email.is_none() {
+            check.add_problem("/email", "invalid", "must be an e-mail address of at most 254 bytes");
+        }
+        check.done()?;
+        Ok(self.in_person.map(|Named(tender)| InPersonSale { tender, buyer: Person { name, email: email.unwrap_or_default() } }))
+    }
 }

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::price::PricesOut;
-use crate::backend::{Context, PolicyChange, PricesView, WriteContext};
+use crate::backend::{Caller, Context, Freshness, PolicyChange, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::{FieldFrozen, SaleMoveRefused};
@@ -40,12 +40,13 @@ const COURSE_MAX: usize = 1_000;
 pub fn routes(routes: &mut Routes) {
     routes
         .patch("/event/{id}/price", COORDINATOR, EVENTS, change)
-        .summary("changePricePolicy", "Change the price policy of a level")
+        .summary("changePrice", "Correct the price of a level, or change its policy")
         .description(
-            "Before the sale opens, every policy is allowed. After that, prices must stay within the bounds that were public at that \
-             time. The reason is public and recorded in the audit trail.",
+            "Holds and tickets keep their prices. A price can always be lowered. It can exceed the level's public `ceiling` only while \
+             the level has nothing held or sold, or while the sale is not running: pause it first. The reason is public and recorded in \
+             the audit trail.",
         )
-        .request(json!({"level": 0, "policy": {"type": "fixed"}, "reason": "The last 100 seats keep this price."}))
+        .request(json!({"level": 0, "price": 2500, "reason": "The price was entered wrongly."}))
         .response(200, "The prices.")
         .written()
         .problems(&[FieldFrozen, SaleMoveRefused]);
@@ -53,7 +54,7 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/price/preview", COORDINATOR, EVENTS, preview)
         .no_idempotency_key()
         .summary("previewPrices", "Simulate a price policy")
-        .description("Calculates prices for a given course of sales, with linear interpolation between its points. Changes nothing.")
+        .description("Calculates prices for a given course of sales, with linear interpolation between its points. Works for drafts, too. Changes nothing.")
         .request(json!({"level": 0, "course": [{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 50}]}))
         .response(200, "The simulated prices and revenue.")
         .read();
@@ -66,17 +67,28 @@ async fn change(
     Json(body): Json<PricePatchBody>,
 ) -> JsonResult<PricesOut<'static>> {
     let mut check = Check::default();
-    let policy = body.policy.policy(&mut check, "/policy", None);
+    check.range("/price", body.price.unwrap_or(0), 0, PRICE_MAX);
+    let policy = body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", body.price));
+    if policy.is_none() && body.price.is_none() {
+        check.add_problem("/price", "missing", "one of price and policy is required");
+    }
     let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     check.done()?;
-    let level = level(&body.level, &app.backend.prices(write.cx, event).await?.value)?;
-    let done = app.backend.set_price_policy(write, event, PolicyChange { level, policy, reason }).await?;
+    let prices = app.backend.prices(Context { freshness: Freshness::Linearizable, ..write.cx }, event).await?.value;
+    let level = level(&body.level, prices.levels.iter().map(|(name, _)| name))?;
+    let current = prices.levels.get(usize::from(level.0)).map(|(_, view)| view.policy.clone());
+    let policy = policy.or(current).unwrap_or_default();
+    if let Some((_, detail)) = policy.invalid_field(body.price) {
+        return Err(HttpProblem::field("/price", "conflict", format!("does not fit the level's policy ({detail}): send a policy, too")));
+    }
+    let done = app.backend.set_price_policy(write, event, PolicyChange { level, policy, price: body.price, reason }).await?;
     Ok(JsonResponse::written(&done, PricesOut::new(&done.value).at(done.revision)))
 }
 
 async fn preview(
     State(app): State<App>,
     cx: Context,
+    caller: Caller,
     Path(event): Path<EventId>,
     Json(body): Json<PricePreviewBody>,
 ) -> JsonResult<PricePreviewOut> {
@@ -84,13 +96,20 @@ async fn preview(
     let policy = body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", None));
     let course = course(&mut check, &body);
     check.done()?;
-    let found = app.backend.prices(cx, event).await?;
-    let level = level(&body.level, &found.value)?;
-    let (_, view) = found.value.levels.get(usize::from(level.0)).ok_or_else(|| HttpProblem::not_found("price level"))?;
-    let policy = policy.unwrap_or_else(|| view.policy.clone());
-    let capacity = view.free.saturating_add(view.taken);
-    let simulation = simulate(&policy, view.price, capacity, &course, PREVIEW_STEPS_MAX);
-    Ok(JsonResponse::read(&found, PricePreviewOut::new(level, &policy, &simulation, found.value.currency)))
+    let found = app.backend.managed_event(cx, caller, event).await?;
+    let (terms, layout) = (&found.value.event.terms, app.offers.layout(&*app.backend, cx, found.value.event.plan).await?);
+    let level = level(&body.level, layout.plan().levels.iter().map(|level| &level.name))?;
+    let at = usize::from(level.0);
+    let (current, price, capacity) = if found.value.sale.is_some() {
+        let prices = app.backend.prices(cx, event).await?.value;
+        let (_, view) = prices.levels.get(at).ok_or_else(|| HttpProblem::not_found("price level"))?;
+        (view.policy.clone(), view.price, view.free.saturating_add(view.taken))
+    } else {
+        (terms.pricing.get(at).cloned().unwrap_or_default(), terms.prices.get(at).copied().unwrap_or(0), layout.plan().capacity_of(level))
+    };
+    let policy = policy.unwrap_or(current);
+    let simulation = simulate(&policy, price, capacity, &course, PREVIEW_STEPS_MAX);
+    Ok(JsonResponse::read(&found, PricePreviewOut::new(level, &policy, &simulation, terms.currency)))
 }
 
 fn course(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
@@ -109,37 +128,28 @@ fn course(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
 }
 
 /// Resolves a price level that is given by index or name.
-fn level(asked: &AreaRef, prices: &PricesView) -> HttpResult<LevelIndex> {
-    let found = match asked {
-        AreaRef::Index(index) => prices.levels.get(*index as usize).map(|(_, level)| level.level),
-        AreaRef::Name(name) => prices.levels.iter().find(|(known, _)| known == name).map(|(_, level)| level.level),
-    };
-    found.ok_or_else(|| HttpProblem::field("/level", "no_such_level", "the plan has no such price level"))
+fn level<'a>(asked: &AreaRef, names: impl Iterator<Item = &'a String>) -> HttpResult<LevelIndex> {
+    let found = (0_u16..).zip(names).find(|(at, known)| match asked {
+        AreaRef::Index(index) => *index == u32::from(*at),
+        AreaRef::Name(name) => name == *known,
+    });
+    found.map(|(at, _)| LevelIndex(at)).ok_or_else(|| HttpProblem::field("/level", "no_such_level", "the plan has no such price level"))
 }
 
 /// The policies in a request, one per price level. Levels past the end of the list are fixed. The result is empty if all levels are.
-///
-/// # Errors
-/// 422 with a pointer to each policy that is invalid or does not fit its level's price.
-pub fn policies(bodies: Option<&[PricePolicyBody]>, prices: &[u64]) -> HttpResult<Vec<Policy>> {
-    let bodies = bodies.unwrap_or_default();
-    let mut check = Check::default();
+pub fn policies(check: &mut Check, bodies: &[PricePolicyBody], prices: &[u64]) -> Vec<Policy> {
     if bodies.len() > prices.len() {
-        check.add_problem(
-            "/pricing",
-            "wrong_length",
-            format!("must contain at most one policy for each of the plan's {} levels", prices.len()),
-        );
+        let detail = format!("must contain at most one policy for each of the plan's {} levels", prices.len());
+        check.add_problem("/pricing", "wrong_length", detail);
     }
     let listed = bodies.iter().zip(prices).enumerate();
     let mut policies: Vec<Policy> =
-        listed.map(|(level, (body, &price))| body.policy(&mut check, &format!("/pricing/{level}"), Some(price))).collect();
-    check.done()?;
+        listed.map(|(level, (body, &price))| body.policy(check, &format!("/pricing/{level}"), Some(price))).collect();
     if policies.iter().all(|policy| *policy == Policy::Fixed) {
-        return Ok(Vec::new());
+        return Vec::new();
     }
     policies.resize(prices.len(), Policy::Fixed);
-    Ok(policies)
+    policies
 }
 
 /// The price policy of a level. `tiers` has its own field, and `demand` uses all others.
@@ -196,7 +206,11 @@ struct CurvePointBody {
 #[serde(deny_unknown_fields)]
 struct PricePatchBody {
     level: AreaRef,
-    policy: PricePolicyBody,
+    /// The price from now on, in minor units.
+    #[schemars(range(max = PRICE_MAX))]
+    price: Option<u64>,
+    /// By default, the current one.
+    policy: Option<PricePolicyBody>,
     #[schemars(length(min = 1, max = REASON_CHARS_MAX))]
     reason: String,
 }

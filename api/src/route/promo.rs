@@ -3,18 +3,18 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PRICE_MAX;
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::promos::{ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::backend::{Caller, PromoView, WriteContext};
+use crate::backend::{Caller, Context, Freshness, PromoView, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::WrongState;
 use crate::extract::{Json, Linearizable, Paging, Path, PathParam};
-use crate::json::{ListOut, MoneyOut, Rfc3339, TotalBody, money};
-use crate::layout::PriceList;
+use crate::json::{ListOut, MoneyOut, Rfc3339, TotalBody, money, nullable};
 use crate::response::{HttpResult, JsonResponse, JsonResult};
 use crate::state::App;
 
@@ -23,7 +23,7 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/promo", COORDINATOR, EVENTS, create)
         .summary("createPromo", "Create a promo code")
         .description(
-            "`percent_bps` or `amount` sets a discount. `allocation` gives access to an allocation. These terms cannot be changed later.",
+            "`percent_bps` or `amount` sets a discount. `allocation` gives access to an allocation. These cannot be changed later. A use is an order of any size: `tickets_max` limits the tickets.",
         )
         .request(json!({"code": "SUMMER", "percent_bps": 1000, "uses_max": 500, "per_user_max": 1}))
         .response(201, "The promo code.")
@@ -43,11 +43,12 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .patch("/event/{id}/promo/{promo}", COORDINATOR, EVENTS, change)
-        .summary("switchPromo", "Enable or disable a promo code")
-        .description("Existing holds keep the code.")
+        .summary("changePromo", "Update a promo code")
+        .description("`null` removes a limit. No limit can be lower than what is used already. Existing holds keep the code.")
         .request(json!({"active": false}))
         .response(200, "The promo code.")
-        .written();
+        .written()
+        .problems(&[WrongState]);
 }
 
 /// The pattern of a code. Letters can be of any script.
@@ -77,8 +78,8 @@ async fn create(
     let (code, terms) = terms(&body)?;
     let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
-    let amounts =
-        [("/amount", &body.amount), ("/budget", &body.budget)].map(|(pointer, amount)| currency(&mut check, &offer, pointer, amount));
+    let amounts = [("/amount", &body.amount), ("/budget", &body.budget)]
+        .map(|(pointer, amount)| currency(&mut check, offer.currency, pointer, amount));
     check.done()?;
     let currency = amounts.contains(&true).then_some(offer.currency);
     let action = PromoAction::Create { code, terms, currency };
@@ -114,7 +115,23 @@ async fn change(
     Path((event, PromoCode(code))): Path<(EventId, PromoCode)>,
     Json(body): Json<PromoPatchBody>,
 ) -> JsonResult<PromoOut<'static>> {
-    let done = app.backend.put_promo(write, event, PromoAction::Switch { code, active: body.active }).await?;
+    let known = app.backend.promo(Context { freshness: Freshness::Linearizable, ..write.cx }, write.caller, event, &code).await?.value;
+    let mut check = Check::default();
+    let mut time =
+        |pointer, text: &Option<Option<String>>| text.as_ref().map(|text| text.as_deref().map(|text| check.timestamp(pointer, text)));
+    let new = PromoTerms {
+        uses_max: body.uses_max.unwrap_or(known.terms.uses_max),
+        tickets_max: body.tickets_max.unwrap_or(known.terms.tickets_max),
+        per_user_max: body.per_user_max.unwrap_or(known.terms.per_user_max),
+        budget: body.budget.as_ref().map_or(known.terms.budget, |budget| budget.as_ref().map(|budget| budget.amount)),
+        from: time("/from", &body.from).unwrap_or(known.terms.from),
+        until: time("/until", &body.until).unwrap_or(known.terms.until),
+        ..known.terms.clone()
+    };
+    currency(&mut check, known.currency, "/budget", &body.budget.flatten());
+    check.done()?;
+    let action = PromoAction::Change { code, active: body.active, terms: (new != known.terms).then_some(new) };
+    let done = app.backend.put_promo(write, event, action).await?;
     Ok(JsonResponse::written(&done, PromoOut::new(&done.value)))
 }
 
@@ -144,7 +161,7 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
             Discount::None
         }
     };
-    for (pointer, most) in [("/uses_max", body.uses_max), ("/per_user_max", body.per_user_max)] {
+    for (pointer, most) in [("/uses_max", body.uses_max), ("/tickets_max", body.tickets_max), ("/per_user_max", body.per_user_max)] {
         check.range(pointer, most.unwrap_or(1).into(), 1, u32::MAX.into());
     }
     if let Some(budget) = &body.budget {
@@ -154,6 +171,7 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
         discount,
         allocation: body.allocation.as_deref().map(|name| check.line("/allocation", name, ALLOCATION_CHARS_MAX)),
         uses_max: body.uses_max,
+        tickets_max: body.tickets_max,
         per_user_max: body.per_user_max,
         budget: body.budget.as_ref().map(|budget| budget.amount),
         from: body.from.as_deref().map(|text| check.timestamp("/from", text)),
@@ -164,14 +182,10 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
 }
 
 /// Whether there is an amount; its currency must be the event's.
-fn currency(check: &mut Check, offer: &PriceList, pointer: &str, amount: &Option<TotalBody>) -> bool {
+fn currency(check: &mut Check, of_event: Currency, pointer: &str, amount: &Option<TotalBody>) -> bool {
     let given = amount.as_ref().and_then(|amount| amount.currency.as_deref());
-    if given.is_some_and(|given| given != offer.currency.code()) {
-        check.add_problem(
-            format!("{pointer}/currency"),
-            "mixed_currency",
-            format!("must be {}, the event's currency", offer.currency.code()),
-        );
+    if given.is_some_and(|given| given != of_event.code()) {
+        check.add_problem(format!("{pointer}/currency"), "mixed_currency", format!("must be {}, the event's currency", of_event.code()));
     }
     amount.is_some()
 }
@@ -187,8 +201,12 @@ struct PromoBody {
     amount: Option<TotalBody>,
     #[schemars(length(max = ALLOCATION_CHARS_MAX))]
     allocation: Option<String>,
+    /// Most orders with the code.
     #[schemars(range(min = 1))]
     uses_max: Option<u32>,
+    /// Most tickets in all of them together.
+    #[schemars(range(min = 1))]
+    tickets_max: Option<u32>,
     #[schemars(range(min = 1))]
     per_user_max: Option<u32>,
     budget: Option<TotalBody>,
@@ -202,7 +220,25 @@ struct PromoBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct PromoPatchBody {
-    active: bool,
+    active: Option<bool>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u32>", range(min = 1))]
+    uses_max: Option<Option<u32>>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u32>", range(min = 1))]
+    tickets_max: Option<Option<u32>>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u32>", range(min = 1))]
+    per_user_max: Option<Option<u32>>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<TotalBody>")]
+    budget: Option<Option<TotalBody>>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<Rfc3339>")]
+    from: Option<Option<String>>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<Rfc3339>")]
+    until: Option<Option<String>>,
 }
 
 /// A promo code as the event's coordinator sees it.
@@ -221,6 +257,8 @@ struct PromoOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     uses_max: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    tickets_max: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     per_user_max: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     budget: Option<MoneyOut>,
@@ -237,6 +275,8 @@ struct PromoOut<'a> {
 struct Uses {
     held: u32,
     sold: u32,
+    /// The tickets of both.
+    tickets: u32,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -262,12 +302,13 @@ impl<'a> PromoOut<'a> {
             amount: fixed.map(amount),
             allocation: terms.allocation.as_deref(),
             uses_max: terms.uses_max,
+            tickets_max: terms.tickets_max,
             per_user_max: terms.per_user_max,
             budget: terms.budget.map(amount),
             from: terms.from.map(Rfc3339),
             until: terms.until.map(Rfc3339),
             created_at: Rfc3339(promo.created_at),
-            uses: Uses { held: promo.tally.held, sold: promo.tally.used },
+            uses: Uses { held: promo.tally.held, sold: promo.tally.used, tickets: promo.tally.tickets },
             discount: Discounts { reserved: amount(promo.tally.reserved), spent: amount(promo.tally.spent) },
         }
     }

@@ -89,6 +89,48 @@ pub fn routes(routes: &mut Routes) {
         .read();
 }
 
+/// The route that corrects the terms of a queue.
+pub fn limit_routes(routes: &mut Routes) {
+    routes
+        .patch("/event/{id}/queue", COORDINATOR, EVENTS, set_limits)
+        .summary("changeQueue", "Change how fast a queue admits")
+        .description("Possible at any time. Nobody's position changes.")
+        .request(json!({"active_max": 5_000, "rate_max": 200, "reason": "The cluster has room for more."}))
+        .response(204, "The queue has these limits.")
+        .written()
+        .problems(&[WrongState]);
+}
+
+/// Body of `PATCH /event/{id}/queue`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct QueueLimitsBody {
+    /// How many people may choose seats or hold them at a time.
+    #[schemars(range(min = 1))]
+    active_max: Option<u32>,
+    /// The most people whose turn comes within one second.
+    #[schemars(range(min = 1))]
+    rate_max: Option<u32>,
+    /// The reason, for the audit trail.
+    #[schemars(length(max = REASON_CHARS_MAX))]
+    reason: Option<String>,
+}
+
+async fn set_limits(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(QueueLimitsBody { active_max, rate_max, reason }): Json<QueueLimitsBody>,
+) -> HttpResult<NoContent> {
+    let mut check = Check::default();
+    if active_max.is_none() && rate_max.is_none() {
+        check.add_problem("/active_max", "missing", "one of active_max and rate_max is required");
+    }
+    let reason = check.optional_line("/reason", reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+    check.done()?;
+    Ok(NoContent::written(&app.backend.control_queue(write, event, QueueAction::Limit { active_max, rate_max }, reason).await?))
+}
+
 async fn create(
     State(app): State<App>,
     write: WriteContext,

@@ -1,27 +1,29 @@
-//! The sale of an event, for its coordinator: its state, changes of its state, and blocked seats.
+//! The sale of an event, for its coordinator: its state, changes of its state, blocked seats and capacity.
 
 use axum::extract::State;
 use boxoffice_ledger::command::{BlockAction, SaleAction};
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::limits::{BLOCK_SEATS_MAX, REASON_CHARS_MAX};
+use boxoffice_ledger::plan::{AREA_CAPACITY_MAX, AreaIndex};
 use boxoffice_ledger::states::SaleState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::hold::resolve_seats;
+use super::hold::{resolve_area, resolve_seats};
 use crate::backend::{Caller, Context, Revision, SaleStatus, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::{SaleMoveRefused, SeatUnavailable, WrongState};
+use crate::error::HttpProblem;
 use crate::extract::{Json, Path};
-use crate::json::{LINE, Named, SeatRef, Text};
-use crate::response::{JsonResponse, JsonResult};
+use crate::json::{AreaRef, LINE, Named, SeatRef, Text};
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
     let transitions = [
-        ("/event/{id}/open", SaleAction::Open, "openSale", "Open the sale", ""),
+        ("/event/{id}/open", SaleAction::Open, "openSale", "Open the sale", "Also opens a closed sale again."),
         ("/event/{id}/pause", SaleAction::Pause, "pauseSale", "Pause the sale", "Stops new holds. Existing holds can still be paid."),
         ("/event/{id}/resume", SaleAction::Resume, "resumeSale", "Resume a paused sale", ""),
         ("/event/{id}/close", SaleAction::Close, "closeSale", "Close the sale", ""),
@@ -45,7 +47,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/sale", COORDINATOR, EVENTS, status)
         .summary("getSale", "Retrieve the state of the sale")
-        .response(200, "The numbers of seats and, after a cancellation, of refunds.")
+        .response(200, "The numbers of seats, the takings, and the orders that need attention.")
         .read();
     routes
         .post("/event/{id}/block", COORDINATOR, EVENTS, block)
@@ -58,6 +60,17 @@ pub fn routes(routes: &mut Routes) {
         .response(200, "The action, with the holds that it revoked.")
         .written()
         .problems(&[SeatUnavailable, WrongState]);
+    routes
+        .patch("/event/{id}/capacity", COORDINATOR, EVENTS, set_capacity)
+        .summary("setCapacity", "Change the capacity of a standing area")
+        .description(
+            "For published events. Only free places can be removed. Added places go to the waiting list first. Numbered seats cannot be \
+             added: put them in the plan, block them, and unblock them later.",
+        )
+        .request(json!({"area": 0, "capacity": 550}))
+        .response(204, "The area has this capacity.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[SaleMoveRefused, WrongState]);
 }
 
 async fn change_state(
@@ -96,6 +109,30 @@ async fn block(
     check.done()?;
     let done = app.backend.block_seats(write, event, seats, action, reason).await?;
     Ok(JsonResponse::written(&done, BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision)))
+}
+
+async fn set_capacity(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<CapacityBody>,
+) -> HttpResult<NoContent> {
+    let layout = &app.offers.of_event(&*app.backend, write.cx, event).await?.layout;
+    let only = (layout.plan().areas.len() == 1).then_some(AreaIndex(0));
+    let area = body.area.as_ref().map_or(only, |area| resolve_area(layout, area));
+    let area = area.ok_or_else(|| HttpProblem::field("/area", "no_such_area", "must name a standing area of the event"))?;
+    Ok(NoContent::written(&app.backend.set_capacity(write, event, area, body.capacity).await?))
+}
+
+/// Body of `PATCH /event/{id}/capacity`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CapacityBody {
+    /// Not needed if the event has only one.
+    area: Option<AreaRef>,
+    /// The number of places, including those that are sold.
+    #[schemars(range(max = AREA_CAPACITY_MAX))]
+    capacity: u32,
 }
 
 /// The new state of an event's sale.

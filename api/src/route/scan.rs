@@ -6,21 +6,20 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::seats::Conflict;
-use boxoffice_ledger::tickets::{Direction, GATE_CHARS_MAX, LastScan, ScanReason, TicketState};
+use boxoffice_ledger::tickets::{Direction, GATE_CHARS_MAX, ScanReason};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::seat::{AreaOut, SeatOut};
-use crate::backend::{Caller, Context, EventTicket, OfflineScan, ScanInput, ScanReport, ScanView, Uploaded};
+use crate::backend::{Caller, Context, OfflineScan, ScanInput, ScanReport, ScanView, Shown, Uploaded, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
 use crate::error::Code::{IdempotencyKeyReused, NotFound, TicketRefused, WrongState};
-use crate::error::HttpProblem;
-use crate::extract::{Json, Linearizable, Paging, Path, Query, number};
+use crate::extract::{Json, Linearizable, Paging, Path, number};
 use crate::json;
 use crate::json::{LINE, ListOut, Named, Rfc3339, Text};
-use crate::response::{JsonResponse, JsonResult};
+use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::state::App;
 
 /// Largest upload, in bytes.
@@ -58,11 +57,15 @@ pub fn routes(routes: &mut Routes) {
         .read()
         .paged();
     routes
-        .get("/event/{id}/ticket", COORDINATOR, EVENTS, tickets)
-        .summary("listEventTickets", "List the tickets of an event")
-        .response(200, "A page of tickets, with their last scan.")
-        .read()
-        .paged();
+        .post("/event/{id}/scan/undo", GATE, SCAN, undo)
+        .summary("undoScan", "Take back the entry of a ticket")
+        .description(
+            "The ticket admits again, also if it was scanned out since. Stewards must name their gate. It is recorded in the audit trail.",
+        )
+        .request(json!({"ticket": "tkt_01jz3p7kq8v2c4m6n8r0t20000", "gate": "North 2"}))
+        .response(204, "The entry no longer counts.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
 }
 
 async fn scan(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<ScanBody>) -> JsonResult<ScanOut<'static>> {
@@ -72,11 +75,23 @@ async fn scan(State(app): State<App>, cx: Context, caller: Caller, Json(body): J
         nonce: check.line("/nonce", &body.nonce, NONCE_BYTES_MAX),
         direction: direction(&mut check, "/direction", body.direction.as_deref()),
         event: body.event.as_deref().and_then(|text| check.id::<EventId>("/event", text)),
-        code: body.code,
+        shown: shown(&mut check, "", body.code, body.ticket.as_deref()),
     };
+    if body.ticket.is_some() && body.event.is_none() {
+        check.add_problem("/event", "missing", "is required with ticket");
+    }
     check.done()?;
     let done = app.backend.scan(cx, caller, scan).await?;
     Ok(JsonResponse::written(&done, ScanOut::new(&done.value)))
+}
+
+/// `pointer` is that of the scan.
+fn shown(check: &mut Check, pointer: &str, code: Option<String>, ticket: Option<&str>) -> Shown {
+    if code.is_some() == ticket.is_some() {
+        check.add_problem(format!("{pointer}/code"), "missing", "exactly one of code and ticket is required");
+    }
+    let ticket = ticket.and_then(|text| check.id(&format!("{pointer}/ticket"), text));
+    ticket.map_or_else(|| Shown::Code(code.unwrap_or_default()), Shown::Ticket)
 }
 
 fn direction(check: &mut Check, pointer: &str, name: Option<&str>) -> Direction {
@@ -104,7 +119,7 @@ async fn upload(
             nonce: check.line(&format!("/scans/{at}/nonce"), &scan.nonce, NONCE_BYTES_MAX),
             at: check.timestamp(&format!("/scans/{at}/at"), &scan.at),
             direction: direction(&mut check, &format!("/scans/{at}/direction"), scan.direction.as_deref()),
-            code: scan.code,
+            shown: shown(&mut check, &format!("/scans/{at}"), scan.code, scan.ticket.as_deref()),
         });
     }
     check.done()?;
@@ -125,26 +140,28 @@ async fn report(
     Ok(JsonResponse::read(&found, ReportOut::new(event, &found.value)).next_page(&paging, next.as_deref()))
 }
 
-#[derive(Deserialize, JsonSchema)]
-struct StateQuery {
-    /// Only return tickets in this state.
-    #[schemars(extend("enum" = ["issued", "offered", "checked_in", "checked_out", "void"]))]
-    state: Option<String>,
+async fn undo(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<UndoBody>,
+) -> HttpResult<NoContent> {
+    let mut check = Check::default();
+    let ticket = check.id("/ticket", &body.ticket).unwrap_or(TicketId(0));
+    let gate = body.gate.map(|name| check.line("/gate", &name, GATE_CHARS_MAX));
+    check.done()?;
+    Ok(NoContent::written(&app.backend.undo_scan(write, event, ticket, gate).await?))
 }
 
-async fn tickets(
-    State(app): State<App>,
-    Linearizable(cx): Linearizable,
-    caller: Caller,
-    Path(event): Path<EventId>,
-    paging: Paging,
-    Query(query): Query<StateQuery>,
-) -> JsonResult<ListOut<EventTicketOut<'static>>> {
-    let invalid = || HttpProblem::field("?state", "invalid", "must be issued, offered, checked_in, checked_out or void");
-    let is_listed = |state: &TicketState| !matches!(state, TicketState::Transferred | TicketState::Past);
-    let state = query.state.map(|name| name.parse().ok().filter(is_listed).ok_or_else(invalid)).transpose()?;
-    let found = app.backend.event_tickets(cx, caller, event, state, paging.limit, paging.cursor()).await?;
-    Ok(JsonResponse::page(&found, &paging, EventTicketOut::new))
+/// Body of `POST /event/{id}/scan/undo`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct UndoBody {
+    #[schemars(with = "Text<TicketId>")]
+    ticket: String,
+    /// The request is refused unless the ticket was last scanned at this gate.
+    #[schemars(length(max = GATE_CHARS_MAX), pattern(LINE))]
+    gate: Option<String>,
 }
 
 /// Body of `POST /scan`.
@@ -152,7 +169,10 @@ async fn tickets(
 #[serde(deny_unknown_fields)]
 struct ScanBody {
     /// The code as it was read.
-    code: String,
+    code: Option<String>,
+    /// Instead of `code`: a ticket from the door list. It is recorded as admitted by hand.
+    #[schemars(with = "Option<Text<TicketId>>")]
+    ticket: Option<String>,
     /// The gate's name.
     #[schemars(length(max = GATE_CHARS_MAX), pattern(LINE))]
     gate: String,
@@ -184,7 +204,10 @@ struct OfflineBody {
 #[serde(deny_unknown_fields)]
 struct OfflineScanBody {
     /// The code as it was read.
-    code: String,
+    code: Option<String>,
+    /// Instead of `code`: a ticket from the door list. It is recorded as admitted by hand.
+    #[schemars(with = "Option<Text<TicketId>>")]
+    ticket: Option<String>,
     /// A random text from the device that identifies this scan.
     #[schemars(length(max = NONCE_BYTES_MAX), pattern(LINE))]
     nonce: String,
@@ -210,6 +233,12 @@ struct ScanOut<'a> {
     seat: Option<SeatOut<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     area: Option<AreaOut<'a>>,
+    /// Absent for the full price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket_type: Option<&'a str>,
+    /// What the steward should check for this type.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gate_note: Option<&'a str>,
     owner_initials: &'a str,
     entries: u32,
     at: Rfc3339,
@@ -225,6 +254,8 @@ impl<'a> ScanOut<'a> {
             event: Text(scan.ticket.event),
             seat: SeatOut::of_ticket(&scan.ticket),
             area: AreaOut::of_ticket(&scan.ticket),
+            ticket_type: scan.ticket_type.as_ref().map(|known| known.name.as_str()),
+            gate_note: scan.ticket_type.as_ref().map(|known| known.gate_note.as_str()).filter(|note| !note.is_empty()),
             owner_initials: &scan.initials,
             entries: scan.entries,
             at: Rfc3339(scan.at),
@@ -278,6 +309,8 @@ struct GateCountOut<'a> {
     ins: u32,
     out: u32,
     refused: u32,
+    /// Entries that were taken back.
+    undone: u32,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -302,6 +335,7 @@ impl<'a> ReportOut<'a> {
             ins: gate.ins,
             out: gate.outs,
             refused: gate.refused,
+            undone: gate.undone,
         });
         let conflict = |(number, conflict): &(u32, Conflict)| ConflictOut {
             number: *number,
@@ -321,47 +355,6 @@ impl<'a> ReportOut<'a> {
             gates: gates.collect(),
             conflict_count: report.conflict_count,
             conflicts: json::list(report.conflicts.iter().map(conflict).collect(), report.next.map(|next| next.to_string())),
-        }
-    }
-}
-
-/// A ticket in the list of its event's coordinator.
-#[derive(Serialize, JsonSchema)]
-struct EventTicketOut<'a> {
-    #[schemars(extend("const" = "ticket"))]
-    object: &'static str,
-    id: Text<TicketId>,
-    state: Named<TicketState>,
-    owner: Text<UserId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    seat: Option<SeatOut<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    area: Option<AreaOut<'a>>,
-    epoch: u32,
-    issued_at: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    last_scan: Option<LastScanOut<'a>>,
-}
-
-#[derive(Serialize, JsonSchema)]
-struct LastScanOut<'a> {
-    at: Rfc3339,
-    gate: &'a str,
-}
-
-impl<'a> EventTicketOut<'a> {
-    fn new(view: &'a EventTicket) -> Self {
-        let ticket = &view.ticket;
-        Self {
-            object: "ticket",
-            id: Text(ticket.id),
-            state: Named(view.state),
-            owner: Text(ticket.user),
-            seat: SeatOut::of_ticket(ticket),
-            area: AreaOut::of_ticket(ticket),
-            epoch: ticket.epoch,
-            issued_at: Rfc3339(ticket.issued_at),
-            last_scan: view.scanned.as_ref().map(|scan: &LastScan| LastScanOut { at: Rfc3339(scan.at), gate: &scan.gate }),
         }
     }
 }

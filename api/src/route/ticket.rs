@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::event::EventOut;
+use super::event_terms::type_name;
 use super::seat::{AreaOut, SeatOut};
 use crate::backend::{Caller, Drawing, TicketFilter, TicketKey, TicketView, When, WriteContext};
 use crate::check::Check;
@@ -175,6 +176,9 @@ pub struct TicketOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     area: Option<AreaOut<'a>>,
     level: u16,
+    /// The name of its type. Absent for the full price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket_type: Option<&'a str>,
     price: MoneyOut,
     epoch: u32,
     issued_at: Rfc3339,
@@ -205,6 +209,9 @@ enum EventRef<'a> {
 struct EventSummary<'a> {
     name: &'a str,
     starts_at: Rfc3339,
+    /// Whether the event is postponed to a date that is not known yet.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    date_unknown: bool,
     time_zone: &'a str,
     venue: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -219,6 +226,7 @@ impl<'a> TicketOut<'a> {
         let summary = view.event.as_ref().map(|found| EventSummary {
             name: &found.event.name,
             starts_at: Rfc3339(found.event.starts_at),
+            date_unknown: found.event.is_undated,
             time_zone: &found.venue.time_zone,
             venue: &found.venue.name,
             address: found.venue.address.as_deref(),
@@ -240,6 +248,7 @@ impl<'a> TicketOut<'a> {
             seat: SeatOut::of_ticket(ticket),
             area: AreaOut::of_ticket(ticket),
             level: ticket.level.0,
+            ticket_type: view.event.as_ref().and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
             price: money(ticket.price, ticket.currency),
             epoch: ticket.epoch,
             issued_at: Rfc3339(ticket.issued_at),

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use boxoffice_import::{Fix, ImportError, Problems, UnknownFix};
+use boxoffice_import::{Fix, ImportError, Imported, Problems, UnknownFix};
 use boxoffice_ledger::command::Venue;
 use boxoffice_ledger::ids::{PlanHash, VenueId};
 use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX, STREET_ADDRESS_CHARS_MAX};
+use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -83,6 +84,20 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
 }
 
+/// The route for plans that belong to no venue.
+pub fn layout_routes(routes: &mut Routes) {
+    routes
+        .post("/layout", COORDINATOR, EVENTS, put_layout)
+        .no_idempotency_key()
+        .body_max(boxoffice_import::UPLOAD_BYTES_MAX)
+        .summary("createLayout", "Upload a seating plan for events")
+        .description("Use its id as the `plan` of an event. The same plan always gets the same id.")
+        .request_schema(|_| json!({"type": "object", "description": "A plan in any format of POST /venue/{id}/plan."}))
+        .request(json!({"standing": {"capacity": 500}}))
+        .response(201, "The layout, with warnings about the plan.")
+        .location();
+}
+
 async fn list(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<VenueOut<'static>>> {
     let found = app.backend.venues(cx, paging.limit, paging.cursor()).await?;
     Ok(JsonResponse::page(&found, &paging, |venue| VenueOut::new(venue)).cacheable())
@@ -94,7 +109,7 @@ async fn show(State(app): State<App>, cx: Context, Path(venue): Path<VenueId>) -
 }
 
 async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<VenueBody>) -> JsonResult<VenueOut<'static>> {
-    let done = app.backend.put_venue(write, None, input(&body, true)?).await?;
+    let done = app.backend.put_venue(write, None, checked(&body, true)?).await?;
     Ok(written(&done).created(format!("/venue/{}", done.value.id)))
 }
 
@@ -105,7 +120,7 @@ async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<VenueBody>,
 ) -> JsonResult<VenueOut<'static>> {
-    Ok(written(&app.backend.put_venue(write, Some((venue, version)), input(&body, false)?).await?))
+    Ok(written(&app.backend.put_venue(write, Some((venue, version)), checked(&body, false)?).await?))
 }
 
 fn written(done: &Written<Arc<Venue>>) -> JsonResponse<VenueOut<'static>> {
@@ -145,19 +160,55 @@ async fn put_plan(
     Query(query): Query<PlanQuery>,
     RawBody(body): RawBody,
 ) -> JsonResult<VenuePlanOut<'static>> {
-    let fix = query.fix.as_deref().map_or(Ok(Fix::None), str::parse);
-    let fix = fix.map_err(|error: UnknownFix| HttpProblem::field("?fix", "invalid", error.to_string()))?;
-    // Parsing a seating plan of several megabytes would block a thread that serves other requests.
-    let read = tokio::task::spawn_blocking(move || boxoffice_import::read_plan(&text::normalize_json(&body), fix)).await;
-    let imported = read.map_err(|_| HttpProblem::new(Code::Internal, "The plan could not be read."))?.map_err(refused)?;
-    if let Err(problems) = imported.plan.validate() {
+    let imported = query.read(body).await?;
+    let done = app.backend.put_plan(write, venue, imported.plan).await?;
+    let venue = VenueOut::new(&done.value).at(done.revision);
+    Ok(JsonResponse::written(&done, VenuePlanOut::new(venue, &imported.warnings)).status(StatusCode::CREATED).etag(done.value.version))
+}
+
+async fn put_layout(
+    State(app): State<App>,
+    cx: Context,
+    Query(query): Query<PlanQuery>,
+    RawBody(body): RawBody,
+) -> JsonResult<StoredLayoutOut<'static>> {
+    let Imported { plan, warnings } = query.read(body).await?;
+    let hash = app.backend.store_plan(cx, &plan).await?;
+    let (levels, warnings) = (plan.levels.iter().map(|level| level.name.as_str()).collect(), WarningOut::list(&warnings));
+    let out = StoredLayoutOut { object: "layout", id: Text(hash), capacity: plan.capacity(), levels, warnings };
+    Ok(JsonResponse::new(out).created(format!("/layout/{hash}")))
+}
+
+impl PlanQuery {
+    async fn read(&self, upload: Bytes) -> HttpResult<Imported> {
+        let fix = self.fix.as_deref().map_or(Ok(Fix::None), str::parse);
+        let fix = fix.map_err(|error: UnknownFix| HttpProblem::field("?fix", "invalid", error.to_string()))?;
+        read_plan(upload, fix).await?.map_err(refused)
+    }
+}
+
+/// Reads an uploaded plan on another thread: parsing several megabytes would block one that serves other requests.
+pub async fn read_plan(upload: Bytes, fix: Fix) -> HttpResult<Result<Imported, ImportError>> {
+    let read = tokio::task::spawn_blocking(move || boxoffice_import::read_plan(&text::normalize_json(&upload), fix)).await;
+    let read = read.map_err(|_| HttpProblem::new(Code::Internal, "The plan could not be read."))?;
+    if let Ok(Err(problems)) = read.as_ref().map(|imported| imported.plan.validate()) {
         let problems: Vec<Problem> =
             problems.iter().map(|problem| Problem { pointer: String::new(), code: "invalid_plan", detail: problem.to_string() }).collect();
         return Err(HttpProblem::invalid(&problems));
     }
-    let done = app.backend.put_plan(write, venue, imported.plan).await?;
-    let venue = VenueOut::new(&done.value).at(done.revision);
-    Ok(JsonResponse::written(&done, VenuePlanOut::new(venue, &imported.warnings)).status(StatusCode::CREATED).etag(done.value.version))
+    Ok(read)
+}
+
+/// A stored seating plan. GET /layout/{hash} has its seats.
+#[derive(Serialize, JsonSchema)]
+struct StoredLayoutOut<'a> {
+    #[schemars(extend("const" = "layout"))]
+    object: &'static str,
+    id: Text<PlanHash>,
+    capacity: u32,
+    /// The names of its price levels.
+    levels: Vec<&'a str>,
+    warnings: Vec<WarningOut<'a>>,
 }
 
 /// The problem for a refused upload. It names a fix if that fix alone corrects the upload.
@@ -179,33 +230,40 @@ fn refused(error: ImportError) -> HttpProblem {
     }
 }
 
-fn input(body: &VenueBody, new: bool) -> HttpResult<VenueInput> {
+fn checked(body: &VenueBody, is_new: bool) -> HttpResult<VenueInput> {
     let mut check = Check::default();
-    if new {
-        for (pointer, field) in [("/name", &body.name), ("/city", &body.city), ("/time_zone", &body.time_zone)] {
-            if field.is_none() {
-                check.add_problem(pointer, "missing", "is required for a new venue");
-            }
-        }
-    }
-    let input = VenueInput {
-        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_CHARS_MAX)),
-        city: body.city.as_deref().map(|text| check.line("/city", text, LABEL_CHARS_MAX)),
-        country: body.country.clone(),
-        time_zone: body.time_zone.clone(),
-        address: body.address.as_deref().map(|text| check.optional_line("/address", text, STREET_ADDRESS_CHARS_MAX)),
-    };
-    if let Some(country) = &input.country
-        && !country.is_empty()
-        && !(country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))
-    {
-        check.add_problem("/country", "invalid", "must be an ISO 3166 alpha-2 code such as DE");
-    }
-    if input.time_zone.as_deref().is_some_and(|zone| !is_time_zone(zone)) {
-        check.add_problem("/time_zone", "invalid", "must be an IANA time zone such as Europe/Berlin");
-    }
+    let input = body.input(&mut check, "", is_new);
     check.done()?;
     Ok(input)
+}
+
+impl VenueBody {
+    /// Checks the fields. `pointer` is that of the body within its request.
+    pub fn input(&self, check: &mut Check, pointer: &str, is_new: bool) -> VenueInput {
+        let field = |name| format!("{pointer}/{name}");
+        for (name, value) in [("name", &self.name), ("city", &self.city), ("time_zone", &self.time_zone)] {
+            if is_new && value.is_none() {
+                check.add_problem(field(name), "missing", "is required for a new venue");
+            }
+        }
+        let input = VenueInput {
+            name: self.name.as_deref().map(|text| check.line(&field("name"), text, NAME_CHARS_MAX)),
+            city: self.city.as_deref().map(|text| check.line(&field("city"), text, LABEL_CHARS_MAX)),
+            country: self.country.clone(),
+            time_zone: self.time_zone.clone(),
+            address: self.address.as_deref().map(|text| check.optional_line(&field("address"), text, STREET_ADDRESS_CHARS_MAX)),
+        };
+        if let Some(country) = &input.country
+            && !country.is_empty()
+            && !(country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))
+        {
+            check.add_problem(field("country"), "invalid", "must be an ISO 3166 alpha-2 code such as DE");
+        }
+        if input.time_zone.as_deref().is_some_and(|zone| !is_time_zone(zone)) {
+            check.add_problem(field("time_zone"), "invalid", "must be an IANA time zone such as Europe/Berlin");
+        }
+        input
+    }
 }
 
 /// Whether this is the name of a time zone. On a machine without a time-zone database only the form is checked.
@@ -300,7 +358,7 @@ struct CorrectionBody {
 /// Body of `POST /venue` and `PATCH /venue/{id}`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-struct VenueBody {
+pub struct VenueBody {
     #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
     name: Option<String>,
     #[schemars(length(max = LABEL_CHARS_MAX), pattern(LINE))]

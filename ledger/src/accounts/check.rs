@@ -38,8 +38,11 @@ pub fn not_guest(role: Role) -> Check {
     if role == Role::Guest { Err(malformed("/role", "must not be guest: guest accounts are created without a password")) } else { Ok(()) }
 }
 
+/// A guest who buys at the box office may have no address.
 pub fn guest(email_given: &str, name: &str) -> Check {
-    email(email_given)?;
+    if !email_given.is_empty() {
+        email(email_given)?;
+    }
     self::name(name)
 }
 

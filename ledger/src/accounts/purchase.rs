@@ -13,6 +13,7 @@ use crate::money::Currency;
 use crate::orders::order_of;
 use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::states::OrderState;
+use crate::ticket_types::TypeNumber;
 use crate::tickets::{TicketOffer, TicketRecord};
 use crate::time::Timestamp;
 
@@ -94,6 +95,8 @@ struct TicketFields<'a> {
     moved: bool,
     #[n(11)]
     offer: Option<TicketOffer>,
+    #[n(12)]
+    ticket_type: Option<TypeNumber>,
 }
 
 impl Purchase {
@@ -120,11 +123,11 @@ impl Purchase {
         });
         let mut previous = "";
         let tickets = self.tickets.iter().map(|ticket| {
-            let TicketRecord { epoch, seat, area, level, price, void, moved, .. } = *ticket;
+            let TicketRecord { epoch, seat, area, level, price, void, moved, ticket_type, .. } = *ticket;
             let section = (core::mem::replace(&mut previous, &ticket.section) != ticket.section).then_some(ticket.section.as_str());
             let (ordinal, offer) = (order_of(ticket.id).1, ticket.offer.clone());
             let (row, seat_name) = (ticket.row.as_str(), ticket.seat_name.as_str());
-            TicketFields { ordinal, epoch, seat, area, section, row, seat_name, level, price, void, moved, offer }
+            TicketFields { ordinal, epoch, seat, area, section, row, seat_name, level, price, void, moved, offer, ticket_type }
         });
         Some(Packed(codec::record(&Fields { id, event, currency, confirmed_at, order, tickets: tickets.collect() }).into()))
     }
@@ -205,6 +208,7 @@ impl Packed {
                 issued_at: confirmed_at,
                 moved: ticket.moved,
                 offer: ticket.offer,
+                ticket_type: ticket.ticket_type,
             }
         });
         Purchase { order, tickets: tickets.collect() }

@@ -23,18 +23,19 @@ impl CatalogLedger {
         let reply = self.carry_out(&asked.command, changes);
         if let CatalogOutcome::Stored { id, version } = reply.outcome
             && !reply.replayed
-            && let Some((action, object, what)) = audit_details(&asked.command, id)
+            && let Some((action, object, what)) = audit_details(&asked.command, id, version)
         {
-            let how = if version == 1 { "created" } else { "changed" };
-            self.audit.push(self.now.at, Some(asked.actor), action, &object, &format!("{how}: {what}"), &asked.address);
+            self.audit.push(self.now.at, Some(asked.actor), action, &object, &what, &asked.address);
         }
         reply
     }
 }
 
 /// The action, object and detail of the audit entry. `id` is the object's id, which the command lacks for new objects.
-fn audit_details(command: &CatalogCommand, id: u128) -> Option<(AuditAction, String, String)> {
-    Some(match command {
+fn audit_details(command: &CatalogCommand, id: u128, version: u64) -> Option<(AuditAction, String, String)> {
+    let (action, object, what) = match command {
+        CatalogCommand::DeleteEvent { event, .. } => return Some((AuditAction::EventChanged, text(*event), "deleted: draft".into())),
+        CatalogCommand::Exported { event, what, .. } => return Some((AuditAction::DataExported, text(*event), what.clone())),
         CatalogCommand::PutVenue { venue, .. } => (AuditAction::VenueChanged, text(VenueId(id)), venue.name.clone()),
         CatalogCommand::PutPerformer { performer, .. } => (AuditAction::PerformerChanged, text(PerformerId(id)), performer.name.clone()),
         CatalogCommand::PutEvent { event, .. } => {
@@ -46,7 +47,8 @@ fn audit_details(command: &CatalogCommand, id: u128) -> Option<(AuditAction, Str
             (AuditAction::BackupAsked, text(BackupId(id)), String::from("a full backup"))
         }
         _ => return None,
-    })
+    };
+    Some((action, object, format!("{}: {what}", if version == 1 { "created" } else { "changed" })))
 }
 
 /// The audit detail of a membership change; `None` for changes that the cluster makes by itself.

@@ -3,13 +3,13 @@
 use alloc::collections::BTreeSet;
 use alloc::format;
 
-use crate::command::{Event, EventStatus, EventViews, Performer, SaleSummary, SaleTerms, Venue};
+use crate::command::{Event, EventStatus, EventViews, Performer, SaleSummary, Venue};
 use crate::limits::{
-    DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, HOLD_TTL_RANGE, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX,
-    PERFORMERS_MAX, PRICE_MAX, STREET_ADDRESS_CHARS_MAX, TIME_ZONE_BYTES_MAX,
+    DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX,
+    STREET_ADDRESS_CHARS_MAX, TIME_ZONE_BYTES_MAX,
 };
 use crate::outcome::Rejection;
-use crate::pricing::invalid_policies_field;
+use crate::pricing::BPS;
 use crate::time::Millis;
 
 /// The most sales summaries in one command.
@@ -84,26 +84,13 @@ pub fn event(event: &Event) -> Check {
     if event.version == 0 && event.status == EventStatus::Cancelled {
         return Err(malformed("/status", "a new event must be draft or published"));
     }
-    terms(&event.terms)
-}
-
-pub fn terms(terms: &SaleTerms) -> Check {
-    if terms.hold_ttl < HOLD_TTL_RANGE.0 || terms.hold_ttl > HOLD_TTL_RANGE.1 {
-        return Err(malformed("/terms/hold_ttl", "1 second to 30 minutes"));
+    if event.tax_bps.is_some_and(|bps| !(1..=BPS).contains(&bps)) {
+        return Err(malformed("/tax_bps", "1 to 10,000 basis points"));
     }
-    if let Some((pointer, detail)) = terms.refunds.invalid_field() {
-        return Err(malformed(pointer, detail));
+    if event.is_undated && event.status == EventStatus::Draft {
+        return Err(malformed("/starts_at", "a draft must have a start"));
     }
-    if let Some(problem) = terms.entry.invalid_field() {
-        return Err(malformed("/terms/entry", problem));
-    }
-    if let Some((pointer, detail)) = invalid_policies_field(&terms.pricing, &terms.prices) {
-        return Err(malformed(&format!("/terms/pricing{pointer}"), &detail));
-    }
-    match terms.prices.iter().position(|&price| price > PRICE_MAX) {
-        Some(place) => Err(malformed(&format!("/terms/prices/{place}"), "at most 1,000,000,000,000 minor units")),
-        None => Ok(()),
-    }
+    event.terms.check()
 }
 
 pub fn summaries(summaries: &[SaleSummary]) -> Check {

@@ -42,6 +42,12 @@ impl CatalogLedger {
         self.demand.insert(event, new);
     }
 
+    pub(super) fn remove_demand(&mut self, event: EventId) {
+        if let Some(old) = self.demand.remove(&event) {
+            self.digest.remove(hash_demand(event, old));
+        }
+    }
+
     pub(super) fn restore_demand(&mut self, (event, demand): (EventId, Demand)) {
         self.digest.add(hash_demand(event, demand));
         self.demand.insert(event, demand);

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::{CatalogLedger, check, hash_event, hash_performer, hash_summary, hash_venue};
 use crate::change::{Change, EventChange};
-use crate::command::{Event, EventStatus, Performer, SaleSummary, Venue};
+use crate::command::{Event, EventStatus, Performer, SaleSummary, SaleTerms, Venue};
 use crate::demand::SALE_UNITS;
 use crate::ids::{EventId, PlanHash, Request, Slot, VenueId};
 use crate::outcome::{CatalogOutcome, Rejection};
@@ -84,15 +84,18 @@ impl CatalogLedger {
             check_change(old, event)?;
         }
         let provisioned = old.as_ref().is_some_and(|old| old.provisioned);
-        let mut new = Event { version, provisioned, first_start: None, news: 0, known_start: None, ..event.clone() };
+        let mut new = Event { version, provisioned, first_start: None, news: 0, known_start: None, delivered_terms: 0, ..event.clone() };
+        new.terms.version = old.as_ref().map_or(0, |old| old.terms.version);
         if let Some(old) = &old {
+            new.terms.version = new.terms.version.saturating_add((is_public(old) && old.terms != new.terms).into());
             let has_moved = old.starts_at != new.starts_at;
             new.first_start = old.first_start.or((provisioned && has_moved).then_some(old.starts_at));
-            (new.news, new.known_start) = (old.news, old.known_start);
+            (new.news, new.known_start, new.delivered_terms) = (old.news, old.known_start, old.delivered_terms);
             // Back at the start time that buyers were promised, the event is no longer postponed.
             new.previous_start = new.previous_start.filter(|_| new.first_start != Some(new.starts_at));
-            let is_to_come = old.starts_at.max(new.starts_at) > self.now.clock;
-            let differs = has_moved || old.name != new.name || !has_same_performers(old, &new);
+            let is_to_come = old.expected_start().max(new.expected_start()) > self.now.clock;
+            let shown = |event: &Event| (event.name.clone(), event.venue, event.is_undated);
+            let differs = has_moved || shown(old) != shown(&new) || !has_same_performers(old, &new);
             if old.status == EventStatus::Published && is_to_come && differs {
                 new.mark_unannounced(old.starts_at);
             }
@@ -157,7 +160,7 @@ impl CatalogLedger {
     /// Marks the upcoming events at a venue that was renamed, moved or got another time zone, so that their ticket holders are notified.
     fn mark_venue_changed(&mut self, venue: VenueId) {
         let now = self.now.clock;
-        let is_concerned = |event: &Event| event.venue == venue && event.status == EventStatus::Published && event.starts_at > now;
+        let is_concerned = |event: &Event| event.venue == venue && event.status == EventStatus::Published && event.expected_start() > now;
         let events: Vec<Event> =
             self.events.sorted().into_iter().filter(|(_, event)| is_concerned(event)).map(|(_, event)| Event::clone(event)).collect();
         for mut event in events {
@@ -166,14 +169,33 @@ impl CatalogLedger {
         }
     }
 
-    pub(super) fn set_provisioned(&mut self, event: EventId, changes: &mut Vec<Change>) -> Outcome {
+    pub(super) fn set_provisioned(&mut self, event: EventId, terms: u32, changes: &mut Vec<Change>) -> Outcome {
         let old = self.events.get(&event).ok_or_else(|| not_found("event"))?;
-        if !old.provisioned {
-            let new = Event { provisioned: true, ..Event::clone(old) };
+        let delivered_terms = terms.min(old.terms.version).max(old.delivered_terms);
+        if !old.provisioned || delivered_terms > old.delivered_terms {
+            let new = Event { provisioned: true, delivered_terms, ..Event::clone(old) };
             self.store_event(new);
             changes.push(Change::CatalogEvent { event, what: EventChange::Provisioned });
         }
         Ok(CatalogOutcome::Done)
+    }
+
+    pub(super) fn delete_draft(&mut self, event: EventId, changes: &mut Vec<Change>) -> Outcome {
+        let old = self.events.get(&event).cloned().ok_or_else(|| not_found("event"))?;
+        if is_public(&old) {
+            return Err(Rejection::WrongState { detail: "only a draft can be deleted: cancel a published event instead".into() });
+        }
+        self.digest.remove(hash_event(&old));
+        self.events.remove(&event);
+        for index in [&mut self.event_order, &mut self.unprovisioned, &mut self.untold] {
+            index.remove(event);
+        }
+        if let Some(summary) = self.summaries.remove(&event) {
+            self.digest.remove(hash_summary(&summary));
+        }
+        self.remove_demand(event);
+        changes.push(Change::CatalogEvent { event, what: EventChange::Deleted });
+        Ok(CatalogOutcome::Stored { id: event.0, version: old.version })
     }
 
     /// Stores sales summaries. Ignores events that the catalog does not have, because it may have been restored to an earlier time.
@@ -216,9 +238,14 @@ fn has_same_performers(old: &Event, new: &Event) -> bool {
     old.performers.len() == new.performers.len() && old.performers.iter().all(|one| new.performers.contains(one))
 }
 
-/// Whether the event group must still create the event's sale.
+/// Whether the event group must still create the event's sale, or take its newest terms.
 pub(super) fn needs_provisioning(event: &Event) -> bool {
-    !event.provisioned && event.status != EventStatus::Cancelled
+    (!event.provisioned || event.delivered_terms < event.terms.version) && event.status != EventStatus::Cancelled
+}
+
+/// Whether the event's group may have its sale.
+fn is_public(event: &Event) -> bool {
+    event.provisioned || event.status != EventStatus::Draft
 }
 
 fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
@@ -226,10 +253,21 @@ fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
     if old.owner != new.owner {
         return Err(frozen("/owner", "the owner of an event cannot change"));
     }
-    if old.provisioned {
-        let fixed = [("/plan", old.plan == new.plan), ("/terms", old.terms == new.terms), ("/venue", old.venue == new.venue)];
-        if let Some((pointer, _)) = fixed.into_iter().find(|(_, same)| !same) {
-            return Err(frozen(pointer, "the event is set up for sale"));
+    if is_public(old) {
+        let (was, is) = (&old.terms, &new.terms);
+        let keeps_types =
+            was.ticket_types.iter().map(|one| &one.name).eq(is.ticket_types.iter().map(|one| &one.name).take(was.ticket_types.len()));
+        let is_same = SaleTerms { version: was.version, ..is.clone() } == *was;
+        let fixed = [
+            ("/plan", old.plan == new.plan, "the event is published: block seats, or change the capacity of an area"),
+            ("/currency", was.currency == is.currency, "the event is published"),
+            ("/prices", was.prices == is.prices, "the event is published: use PATCH /event/{id}/price"),
+            ("/pricing", was.pricing == is.pricing, "the event is published: use PATCH /event/{id}/price"),
+            ("/ticket_types", keeps_types, "the types of a published event can only be added or switched off"),
+            ("/terms", is_same || old.status != EventStatus::Cancelled, "the event is cancelled"),
+        ];
+        if let Some((pointer, _, detail)) = fixed.into_iter().find(|(_, same, _)| !same) {
+            return Err(frozen(pointer, detail));
         }
     }
     if old.previous_start != new.previous_start {
@@ -263,7 +301,9 @@ fn change_kind(old: Option<&Event>, new: &Event) -> EventChange {
     match new.status {
         EventStatus::Published if before != Some(EventStatus::Published) => EventChange::Published,
         EventStatus::Cancelled if before != Some(EventStatus::Cancelled) => EventChange::Cancelled,
-        EventStatus::Published if old.is_some_and(|old| new.starts_at > old.starts_at || new.previous_start != old.previous_start) => {
+        EventStatus::Published
+            if old.is_some_and(|old| new.expected_start() > old.expected_start() || new.previous_start != old.previous_start) =>
+        {
             EventChange::Postponed
         }
         _ if old.is_none() => EventChange::Created,

@@ -32,7 +32,7 @@ pub enum CatalogCommand {
         #[n(1)]
         performer: Performer,
     },
-    /// Create or change an event, as for venues. Plan, terms and venue are fixed once it is provisioned.
+    /// Create or change an event, as for venues. Plan, currency and prices are fixed once it is published.
     #[n(3)]
     PutEvent {
         #[n(0)]
@@ -45,6 +45,29 @@ pub enum CatalogCommand {
     Provisioned {
         #[n(0)]
         event: EventId,
+        /// The version of the terms that it has.
+        #[n(1)]
+        terms: u32,
+    },
+    /// Delete a draft.
+    #[n(14)]
+    DeleteEvent {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+    },
+    /// Staff took buyers' data or tickets out of the system. It changes only the audit trail, and is in the catalog so that it does not
+    /// bring an archived event back.
+    #[n(15)]
+    Exported {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        /// What was exported, such as "door list".
+        #[n(2)]
+        what: String,
     },
     /// Every user group has queued the e-mails about an event's changes.
     #[n(5)]

@@ -3,8 +3,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{RefundWho, SaleTerms};
+use super::{RefundPolicy, RefundWho, SaleTerms};
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
+use crate::orders::included_tax;
+use crate::tickets::Reentry;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantArray, VariantNames};
@@ -61,7 +63,7 @@ pub struct Event {
     /// The start time that ticket holders know, while they must still be notified of a change. Set only by the ledger.
     #[n(11)]
     pub known_start: Option<Timestamp>,
-    /// The seating plan, fixed at creation.
+    /// The seating plan, fixed when the event is published.
     #[n(12)]
     pub plan: PlanHash,
     #[n(13)]
@@ -92,6 +94,15 @@ pub struct Event {
     /// The minimum age, in years; `None` = no limit. It is shown to buyers, and not checked.
     #[n(22)]
     pub min_age: Option<u8>,
+    /// Whether the event is postponed, and its new start is not known yet. `starts_at` is then the old start.
+    #[n(23)]
+    pub is_undated: bool,
+    /// The rate of the tax that its prices include, in basis points: 1 to 10,000; `None` = no tax.
+    #[n(24)]
+    pub tax_bps: Option<u32>,
+    /// The version of the terms that its event group has. Set only by the ledger.
+    #[n(25)]
+    pub delivered_terms: u32,
 }
 
 /// The public contact of an event.
@@ -128,19 +139,98 @@ pub enum Palette {
     Rose,
 }
 
+/// The start that deadlines assume for an event without a date: 1 January 9000.
+const NO_DATE: Timestamp = Timestamp(221_845_392_000_000_000);
+
 impl Event {
-    pub fn sales_end(&self) -> Timestamp {
-        self.sales_end.unwrap_or(self.starts_at)
+    /// A new draft without a name.
+    pub fn new(id: EventId, owner: UserId, venue: VenueId, plan: PlanHash, starts_at: Timestamp, terms: SaleTerms) -> Self {
+        Self {
+            id,
+            name: String::new(),
+            description: String::new(),
+            category: String::new(),
+            venue,
+            performers: Vec::new(),
+            starts_at,
+            previous_start: None,
+            sales_end: None,
+            first_start: None,
+            news: 0,
+            known_start: None,
+            plan,
+            terms,
+            owner,
+            status: EventStatus::Draft,
+            provisioned: false,
+            version: 0,
+            images: Vec::new(),
+            duration: None,
+            organiser: None,
+            palette: None,
+            min_age: None,
+            is_undated: false,
+            tax_bps: None,
+            delivered_terms: 0,
+        }
     }
 
-    /// When buyers can no longer refund tickets. If the event is brought forward, a deadline in the terms of the sale moves with it. If the
-    /// event is postponed, that deadline stays. Without one, it is the start: gates may be offline, so the ledger does not know who is
-    /// already inside.
-    pub fn refunds_until(&self) -> Option<Timestamp> {
-        let refunds = &self.terms.refunds;
-        let earlier = self.first_start.map_or(0, |first| first.0.saturating_sub(self.starts_at.0));
-        let agreed = refunds.until.map(|until| Timestamp(until.0.saturating_sub(earlier)));
-        agreed.or((refunds.who == RefundWho::Buyer).then_some(self.starts_at))
+    /// The start from which deadlines count. It is far in the future while the event waits for a new date, so that none of them passes.
+    pub fn expected_start(&self) -> Timestamp {
+        if self.is_undated && self.status == EventStatus::Published { NO_DATE } else { self.starts_at }
+    }
+
+    pub fn sales_end(&self) -> Timestamp {
+        self.sales_end.filter(|_| !self.is_undated).unwrap_or(self.expected_start())
+    }
+
+    /// When the doors open, and when they close.
+    pub fn doors(&self) -> (Timestamp, Timestamp) {
+        self.terms.entry.doors(self.expected_start(), self.duration)
+    }
+
+    /// When buyers can no longer refund tickets under this policy; `None` if it has no deadline and does not let them. A fixed deadline
+    /// moves if the event is brought forward, and stays if it is postponed.
+    pub fn refunds_until(&self, policy: &RefundPolicy) -> Option<Timestamp> {
+        let earlier = if policy.until.is_some() { self.brought_forward_us() } else { 0 };
+        let has_deadline = policy.who == RefundWho::Buyer || policy.until.is_some() || policy.before_start.is_some();
+        has_deadline.then(|| Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier)))
+    }
+
+    /// How much earlier the event starts than its first buyers were told, in microseconds.
+    pub fn brought_forward_us(&self) -> u64 {
+        self.first_start.map_or(0, |first| first.0.saturating_sub(self.expected_start().0))
+    }
+
+    /// The tax that an amount includes, in minor units. Half a unit is rounded up.
+    pub fn tax_in(&self, amount: u64) -> u64 {
+        included_tax(amount, self.tax_bps.unwrap_or(0))
+    }
+
+    /// Changes the start. The end of the sale and the end of transfers move by the same time, and the public sees the previous start. A
+    /// fixed deadline for refunds moves only in a draft, because buyers rely on it later.
+    pub fn move_start(&mut self, starts_at: Timestamp) {
+        let before = self.starts_at;
+        let moved = |time: Timestamp| Timestamp(time.0.saturating_add(starts_at.0).saturating_sub(before.0));
+        self.sales_end = self.sales_end.map(moved);
+        match self.status {
+            EventStatus::Draft => self.terms.refunds.until = self.terms.refunds.until.map(moved),
+            EventStatus::Published if starts_at != before => self.previous_start = Some(before),
+            EventStatus::Published | EventStatus::Cancelled => (),
+        }
+        if self.status != EventStatus::Cancelled {
+            self.terms.entry.transfer_until = self.terms.entry.transfer_until.map(moved);
+        }
+        (self.starts_at, self.is_undated) = (starts_at, false);
+    }
+
+    /// Sets how long the event lasts. If it now lasts for more than a day, tickets that admitted once admit on each day.
+    pub fn set_duration(&mut self, duration: Option<Millis>) {
+        let is_long = |duration: Option<Millis>| duration > Some(Millis::from_mins(24 * 60));
+        if is_long(duration) && !is_long(self.duration) && self.terms.entry.reentry == Reentry::None {
+            self.terms.entry.reentry = Reentry::Daily;
+        }
+        self.duration = duration;
     }
 
     /// When the event ends; `None` = unknown.
@@ -150,7 +240,7 @@ impl Event {
 
     /// When lists and searches treat the event as over: it has started, and its sale has ended.
     pub fn over_at(&self) -> Timestamp {
-        self.sales_end().max(self.starts_at)
+        self.sales_end().max(self.expected_start())
     }
 }
 

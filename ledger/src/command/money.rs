@@ -4,9 +4,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::ids::{AttemptId, EventId, OrderId, RefundId, Request, TicketId, UserId};
-use crate::orders::{Actor, DisputeState, RefundReport};
-use crate::time::Timestamp;
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId, Request, TicketId, UserId};
+use crate::orders::{Actor, DisputeState, InPerson, RefundReport};
+use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
@@ -26,12 +26,12 @@ pub enum RefundWho {
     Nobody,
 }
 
-/// The refund policy of an event, fixed when its sale starts.
+/// The refund policy of an event. Once seats are held or sold, it can only improve.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct RefundPolicy {
     #[n(0)]
     pub who: RefundWho,
-    /// The buyer's deadline; `None` = no deadline.
+    /// The buyer's deadline, as a fixed time.
     #[n(1)]
     pub until: Option<Timestamp>,
     /// The share of each price that is kept when the buyer asks for the refund, in basis points (1/100 of a percent), at most 10,000.
@@ -40,6 +40,9 @@ pub struct RefundPolicy {
     /// The amount that is kept of each ticket in addition, in minor units.
     #[n(3)]
     pub keep_fixed: u64,
+    /// The buyer's deadline, as a time before the start. It moves with the start, and is ignored if there is a fixed one.
+    #[n(4)]
+    pub before_start: Option<Millis>,
 }
 
 impl RefundPolicy {
@@ -49,6 +52,25 @@ impl RefundPolicy {
         // Kept amounts round up, so that a refund never exceeds the promise.
         let kept = share.div_ceil(10_000) + u128::from(self.keep_fixed) * u128::from(tickets);
         u64::try_from(u128::from(value).saturating_sub(kept)).unwrap_or(0)
+    }
+
+    /// The buyer's deadline for an event with this start. Without one in the policy, it is the start: gates may be offline, so the ledger
+    /// does not know who is already inside.
+    pub fn deadline(&self, start: Timestamp) -> Timestamp {
+        self.until.unwrap_or(Timestamp(start.0.saturating_sub(self.before_start.map_or(0, |before| before.0.saturating_mul(1000)))))
+    }
+
+    /// Whether buyers get everything under this policy that `promised` gives them, for an event with this start.
+    pub fn is_as_good_as(&self, promised: &Self, start: Timestamp) -> bool {
+        match (promised.who, self.who) {
+            (RefundWho::Nobody, _) | (RefundWho::Staff, RefundWho::Staff | RefundWho::Buyer) => true,
+            (RefundWho::Buyer, RefundWho::Buyer) => {
+                self.deadline(start) >= promised.deadline(start)
+                    && self.keep_bps <= promised.keep_bps
+                    && self.keep_fixed <= promised.keep_fixed
+            }
+            _ => false,
+        }
     }
 
     /// The first invalid field, and the allowed values.
@@ -133,7 +155,7 @@ pub enum MoneyCommand {
         /// Whether the seats become Blocked instead of Available.
         #[n(8)]
         block: bool,
-        /// The buyer's deadline, if the event was brought forward and this is earlier than the deadline in the terms.
+        /// The buyer's deadline for the event's present start, which only the catalog knows. A fixed deadline in the terms applies, too.
         #[n(9)]
         until: Option<Timestamp>,
         /// The provider refunds only multiples of this amount; 0 = any amount.
@@ -190,6 +212,25 @@ pub enum MoneyCommand {
         #[n(5)]
         reason: String,
     },
+    /// Sell a hold at the box office, without the provider.
+    #[n(9)]
+    SellInPerson {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        /// A hold of the seller, for which no payment has been started.
+        #[n(2)]
+        hold: HoldId,
+        /// The id for the order.
+        #[n(3)]
+        order: OrderId,
+        /// The account that gets the tickets.
+        #[n(4)]
+        buyer: UserId,
+        #[n(5)]
+        sale: InPerson,
+    },
     /// Refund the next orders of a cancelled event.
     #[n(7)]
     RefundNext {
@@ -234,6 +275,7 @@ impl MoneyCommand {
             | Self::RefundRefused { event, .. }
             | Self::PaidElsewhere { event, .. }
             | Self::RefundNext { event, .. }
+            | Self::SellInPerson { event, .. }
             | Self::Dispute { event, .. } => *event,
         }
     }
@@ -241,7 +283,7 @@ impl MoneyCommand {
     /// The request id of the commands that a client sends.
     pub fn request(&self) -> Option<Request> {
         match self {
-            Self::Refund { request, .. } | Self::PaidElsewhere { request, .. } => Some(*request),
+            Self::Refund { request, .. } | Self::PaidElsewhere { request, .. } | Self::SellInPerson { request, .. } => Some(*request),
             _ => None,
         }
     }

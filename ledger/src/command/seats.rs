@@ -4,10 +4,12 @@ use super::{ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds,
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
 use crate::level::Level;
 use crate::orders::Actor;
-use crate::plan::{LevelIndex, SeatIndex};
+use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::pricing::Policy;
 use crate::promos::PromoAction;
+use crate::ticket_types::TypeNumber;
 use crate::tickets::TicketAction;
+use crate::time::Timestamp;
 use alloc::string::String;
 use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
@@ -207,7 +209,7 @@ pub enum SeatCommand {
         #[n(2)]
         action: TicketAction,
     },
-    /// Create or switch a promo code, or set seats and places aside for an allocation.
+    /// Create or change a promo code, or set seats and places aside for an allocation.
     #[n(15)]
     Promo {
         #[n(0)]
@@ -232,7 +234,8 @@ pub enum SeatCommand {
         #[n(3)]
         from: u64,
     },
-    /// Replace the price policy of a level. Once the sale has opened, the new policy must stay within the bounds of the old one.
+    /// Replace the price policy of a level, and correct its price. While the sale runs and the level has held or sold places, the highest
+    /// price that buyers were told cannot rise.
     #[n(17)]
     SetPolicy {
         #[n(0)]
@@ -246,6 +249,50 @@ pub enum SeatCommand {
         /// The reason, at most 255 characters.
         #[n(4)]
         reason: String,
+        /// The price from which the policy starts, in minor units; `None` = the current one.
+        #[n(5)]
+        price: Option<u64>,
+    },
+    /// Take corrected terms, as the catalog delivers them. Has no effect unless their version is newer.
+    #[n(24)]
+    SetTerms {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        terms: SaleTerms,
+        /// The event's start, for comparing deadlines of refunds.
+        #[n(2)]
+        start: Timestamp,
+    },
+    /// Change the number of places in an area. Only free places can be removed.
+    #[n(25)]
+    SetCapacity {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        area: AreaIndex,
+        #[n(3)]
+        capacity: u32,
+    },
+    /// Choose the ticket types of a hold for which no payment has been started.
+    #[n(26)]
+    SetTypes {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        hold: HoldId,
+        #[n(3)]
+        user: UserId,
+        /// One for each ticket: seats in ascending order, then the places of each area. `None` = the full price.
+        #[n(4)]
+        types: Vec<Option<TypeNumber>>,
+        /// The totals that can be paid.
+        #[n(5)]
+        bounds: HoldBounds,
     },
     /// Acknowledges deliveries that their targets have stored: (target slot, sequence number of the last stored record). Each target has
     /// its own cursor, so that an unavailable one does not block the others.

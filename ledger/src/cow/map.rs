@@ -134,6 +134,18 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         entries
     }
 
+    /// The first `max` values that fit, ascending by `key`, which must differ between values. It reads all entries, but sorts only these.
+    pub fn first_where<O: Ord>(&self, max: usize, key: impl Fn(&V) -> O, fits: impl Fn(&V) -> bool) -> Vec<&V> {
+        let all = self.chunks.iter().flat_map(|chunk| chunk.iter());
+        let mut values: Vec<&V> = all.map(|(_, value)| value).filter(|value| fits(value)).collect();
+        if max < values.len() {
+            values.select_nth_unstable_by_key(max, |value| key(value));
+            values.truncate(max);
+        }
+        values.sort_unstable_by_key(|value| key(value));
+        values
+    }
+
     /// The number of chunks, which is the number of reference counts that a clone costs.
     pub fn chunk_count(&self) -> usize {
         self.chunks.len() + self.index.chunk_count()

@@ -34,7 +34,7 @@ pub enum PriceCause {
         #[n(1)]
         taken: u32,
     },
-    /// A coordinator replaced the policy. The price may be the same.
+    /// A coordinator replaced the policy, or corrected the price. The price may be the same.
     #[n(3)]
     Policy {
         #[n(0)]
@@ -43,6 +43,9 @@ pub enum PriceCause {
         taken: u32,
         #[n(2)]
         reason: String,
+        /// The corrected price from which the policy starts, in minor units; `None` = the previous price.
+        #[n(3)]
+        price: Option<u64>,
     },
 }
 
@@ -129,8 +132,8 @@ impl Trail {
                 }
                 policy.opening_price(change.from, *taken)
             }
-            (PriceCause::Policy { policy, taken, .. }, _) => {
-                let to = policy.opening_price(change.from, *taken);
+            (PriceCause::Policy { policy, taken, price, .. }, _) => {
+                let to = policy.opening_price(price.unwrap_or(change.from), *taken);
                 return Ok((to, policy.bounds(to)));
             }
             _ => return Err(format!("version {} does not match the policy \"{}\"", change.version, policy.into_str())),

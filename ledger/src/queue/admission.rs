@@ -83,6 +83,11 @@ impl Admission {
         Self { threshold: 0, rate: rate_max.div_ceil(10), second: 0, next_at: Steady(0), past: [Second::default(); REMEMBERED] }
     }
 
+    /// Lowers the current rate to a new maximum.
+    pub(crate) fn limit_rate(&mut self, rate_max: u32) {
+        self.rate = self.rate.min(rate_max);
+    }
+
     /// Ends the current second and raises the threshold.
     pub(crate) fn step(&mut self, now: Steady, terms: &QueueTerms, crowd: &AdmissionInputs) {
         // If the steps come a little late, they still come once a second.

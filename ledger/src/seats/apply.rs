@@ -160,6 +160,8 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Block { request, .. }
         | SeatCommand::Ticket { request, .. }
         | SeatCommand::Promo { request, .. }
+        | SeatCommand::SetCapacity { request, .. }
+        | SeatCommand::SetTypes { request, .. }
         | SeatCommand::SetPolicy { request, .. } => Some(request.changes(slot)),
         SeatCommand::Money(command) => command.request().map(|request| request.changes(slot)),
         SeatCommand::Queue(command) => command.request().map(|request| request.changes(slot)),
@@ -258,8 +260,7 @@ impl SeatLedger {
             return Ok(());
         }
         let sale = self.new_sale(event, plan_hash, terms)?;
-        self.digest.add(sale.head_hash());
-        sale.prices.add_hashes(event, &mut self.digest);
+        self.digest.merge(sale.recount_digest());
         self.events.insert(event, Arc::new(sale));
         changes.push(Change::Sale { event, from: SaleState::Published, state: SaleState::Published });
         Ok(())
@@ -394,7 +395,10 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::Ticket { action, .. } => tx.ticket_action(action),
         SeatCommand::Promo { action, .. } => new(tx.promo_action(action)),
         SeatCommand::Reprice { level, version, from, .. } => new(tx.reprice(*level, *version, *from)),
-        SeatCommand::SetPolicy { level, policy, reason, .. } => new(tx.set_policy(*level, policy, reason)),
+        SeatCommand::SetPolicy { level, policy, reason, price, .. } => new(tx.set_policy(*level, policy, *price, reason)),
+        SeatCommand::SetTerms { terms, start, .. } => Ok((tx.correct_terms(terms, *start), false)),
+        SeatCommand::SetCapacity { area, capacity, .. } => new(tx.set_capacity(*area, *capacity)),
+        SeatCommand::SetTypes { hold, user, types, bounds, .. } => new(tx.set_types(*hold, *user, types, bounds)),
         SeatCommand::Queue(command) => tx.queue_command(command),
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
@@ -430,6 +434,7 @@ fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
             tx.record_refusal(*order, *refund, *amount, code, *organiser)
         }
         MoneyCommand::PaidElsewhere { order, refund, staff, reason, .. } => new(tx.paid_elsewhere(*order, *refund, *staff, reason)),
+        MoneyCommand::SellInPerson { hold, order, buyer, sale, .. } => new(tx.sell_in_person(*hold, *order, *buyer, *sale)),
         MoneyCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
         MoneyCommand::Dispute { order, dispute, state, amount, organiser, .. } => {
             tx.record_dispute(*order, dispute, *state, *amount, *organiser)

@@ -32,9 +32,10 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
     match command {
         SeatCommand::Audited(audited) => event_of(&audited.command),
         SeatCommand::Money(MoneyCommand::Refund { .. } | MoneyCommand::RefundNext { .. }) => None,
-        SeatCommand::Money(_) | SeatCommand::Confirm { .. } | SeatCommand::Ticket { action: TicketAction::HandOver { .. }, .. } => {
-            event_of(command)
-        }
+        SeatCommand::Money(_)
+        | SeatCommand::Confirm { .. }
+        | SeatCommand::SetTerms { .. }
+        | SeatCommand::Ticket { action: TicketAction::HandOver { .. }, .. } => event_of(command),
         _ => None,
     }
 }
@@ -168,6 +169,7 @@ impl Stub {
             from_price: sale.from_price(),
             has_queue: sale.queue().is_some(),
             orders,
+            revenue: sale.revenue(),
         }
     }
 

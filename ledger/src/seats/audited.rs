@@ -10,7 +10,7 @@ use crate::change::Change;
 use crate::command::{Audited, MoneyCommand, QueueCommand, SeatCommand};
 use crate::ids::text;
 use crate::money::Money;
-use crate::orders::order_of;
+use crate::orders::{Tender, order_of};
 use crate::outcome::{Reply, SeatOutcome};
 use crate::promos::PromoAction;
 use crate::queue::QueueAction;
@@ -60,8 +60,21 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditA
             || (Some(AuditAction::PromoChanged), text(*event), describe_promo(action)),
             |detail| (Some(AuditAction::SeatsAllocated), text(*event), detail),
         ),
-        SeatCommand::SetPolicy { event, level, policy, reason, .. } => {
-            (Some(AuditAction::PricePolicyChanged), text(*event), format!("level {}: {}: {reason}", level.0, policy.into_str()))
+        SeatCommand::Ticket { event, action: TicketAction::AddScanner { gate, user }, .. } => {
+            (Some(AuditAction::GateChanged), text(*event), format!("{gate}: added {user}"))
+        }
+        SeatCommand::Ticket { action: TicketAction::UndoScan { ticket, gate, .. }, .. } => {
+            (Some(AuditAction::ScanUndone), text(*ticket), gate.clone().unwrap_or_default())
+        }
+        SeatCommand::Money(MoneyCommand::SellInPerson { order, sale, .. }) => {
+            (Some(AuditAction::SoldInPerson), text(*order), describe_sale(outcome, sale.tender))
+        }
+        SeatCommand::SetCapacity { event, area, capacity, .. } => {
+            (Some(AuditAction::CapacityChanged), text(*event), format!("area {}: {capacity} places", area.0))
+        }
+        SeatCommand::SetPolicy { event, level, policy, reason, price, .. } => {
+            let price = price.map(|price| format!(" at {price}")).unwrap_or_default();
+            (Some(AuditAction::PricePolicyChanged), text(*event), format!("level {}: {}{price}: {reason}", level.0, policy.into_str()))
         }
         SeatCommand::Queue(QueueCommand::Create { event, .. }) => (Some(AuditAction::QueueChanged), text(*event), "create".into()),
         SeatCommand::Queue(QueueCommand::Draw { event, beacon, .. }) => {
@@ -80,6 +93,10 @@ fn describe_queue(action: QueueAction) -> String {
         QueueAction::Resume => "resume".into(),
         QueueAction::Drain => "drain".into(),
         QueueAction::Bypass(person) => format!("bypass by {person}"),
+        QueueAction::Limit { active_max, rate_max } => {
+            let set = [("active_max", active_max), ("rate_max", rate_max)].into_iter();
+            set.filter_map(|(name, limit)| Some(format!("{name} {}", limit?))).collect::<Vec<_>>().join(", ")
+        }
     }
 }
 
@@ -94,9 +111,17 @@ fn describe_allocation(action: &PromoAction) -> Option<String> {
 fn describe_promo(action: &PromoAction) -> String {
     match action {
         PromoAction::Create { code, .. } => format!("{code}: created"),
-        PromoAction::Switch { code, active } => format!("{code}: switched {}", if *active { "on" } else { "off" }),
+        PromoAction::Change { code, active: Some(active), terms: None } => {
+            format!("{code}: switched {}", if *active { "on" } else { "off" })
+        }
+        PromoAction::Change { code, .. } => format!("{code}: changed"),
         PromoAction::Allocate { .. } => String::new(),
     }
+}
+
+fn describe_sale(outcome: &SeatOutcome, tender: Tender) -> String {
+    let SeatOutcome::Confirmed(sold) = outcome else { return tender.into_str().into() };
+    format!("{} for {} tickets: {}", Money { amount: sold.total, currency: sold.currency }, sold.tickets, tender.into_str())
 }
 
 /// Describes a refund: its amount in minor units, its tickets and the reason.

@@ -60,12 +60,14 @@ pub struct EventSale {
     pub(crate) cards: CowMap<u64, u32>,
     /// The number of users who hold seats or places.
     pub(crate) holders: u32,
+    /// The sum of [`Order::net`] over all orders. It wraps, so that changes can be taken back exactly.
+    pub(crate) revenue: u64,
 }
 
 /// The fields of an event that change during its sale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Head {
-    /// Hash of plan and terms. It changes only when the sale is opened before `opens_at`.
+    /// Hash of plan and terms.
     pub(crate) terms_hash: u128,
     pub(crate) state: SaleState,
     /// The last receipt number issued; the first is 1.
@@ -88,7 +90,7 @@ impl EventSale {
             plan_hash,
             round: SaleRound::default(),
             cells: Cells::free(seating.seat_count() as usize),
-            areas: areas.map(|available| AreaCell { available, ..AreaCell::default() }).collect(),
+            areas: areas.map(|available| AreaCell { capacity: available, available, ..AreaCell::default() }).collect(),
             holds: CowMap::new(),
             orders: CowMap::new(),
             users: CowMap::new(),
@@ -105,6 +107,7 @@ impl EventSale {
             origins: CowMap::new(),
             cards: CowMap::new(),
             holders: 0,
+            revenue: 0,
             head: Head { terms_hash: hashes::terms(id, plan_hash, &terms), state: SaleState::Published, receipts: 0 },
             terms: Arc::new(terms),
             plan,
@@ -185,6 +188,11 @@ impl EventSale {
         levels.map(|(level, _)| self.price(LevelIndex(level))).min()
     }
 
+    /// What buyers paid and did not get back, in minor units.
+    pub fn revenue(&self) -> u64 {
+        self.revenue
+    }
+
     /// The summary for the catalog.
     pub fn summary(&self) -> SaleSummary {
         SaleSummary { event: self.id, available: self.totals.available, from_price: self.from_price(), sold: self.totals.sold }
@@ -192,12 +200,17 @@ impl EventSale {
 
     /// A hold as its owner sees it. Ended holds are kept for a day.
     pub fn hold(&self, hold: HoldId, now: Now) -> Option<HoldInfo> {
-        self.holds.get(&hold).map(|hold| hold.info(self.terms.currency, now))
+        self.holds.get(&hold).map(|hold| hold.info(&self.terms, now))
     }
 
     /// The hold that an order pays for; `None` once it is forgotten, even if another hold has its id by then.
     pub(crate) fn hold_of(&self, order: &Order) -> Option<&Hold> {
         self.holds.get(&order.hold).filter(|hold| hold.order == Some(order.id))
+    }
+
+    /// An order, without a copy.
+    pub fn order_ref(&self, order: OrderId) -> Option<&Order> {
+        self.orders.get(&order)
     }
 
     pub fn order(&self, order: OrderId) -> Option<OrderView> {
@@ -264,8 +277,9 @@ impl EventSale {
 
     /// Rebuilds the invalidated tickets, the board and the counters from the records.
     pub(crate) fn derive(&mut self) {
-        self.dead = CowSet::new();
+        (self.dead, self.revenue) = (CowSet::new(), 0);
         for (_, order) in self.orders.sorted() {
+            self.revenue = self.revenue.wrapping_add(order.net());
             order.tickets().filter(|(_, ticket)| ticket.epoch > 1).for_each(|(id, _)| _ = self.dead.insert(id));
         }
         let seating = &*self.seating;
@@ -336,6 +350,7 @@ impl EventSale {
             issued_at: order.confirmed_at,
             moved: false,
             offer: holder.and_then(|holder| holder.offer.as_deref().cloned()),
+            ticket_type: ticket.ticket_type,
         }
     }
 

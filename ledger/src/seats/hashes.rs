@@ -51,11 +51,7 @@ pub(crate) fn cell(event: EventId, seat: SeatIndex, cell: Cell) -> u128 {
     RecordHasher::new(CELL).u64(event.0 as u64).u64(u64::from(seat.0) << 8 | cell.state as u64).u128(cell.owner()).finish()
 }
 
-/// An area with only free places has the hash 0.
 pub(crate) fn area(event: EventId, area: AreaIndex, cell: &AreaCell) -> u128 {
-    if (cell.held, cell.pinned, cell.sold, cell.blocked) == (0, 0, 0, 0) {
-        return 0;
-    }
     RecordHasher::new(AREA)
         .u128(event.0)
         .u64(u64::from(area.0) << 32 | u64::from(cell.available))
@@ -73,14 +69,28 @@ pub(crate) fn user(event: EventId, user: UserId, count: UserCount) -> u128 {
 }
 
 pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
-    let Hold { id, user, state, items, created_at, expires_at, extended_at, ended_at, order, promo, origin, extends_unpaid, is_offer } =
-        hold;
+    let Hold {
+        id,
+        user,
+        state,
+        items,
+        created_at,
+        expires_at,
+        extended_at,
+        ended_at,
+        order,
+        promo,
+        origin,
+        extends_unpaid,
+        is_offer,
+        extras,
+    } = hold;
     let flags = u64::from(*extends_unpaid) << 9 | u64::from(*is_offer) << 8 | *state as u64;
     let hasher = RecordHasher::new(HOLD).u64(event.0 as u64).u128(id.0).u128(user.0).u64((items.as_slice().len() as u64) << 16 | flags);
     let hasher = hasher.u64(created_at.0).u64(expires_at.0).u64(extended_at.0).u64(ended_at.0).u64(*origin);
     let hasher = items.as_slice().iter().fold(hasher, |hasher, item| hasher.u64(place(item.place)).u32(item.count).u64(item.price));
     let hasher = order.map_or(hasher, |order| hasher.u128(order.0));
-    records(hasher, promo.as_deref()).finish()
+    records(records(hasher, promo.as_deref()), extras.as_deref()).finish()
 }
 
 pub(crate) fn order(event: EventId, order: &Order) -> u128 {
@@ -100,12 +110,13 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         refunds,
         disputes,
         card,
+        in_person,
     } = order;
     let hasher = RecordHasher::new(ORDER).u64(event.0 as u64).u128(id.0).u128(hold.0).u128(user.0).u64(*card);
     let hasher = hasher.u64(*total).u64(*refunded).u64(*receipt).u32(*revision).u64(confirmed_at.0);
     let hasher = attempts.iter().fold(hasher.u64((attempts.len() as u64) << 8 | *state as u64), attempt);
     let hasher = tickets.iter().fold(hasher.u64(tickets.len() as u64), ticket);
-    records(records(records(hasher, refunds), disputes), promo.as_deref()).finish()
+    records(records(records(records(hasher, refunds), disputes), promo.as_deref()), in_person.as_deref()).finish()
 }
 
 fn attempt(hasher: RecordHasher, attempt: &Attempt) -> RecordHasher {
@@ -117,8 +128,8 @@ fn attempt(hasher: RecordHasher, attempt: &Attempt) -> RecordHasher {
 }
 
 fn ticket(hasher: RecordHasher, ticket: &Ticket) -> RecordHasher {
-    let Ticket { place: at, level, price, epoch, void } = *ticket;
-    hasher.u64(place(at)).u64(u64::from(epoch) << 32 | u64::from(level.0) << 1 | u64::from(void)).u64(price)
+    let Ticket { place: at, level, price, epoch, void, ticket_type } = *ticket;
+    records(hasher.u64(place(at)).u64(u64::from(epoch) << 32 | u64::from(level.0) << 1 | u64::from(void)).u64(price), &ticket_type)
 }
 
 pub(crate) fn delivery(record: &Delivery) -> u128 {
@@ -155,12 +166,13 @@ fn ticket_record(ticket: &TicketRecord) -> u128 {
         issued_at,
         moved,
         offer,
+        ticket_type,
     } = ticket;
     let flags = u64::from(*epoch) << 32 | u64::from(level.0) << 2 | u64::from(*moved) << 1 | u64::from(*void);
     let hasher = RecordHasher::new(TICKET).u128(id.0).u128(user.0).u128(event.0).u128(order.0).u64(flags).u64(*price).u64(issued_at.0);
     let hasher = hasher.u64(seat.map_or(u64::MAX, |seat| seat.0.into())).u64(area.map_or(u64::MAX, |area| area.0.into()));
     let hasher = hasher.bytes(section.as_bytes()).bytes(row.as_bytes()).bytes(seat_name.as_bytes()).bytes(currency.code().as_bytes());
-    records(hasher, offer).finish()
+    records(records(hasher, offer), ticket_type).finish()
 }
 
 /// Adds values in their encoded form. It costs nothing if there are none.

@@ -1,12 +1,13 @@
 //! Holding seats: all or none, at prices that are fixed from then on.
 
 use alloc::format;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::best_available::{SeatQuery, best};
 use super::promo_codes::Usable;
 use super::promos::kept_for;
-use super::records::{Cell, Hold, Item, Items, UserCount};
+use super::records::{Cell, Extras, Hold, Item, Items, UserCount};
 use super::rules::{alternatives, orphans, without_companion};
 use super::transaction::Transaction;
 use crate::command::{Choice, HoldBounds};
@@ -38,16 +39,21 @@ impl Transaction<'_> {
     /// Holds what the buyer chose. The choice must have been validated.
     pub(crate) fn hold(&mut self, buyer: &Buyer, choice: &Choice, promo: Option<&str>) -> Result<SeatOutcome, Rejection> {
         self.advance_sale_round();
-        self.check_on_sale(buyer.bounds.sales_end)?;
-        self.check_admitted(buyer.user)?;
-        self.check_lapses(self.sale.user_count(buyer.user))?;
+        let is_in_person = buyer.bounds.is_in_person;
+        if is_in_person {
+            self.check_not_over(buyer.bounds.sales_end)?;
+        } else {
+            self.check_on_sale(buyer.bounds.sales_end)?;
+            self.check_admitted(buyer.user)?;
+            self.check_lapses(self.sale.user_count(buyer.user))?;
+        }
         let usable: Option<Usable> = promo.map(|code| self.find_usable_promo(code, buyer.user)).transpose()?;
         let allocation = usable.and_then(|usable| usable.allocation);
-        if allocation.is_none() && self.sale.has_ordinary(choice) {
+        if allocation.is_none() && !is_in_person && self.sale.has_ordinary(choice) {
             self.check_sale_round(buyer.bounds.sale_round)?;
         }
         let picked = match choice {
-            Choice::Chosen { seats, areas } => self.check_chosen(seats, areas, allocation)?,
+            Choice::Chosen { seats, areas } => self.check_chosen(seats, areas, allocation, is_in_person)?,
             Choice::Best { .. } => self.best(choice, allocation, false)?,
         };
         self.reserve(buyer, picked, usable)
@@ -59,9 +65,15 @@ impl Transaction<'_> {
         let allocation = usable.and_then(|usable| usable.allocation);
         let items = self.quote(&seats, &areas);
         let (has, count) = (self.sale.user_count(user), items.count());
-        self.check_user_limit(has, count)?;
-        self.check_origin_limit(&bounds, has, count, is_offer)?;
-        let promo = usable.map(|usable| self.promo_effect(usable, items.total(), &bounds)).transpose()?;
+        if !bounds.is_in_person {
+            self.check_user_limit(has, count)?;
+            self.check_origin_limit(&bounds, has, count, is_offer)?;
+        }
+        let promo = usable.map(|usable| self.promo_effect(usable, &items, &bounds)).transpose()?;
+        let extras = bounds.is_in_person.then(|| {
+            let blocked = seats.iter().copied().filter(|&seat| self.is_blocked(seat)).collect();
+            Arc::new(Extras { is_in_person: true, blocked, ..Extras::default() })
+        });
         let ttl = if is_offer { self.offer_time() } else { self.sale.terms.hold_ttl };
         let hold = Hold {
             id,
@@ -77,6 +89,7 @@ impl Transaction<'_> {
             origin: bounds.origin.unwrap_or(0),
             extends_unpaid: bounds.is_confirmed,
             is_offer,
+            extras,
         };
         let total = hold.total();
         if !bounds.allow(total) {
@@ -87,7 +100,7 @@ impl Transaction<'_> {
             return Err(Rejection::PriceChanged { total, currency: self.sale.terms.currency });
         }
         let promo = hold.promo.clone();
-        let info = hold.info(self.sale.terms.currency, self.now);
+        let info = hold.info(&self.sale.terms, self.now);
         if !self.add_hold(hold) {
             return Err(Rejection::WrongState { detail: "a hold with this id exists".into() });
         }
@@ -106,14 +119,33 @@ impl Transaction<'_> {
 
     pub(crate) fn check_on_sale(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
         if end.is_some_and(|end| end <= self.now.clock) {
-            let state = if self.sale.head.state == SaleState::Cancelled { SaleState::Cancelled } else { SaleState::Closed };
-            return Err(Rejection::SaleNotOn { state, opens_at: None });
+            return self.check_not_over(end);
         }
         self.sale.check_open(self.now.clock)
     }
 
+    /// Fails if the event is cancelled, or `end` has passed.
+    fn check_not_over(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
+        match self.sale.head.state {
+            SaleState::Cancelled => Err(Rejection::SaleNotOn { state: SaleState::Cancelled, opens_at: None }),
+            _ if end.is_some_and(|end| end <= self.now.clock) => Err(Rejection::SaleNotOn { state: SaleState::Closed, opens_at: None }),
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether staff took a seat off sale, and did not set it aside for an allocation.
+    fn is_blocked(&self, seat: SeatIndex) -> bool {
+        self.sale.cells.get(seat.0 as usize) == Some(Cell::new(SeatState::Blocked, 0))
+    }
+
     /// Checks a buyer's own choice: all of it must be free, and no rule broken. Returns the seats in ascending order.
-    fn check_chosen(&self, seats: &[SeatIndex], areas: &[(AreaIndex, u32)], of: Option<AllocationIndex>) -> Result<Picked, Rejection> {
+    fn check_chosen(
+        &self,
+        seats: &[SeatIndex],
+        areas: &[(AreaIndex, u32)],
+        of: Option<AllocationIndex>,
+        is_in_person: bool,
+    ) -> Result<Picked, Rejection> {
         let mut seats = seats.to_vec();
         seats.sort_unstable();
         of.map_or(Ok(()), |allocation| self.check_in_allocation(allocation, &seats, areas))?;
@@ -122,7 +154,7 @@ impl Transaction<'_> {
         let free_cell = of.map_or(Cell::FREE, kept_for);
         let state = |seat: SeatIndex| self.sale.seat_state(seat).unwrap_or(SeatState::Killed);
         let free = |area: AreaIndex| self.free_places_of(area, of);
-        let taken = |&seat: &SeatIndex| self.sale.cells.get(seat.0 as usize) != Some(free_cell);
+        let taken = |&seat: &SeatIndex| self.sale.cells.get(seat.0 as usize) != Some(free_cell) && !(is_in_person && self.is_blocked(seat));
         let short = |&(area, count): &(AreaIndex, u32)| free(area) < count;
         if seats.iter().any(taken) || areas.iter().any(short) {
             let conflicts: Vec<_> = seats.iter().copied().filter(|seat| taken(seat)).map(|seat| (seat, state(seat))).collect();
@@ -132,6 +164,9 @@ impl Transaction<'_> {
                 areas: areas.iter().copied().filter(short).map(|(area, _)| (area, free(area))).collect(),
                 alternatives: other,
             });
+        }
+        if is_in_person {
+            return Ok((seats, areas.to_vec()));
         }
         let mut alone = without_companion(&self.sale.seating, board, &seats);
         if self.sale.terms.orphan_rule {

@@ -13,6 +13,7 @@ use super::records::{AreaCell, Cell, Hold, UserCount};
 use super::schedule::Agenda;
 use crate::digest::Accumulator;
 use crate::ids::UserId;
+use crate::limits::HOLD_TTL_RANGE;
 use crate::orders::{Attempt, Order, TicketPlace};
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
@@ -33,6 +34,7 @@ mod money;
 mod price;
 mod promo;
 mod queue;
+mod tickets;
 mod waitlist;
 
 impl SeatLedger {
@@ -184,13 +186,15 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
 fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
     must!(hold.created_at <= ledger.now.steady && hold.ended_at <= ledger.now.steady, "its start or end is in the future");
     must!(hold.is_live() == (hold.ended_at.0 == 0), "{:?}, but its end is {:?}", hold.state, hold.ended_at);
-    must!(hold.expires_at <= hold.hard_limit(sale.terms.hold_ttl), "it expires after its hard limit");
+    let ttl = if sale.terms.version == 0 { sale.terms.hold_ttl } else { HOLD_TTL_RANGE.1 };
+    must!(hold.expires_at <= Hold { expires_at: hold.created_at, ..hold.clone() }.hard_limit(ttl), "it expires after its hard limit");
     must!(hold.state != HoldState::Active || hold.expires_at > ledger.now.steady, "it is Active after its deadline");
     must!(hold.state != HoldState::Expired || hold.ended_at >= hold.expires_at, "it expired before its deadline");
     let forgotten = forget_before(ledger.now.steady).is_some_and(|before| hold.ended_at <= before);
     must!(hold.is_live() || !forgotten, "it should have been deleted");
     must!(hold.items.count() > 0, "it is empty");
     promo::check_hold(sale, hold)?;
+    tickets::check_hold(sale, hold)?;
     must!(hold.items.as_slice().is_sorted_by(|left, right| left.place < right.place), "its lines are out of order");
     must!(hold.state != HoldState::Active || sale.head.state != SaleState::Cancelled, "it is Active although the sale is cancelled");
     let order = hold.order.and_then(|order| sale.orders.get(&order));
@@ -199,8 +203,7 @@ fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
         must!(!matches!(hold.state, HoldState::Paying | HoldState::Converted), "{:?} without an order", hold.state);
         return Ok(());
     };
-    must!(order.hold == hold.id && order.user == hold.user, "its order belongs to another hold");
-    must!(order.total == hold.total() && order.promo == hold.promo, "the total of its order differs from its quote");
+    tickets::check_order_of(hold, order)?;
     let live = order.attempts.last().is_some_and(Attempt::is_live);
     let fits = match hold.state {
         HoldState::Active => order.state == OrderState::AwaitingPayment && !live,
@@ -262,14 +265,14 @@ fn check_areas(sale: &EventSale, expected: &[AreaCell]) -> Check {
         let taken = (cell.held, cell.pinned, cell.sold);
         must!(taken == (expected.held, expected.pinned, expected.sold), "area {number} is {cell:?}, but its owners expect {expected:?}");
         let sum = [cell.available, cell.held, cell.pinned, cell.sold, cell.blocked].into_iter().map(u64::from).sum::<u64>();
-        let capacity = sale.seating.area_capacity(AreaIndex(number as u16));
-        must!(sum == u64::from(capacity), "area {number} has {sum} places, but a capacity of {capacity}");
+        must!(sum == u64::from(cell.capacity), "area {number} has {sum} places, but a capacity of {}", cell.capacity);
     }
     Ok(())
 }
 
-/// The counters of users match their holds and tickets, and are within the limit.
+/// The counters of users match their holds and tickets, and are within the limit unless it was corrected or the box office sold.
 fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Check {
+    let exempt = tickets::users_of_box_office(sale);
     must!(sale.users.len() == expected.len(), "{} users with tickets, not {}", expected.len(), sale.users.len());
     let holders = expected.values().filter(|count| count.held > 0).count();
     must!(sale.holders as usize == holders, "{holders} users hold seats, not {}", sale.holders);
@@ -278,7 +281,8 @@ fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Chec
         let limit = sale.terms.per_user_limit;
         #[cfg(feature = "next-level")]
         let limit = crate::next_level::per_user_limit(crate::level::Level::newest(), limit);
-        must!(limit == 0 || count.total() <= limit, "user {user} has {count:?} of at most {limit}");
+        let is_limited = limit > 0 && sale.terms.version == 0 && !exempt.contains(user);
+        must!(!is_limited || count.total() <= limit, "user {user} has {count:?} of at most {limit}");
     }
     Ok(())
 }
@@ -294,15 +298,17 @@ fn check_book(sale: &EventSale) -> Check {
         must!(usize::from(entry.gate) < book.gates.len(), "{id} was scanned at an unknown gate");
         must!(entry.entries > 0, "{id} was scanned but did not enter");
         let most = match sale.terms.entry.reentry {
+            _ if sale.terms.version > 0 => u32::MAX,
             Reentry::None => 1,
             Reentry::Times(times) => times,
-            Reentry::OutThenIn => u32::MAX,
+            Reentry::OutThenIn | Reentry::Daily => u32::MAX,
         };
         must!(entry.entries <= most, "{id} entered {} times, but at most {most} are allowed", entry.entries);
         entered += u64::from(entry.entries);
     }
     let counted: u64 = book.gates.iter().map(|gate| u64::from(gate.ins)).sum();
-    must!(entered == counted, "{entered} entries by ticket, but {counted} by gate");
+    let undone: u64 = book.gates.iter().map(|gate| u64::from(gate.undone)).sum();
+    must!(entered + undone == counted, "{entered} entries by ticket and {undone} undone, but {counted} by gate");
     for (id, holder) in book.holders.sorted() {
         let Some((_, _, ticket)) = sale.issued(*id) else { return Err(format!("{id} has a holder but was never issued")) };
         must!(holder.moves > 0, "{id} has a holder but was never transferred");
@@ -323,6 +329,7 @@ fn check_derived(sale: &EventSale) -> Check {
     fresh.derive();
     must!(fresh.totals == sale.totals, "totals are {:?}, not {:?}", fresh.totals, sale.totals);
     must!(fresh.sections == sale.sections, "a section's counters are wrong");
+    must!(fresh.revenue == sale.revenue, "the revenue is {}, not {}", fresh.revenue, sale.revenue);
     must!(fresh.free_by_level == sale.free_by_level, "a level's counter is wrong");
     must!(fresh.board == sale.board, "the index of free seats does not match the seats");
     Ok(())

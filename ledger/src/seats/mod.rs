@@ -11,8 +11,8 @@
 //!              schedule: deadlines, ended holds, open attempts                                         derived
 //! ```
 //! Seats: `seating_index` (a plan's index), `free_seats` (bits), `best_available` and `rules` (which seats go together).
-//! Commands: `hold` with `sale_round`, `lifecycle`, `pay`, `refund`, `provider_reports`, `undo`, `scan`, `transfer`, `promo_codes`,
-//! `allocation`, `reprice`, `queue_commands`, `waitlist`, `erasure`, `audited`, `archive` with `stubs`.
+//! Commands: `hold` with `sale_round`, `typed_prices`, `lifecycle`, `pay`, `refund`, `provider_reports`, `undo`, `corrections`, `scan`,
+//! `transfer`, `promo_codes`, `allocation`, `reprice`, `queue_commands`, `waitlist`, `erasure`, `audited`, `archive` with `stubs`.
 //! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
 //! change the other records.
 
@@ -23,6 +23,7 @@ mod archive;
 mod audited;
 mod best_available;
 mod card_limits;
+mod corrections;
 mod deadlines;
 mod erasure;
 mod event;
@@ -53,6 +54,7 @@ mod stubs;
 mod tickets;
 mod transaction;
 mod transfer;
+mod typed_prices;
 mod undo;
 mod validate;
 mod view;

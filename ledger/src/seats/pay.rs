@@ -15,10 +15,11 @@ use super::transaction::Transaction;
 use crate::command::Delivery;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::orders::Actor;
-use crate::orders::{Attempt, BANK_TIME_MIN, Move, Order, RESPONSE_TIME, Ticket, TicketPlace, failure, push_exact};
+use crate::orders::{Attempt, BANK_TIME_MIN, InPerson, Move, Order, RESPONSE_TIME, Tender, Ticket, TicketPlace, failure, push_exact};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::promos::Shares;
 use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
+use crate::ticket_types::TicketQuote;
 use crate::time::{Millis, Now, Timestamp};
 
 /// The outcome of a command, and whether the command repeats an earlier one.
@@ -30,6 +31,8 @@ enum Payment<'a> {
     Free,
     /// By this attempt, which is authorized under this reference at the provider. An empty reference keeps the known one.
     Attempt(AttemptId, &'a str),
+    /// At the box office, by this buyer.
+    InPerson(UserId, InPerson),
 }
 
 impl Transaction<'_> {
@@ -44,6 +47,9 @@ impl Transaction<'_> {
         card: Option<u64>,
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(user))?.clone();
+        if hold.is_in_person() {
+            return Err(wrong("the hold was made at the box office: pay it with in_person"));
+        }
         let order = match hold.order {
             Some(order) => self.check_can_retry(order, attempt)?,
             None if self.sale.orders.contains(&order) => return Err(wrong("an order with this id exists")),
@@ -72,6 +78,18 @@ impl Transaction<'_> {
             Some(info) => Ok(SeatOutcome::Paying(info)),
             None => Err(not_found("hold")),
         }
+    }
+
+    /// Sells the seller's hold to a buyer, who pays at the box office.
+    pub(crate) fn sell_in_person(&mut self, id: HoldId, order: OrderId, buyer: UserId, sale: InPerson) -> Result<SeatOutcome, Rejection> {
+        let hold = self.active_hold(id, Actor::User(sale.seller))?.clone();
+        if hold.order.is_some() {
+            return Err(wrong("an online payment has been started for the hold: release it, and hold the seats again"));
+        }
+        if self.sale.orders.contains(&order) {
+            return Err(wrong("an order with this id exists"));
+        }
+        self.sell(&hold, order, Payment::InPerson(buyer, sale))
     }
 
     /// Sells what an authorized attempt pays for.
@@ -219,16 +237,13 @@ impl Transaction<'_> {
 
     /// Sells a hold in one entry: marks its seats as sold, issues tickets and a receipt number, updates the counters and fills the outbox.
     fn sell(&mut self, hold: &Hold, id: OrderId, payment: Payment<'_>) -> Result<SeatOutcome, Rejection> {
-        let tickets = self.issue(hold, id);
-        let count = hold.items.count();
-        self.count_sale(hold);
-        self.sale.uncount_origin(hold.origin, count);
-        self.update_demand(hold.id, false);
-        self.mark_bought(hold.user);
-        self.count_user(hold.user, |has| {
-            has.held = has.held.saturating_sub(count);
-            has.owned = has.owned.saturating_add(count);
-        });
+        let (buyer, is_given_away) = match payment {
+            Payment::InPerson(buyer, sale) => (buyer, sale.tender == Tender::Free),
+            Payment::Free | Payment::Attempt(..) => (hold.user, false),
+        };
+        let total = if is_given_away { 0 } else { hold.total() };
+        let tickets = self.issue(hold, id, total);
+        self.count_tickets(hold, buyer);
         let Now { at, steady, .. } = self.now;
         self.change_hold(hold.id, |hold| {
             hold.state = HoldState::Converted;
@@ -249,6 +264,11 @@ impl Transaction<'_> {
                 confirm(&mut order);
                 self.add_order(order);
             }
+            Payment::InPerson(_, sale) => {
+                let mut order = Order { user: buyer, total, in_person: Some(Arc::new(sale)), ..new_order(hold, id) };
+                confirm(&mut order);
+                self.add_order(order);
+            }
             Payment::Free => self.change_order(id, |order| {
                 order.card = hold.origin;
                 confirm(order);
@@ -264,25 +284,45 @@ impl Transaction<'_> {
                 });
             }
         }
+        self.deliver_sale(id)
+    }
+
+    /// Counts the seats and places of a hold as tickets of the buyer.
+    fn count_tickets(&mut self, hold: &Hold, buyer: UserId) {
+        let count = hold.items.count();
+        self.count_sale(hold, buyer);
+        self.sale.uncount_origin(hold.origin, count);
+        self.update_demand(hold.id, false);
+        self.mark_bought(hold.user);
+        let kept = if buyer == hold.user { count } else { 0 };
+        self.count_user(hold.user, |has| (has.held, has.owned) = (has.held.saturating_sub(count), has.owned.saturating_add(kept)));
+        if kept == 0 {
+            self.count_user(buyer, |has| has.owned = has.owned.saturating_add(count));
+        }
+    }
+
+    /// Sends a new order and its tickets to the buyer's group.
+    fn deliver_sale(&mut self, id: OrderId) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         let mut records = Vec::with_capacity(order.tickets.len() + 1);
         records.push(self.sale.order_delivery(order));
         for (ordinal, ticket) in order.tickets.iter().enumerate() {
             records.push(Delivery::Ticket(self.sale.ticket_record(order, ordinal as u16, ticket)));
         }
-        let confirmation = order.confirmation(self.sale.terms.currency);
+        let (buyer, confirmation) = (order.user, order.confirmation(self.sale.terms.currency));
         self.emit_tickets(&records);
-        self.deliver(hold.user, records);
+        self.deliver(buyer, records);
         Ok(SeatOutcome::Confirmed(confirmation))
     }
 
-    /// Marks a hold's seats and places as sold. Returns their tickets in the order of its lines.
-    fn issue(&mut self, hold: &Hold, order: OrderId) -> Vec<Ticket> {
+    /// Marks a hold's seats and places as sold. Returns their tickets in the order of its lines, which cost `total` together.
+    fn issue(&mut self, hold: &Hold, order: OrderId, total: u64) -> Vec<Ticket> {
         let from = if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
         let seating = self.sale.seating.clone();
         let mut tickets = Vec::with_capacity(hold.items.count() as usize);
         let mut sold = Vec::new();
-        let mut shares = Shares::new(hold.discount(), hold.items.total());
+        let subtotal = hold.subtotal();
+        let (mut quotes, mut shares) = (hold.quotes(), Shares::new(subtotal.saturating_sub(total), subtotal));
         for item in hold.items.as_slice() {
             let level = match item.place {
                 TicketPlace::Seat(seat) => {
@@ -296,8 +336,9 @@ impl Transaction<'_> {
                     seating.area_level(area)
                 }
             };
-            let ticket = |price| Ticket { place: item.place, level, price, epoch: 1, void: false };
-            tickets.extend((0..item.count).map(|_| ticket(shares.next_amount(item.price))));
+            for TicketQuote { price, ticket_type, .. } in quotes.by_ref().take(item.count as usize) {
+                tickets.push(Ticket { place: item.place, level, price: shares.next_amount(price), epoch: 1, void: false, ticket_type });
+            }
         }
         self.emit_seats(sold, from, SeatState::Sold);
         tickets
@@ -326,6 +367,7 @@ fn new_order(hold: &Hold, id: OrderId) -> Order {
         refunds: Vec::new(),
         disputes: Vec::new(),
         card: 0,
+        in_person: None,
     }
 }
 

@@ -41,7 +41,7 @@ pub(crate) struct LevelPrice {
     /// Its current version, price and policy.
     #[n(0)]
     pub(crate) now: Trail,
-    /// The lowest and highest price possible, in minor units. They cannot change after the sale has opened.
+    /// The lowest and highest price possible, in minor units. Only corrections by staff change them.
     #[n(1)]
     pub(crate) bounds: (u64, u64),
     /// Index of the current tier.

@@ -1,12 +1,13 @@
-//! Promo codes: creating them, switching them on and off, checking them for a hold, and counting their uses.
+//! Promo codes: creating and changing them, checking them for a hold, and counting their uses.
 
+use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::lifecycle::not_found;
 use super::pay::wrong;
 use super::promos::{Promo, Stage, Tally, hash_promo};
-use super::records::Hold;
+use super::records::{Hold, Items};
 use super::transaction::Transaction;
 use crate::command::HoldBounds;
 use crate::ids::{OrderId, UserId};
@@ -29,7 +30,7 @@ impl Transaction<'_> {
     pub(crate) fn promo_action(&mut self, action: &PromoAction) -> Result<SeatOutcome, Rejection> {
         match action {
             PromoAction::Create { code, terms, .. } => self.create_promo(code, terms),
-            PromoAction::Switch { code, active } => self.switch_promo(code, *active),
+            PromoAction::Change { code, active, terms } => self.change_promo(code, *active, terms.as_ref()),
             PromoAction::Allocate { name, put_back: false, seats, areas } => self.set_aside(name, seats, areas),
             PromoAction::Allocate { name, put_back: true, seats, areas } => self.put_back(name, seats, areas),
         }
@@ -52,16 +53,37 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
-    fn switch_promo(&mut self, code: &str, active: bool) -> Result<SeatOutcome, Rejection> {
+    fn change_promo(&mut self, code: &str, active: Option<bool>, terms: Option<&PromoTerms>) -> Result<SeatOutcome, Rejection> {
         let event = self.sale.id;
         let number = self.sale.promos.number(code).ok_or_else(|| not_found("code"))?;
+        terms.map_or(Ok(()), |terms| self.check_new_terms(number, terms))?;
         let codes: &mut Vec<Promo> = Arc::make_mut(&mut self.sale.promos.codes);
         if let Some(promo) = codes.get_mut(number) {
             self.digest.remove(hash_promo(event, promo));
-            promo.active = active;
+            promo.active = active.unwrap_or(promo.active);
+            promo.terms = terms.unwrap_or(&promo.terms).clone();
             self.digest.add(hash_promo(event, promo));
         }
         Ok(SeatOutcome::Done)
+    }
+
+    fn check_new_terms(&self, number: usize, new: &PromoTerms) -> Result<(), Rejection> {
+        let book = &self.sale.promos;
+        let (promo, tally) = book.codes.get(number).zip(book.tallies.get(number)).ok_or_else(|| not_found("code"))?;
+        if (promo.terms.discount, &promo.terms.allocation) != (new.discount, &new.allocation) {
+            return Err(wrong("the discount and the allocation of a code cannot change: create another code"));
+        }
+        let by_user = book.users.sorted().into_iter().filter(|((code, _), _)| usize::from(*code) == number).map(|(_, uses)| *uses);
+        let limits = [
+            ("uses_max", new.uses_max.map(u64::from), u64::from(tally.uses())),
+            ("tickets_max", new.tickets_max.map(u64::from), u64::from(tally.tickets)),
+            ("per_user_max", new.per_user_max.map(u64::from), u64::from(by_user.max().unwrap_or(0))),
+            ("budget", new.budget, tally.discount()),
+        ];
+        match limits.into_iter().find(|(_, most, used)| most.is_some_and(|most| most < *used)) {
+            Some((name, _, used)) => Err(wrong(&format!("{name} cannot be lower than what is used already: {used}"))),
+            None => Ok(()),
+        }
     }
 
     /// Finds a code with which this user can make a hold. Refuses unknown, expired and used-up codes.
@@ -85,19 +107,21 @@ impl Transaction<'_> {
         Ok(Usable { number, allocation: promo.allocation })
     }
 
-    /// The effect of a code on a hold with this price. Refuses the code if its budget is too small for the discount.
-    pub(crate) fn promo_effect(&self, usable: Usable, price: u64, bounds: &HoldBounds) -> Result<Arc<Applied>, Rejection> {
-        let book = &self.sale.promos;
+    /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit of tickets is too small for them.
+    pub(crate) fn promo_effect(&self, usable: Usable, items: &Items, bounds: &HoldBounds) -> Result<Arc<Applied>, Rejection> {
+        let (book, price, tickets) = (&self.sale.promos, items.total(), items.count());
         let promo = book.codes.get(usable.number).ok_or_else(|| refused(PromoReason::Unknown))?;
         let discount = match promo.terms.discount.of(price) {
             0 => 0,
             discount => price.saturating_sub(bounds.rounded(price.saturating_sub(discount))),
         };
-        let spent = book.tallies.get(usable.number).map_or(0, Tally::discount);
-        if promo.terms.budget.is_some_and(|budget| spent.saturating_add(discount) > budget) {
+        let used = book.tallies.get(usable.number).copied().unwrap_or_default();
+        if promo.terms.budget.is_some_and(|budget| used.discount().saturating_add(discount) > budget)
+            || promo.terms.tickets_max.is_some_and(|most| used.tickets.saturating_add(tickets) > most)
+        {
             return Err(refused(PromoReason::UsedUp));
         }
-        Ok(Arc::new(Applied { code: promo.code.clone(), discount, allocation: usable.allocation }))
+        Ok(Arc::new(Applied { code: promo.code.clone(), discount, allocation: usable.allocation, tickets }))
     }
 
     /// Counts the use of a code by a hold when the hold begins, and removes it when the hold ends.
@@ -108,10 +132,10 @@ impl Transaction<'_> {
     }
 
     /// Counts the use of a code by an order instead of by its hold.
-    pub(crate) fn count_sale(&mut self, hold: &Hold) {
+    pub(crate) fn count_sale(&mut self, hold: &Hold, buyer: UserId) {
         if let Some(applied) = &hold.promo {
             self.sale.promos.count(hold.user, applied, Stage::Held, false);
-            self.sale.promos.count(hold.user, applied, Stage::Used, true);
+            self.sale.promos.count(buyer, applied, Stage::Used, true);
         }
     }
 

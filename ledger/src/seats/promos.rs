@@ -72,6 +72,8 @@ pub struct Tally {
     pub reserved: u64,
     /// Discounts of the orders, in minor units.
     pub spent: u64,
+    /// Tickets of the live holds and of the orders.
+    pub tickets: u32,
 }
 
 /// Seats and places that are set aside.
@@ -149,6 +151,8 @@ impl PromoBook {
             };
             *uses = if more { uses.saturating_add(1) } else { uses.saturating_sub(1) };
             *discount = if more { discount.saturating_add(applied.discount) } else { discount.saturating_sub(applied.discount) };
+            tally.tickets =
+                if more { tally.tickets.saturating_add(applied.tickets) } else { tally.tickets.saturating_sub(applied.tickets) };
         }
         let key = (number as u16, user);
         let uses = self.users.get_or_insert_with(key, || 0);

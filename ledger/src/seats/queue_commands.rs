@@ -164,6 +164,11 @@ impl Transaction<'_> {
             QueueAction::Resume => queue.is_paused = false,
             QueueAction::Drain => (queue.is_paused, queue.admission.threshold) = (false, u64::MAX),
             QueueAction::Bypass(person) => _ = queue.bypasses.insert(person),
+            QueueAction::Limit { active_max, rate_max } => {
+                queue.terms.active_max = active_max.unwrap_or(queue.terms.active_max);
+                queue.terms.rate_max = rate_max.unwrap_or(queue.terms.rate_max);
+                queue.admission.limit_rate(queue.terms.rate_max);
+            }
         });
         DONE
     }

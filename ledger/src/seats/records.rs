@@ -2,15 +2,18 @@
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::iter::repeat_n;
 use core::slice;
 
+use crate::command::SaleTerms;
 use crate::ids::{HoldId, OrderId, UserId};
-use crate::money::Currency;
+use crate::limits::HOLD_ITEMS_MAX;
 use crate::orders::TicketPlace;
 use crate::outcome::HoldInfo;
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::promos::{AllocationIndex, Applied};
 use crate::states::{HoldState, SeatState};
+use crate::ticket_types::TicketQuote;
 use crate::time::{Millis, Now, Steady};
 use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 
@@ -94,7 +97,7 @@ impl<C> Encode<C> for Items {
 impl<'b, C> Decode<'b, C> for Items {
     fn decode(decoder: &mut Decoder<'b>, context: &mut C) -> Result<Self, minicbor::decode::Error> {
         let items: Vec<Item> = Vec::decode(decoder, context)?;
-        let is_sound = |item: &Item| matches!(item.place, TicketPlace::Area(_)) || item.count == 1;
+        let is_sound = |item: &Item| item.count == 1 || (matches!(item.place, TicketPlace::Area(_)) && item.count <= HOLD_ITEMS_MAX);
         if items.iter().all(is_sound) { Ok(Self::new(items)) } else { Err(minicbor::decode::Error::message("a duplicate seat")) }
     }
 }
@@ -140,6 +143,22 @@ pub struct Hold {
     /// Whether it offers seats to a buyer on the waiting list.
     #[n(12)]
     pub(crate) is_offer: bool,
+    #[cbor(n(13), with = "crate::codec::shared", has_nil)]
+    pub(crate) extras: Option<Arc<Extras>>,
+}
+
+/// What only some holds have. It is separate so that the others stay small.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub(crate) struct Extras {
+    /// One for each ticket, in the order of the hold's lines; empty until types are chosen.
+    #[n(0)]
+    pub(crate) quotes: Vec<TicketQuote>,
+    /// Whether it was made at the box office.
+    #[n(1)]
+    pub(crate) is_in_person: bool,
+    /// The seats that were blocked before the box office held them, ascending. They are blocked again unless they are sold.
+    #[n(2)]
+    pub(crate) blocked: Vec<SeatIndex>,
 }
 
 impl Hold {
@@ -160,7 +179,25 @@ impl Hold {
 
     /// The amount to pay, in minor units.
     pub(crate) fn total(&self) -> u64 {
-        self.items.total().saturating_sub(self.discount())
+        self.subtotal().saturating_sub(self.discount())
+    }
+
+    /// The price of its tickets before the discount, in minor units.
+    pub(crate) fn subtotal(&self) -> u64 {
+        self.quotes().fold(0, |sum, quote| sum.saturating_add(quote.price))
+    }
+
+    /// Its tickets, in the order of its lines.
+    pub(crate) fn quotes(&self) -> impl Iterator<Item = TicketQuote> + '_ {
+        let typed = self.extras.as_ref().map_or(&[][..], |extras| &extras.quotes);
+        let full =
+            |item: &Item| repeat_n(TicketQuote { full_price: item.price, price: item.price, ticket_type: None }, item.count as usize);
+        let untyped = if typed.is_empty() { self.items.as_slice() } else { &[] };
+        typed.iter().copied().chain(untyped.iter().flat_map(full))
+    }
+
+    pub(crate) fn is_in_person(&self) -> bool {
+        self.extras.as_ref().is_some_and(|extras| extras.is_in_person)
     }
 
     /// The allocation that its seats and places belong to.
@@ -168,13 +205,13 @@ impl Hold {
         self.promo.as_ref().and_then(|applied| applied.allocation)
     }
 
-    /// The latest time to which the hold can be extended. `ttl` is that of the event's holds.
+    /// The latest time to which the hold can be extended. `ttl` is that of the event's holds, which may have been shortened since.
     pub(crate) fn hard_limit(&self, ttl: Millis) -> Steady {
-        self.created_at.plus(if self.is_offer { OFFER_TIME } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) })
+        self.created_at.plus(if self.is_offer { OFFER_TIME } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) }).max(self.expires_at)
     }
 
     /// The hold as its owner sees it at `now`.
-    pub(crate) fn info(&self, currency: Currency, now: Now) -> HoldInfo {
+    pub(crate) fn info(&self, terms: &SaleTerms, now: Now) -> HoldInfo {
         HoldInfo {
             hold: self.id,
             user: self.user,
@@ -184,9 +221,10 @@ impl Hold {
             total: self.total(),
             discount: self.discount(),
             promo: self.promo.as_ref().map(|applied| (*applied.code).into()),
-            currency,
+            currency: terms.currency,
             expires_at: now.moment(self.expires_at),
             order: self.order,
+            tickets: (!terms.ticket_types.is_empty()).then(|| self.quotes().collect()),
         }
     }
 }
@@ -250,6 +288,8 @@ impl Counts {
 /// The places of an area by state. Pinned places are counted separately here; [`Counts`] counts them as held.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct AreaCell {
+    /// The sum of the other fields: the capacity in the plan, unless staff corrected it.
+    pub(crate) capacity: u32,
     pub(crate) available: u32,
     pub(crate) held: u32,
     pub(crate) pinned: u32,

@@ -71,7 +71,12 @@ impl Transaction<'_> {
             return Err(wrong("the order has the maximum number of partial refunds: refund the whole remaining amount"));
         }
         let made_up = if ordinals.is_empty() { amount } else { wanted.owed(order) };
-        let refund = Refund { tickets: ordinals.clone(), ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at) };
+        let mut refund =
+            Refund { tickets: ordinals.clone(), ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at) };
+        if order.in_person.is_some() {
+            // Staff hand the money back. The provider is never asked.
+            refund.state = RefundState::Done;
+        }
         let state = refund.state;
         self.void(wanted.order, &ordinals, wanted.block, |order| {
             order.make_up(made_up);
@@ -90,6 +95,9 @@ impl Transaction<'_> {
         let value = prices.fold(0_u64, u64::saturating_add);
         let is_retry = ordinals.is_empty() && wanted.amount.is_none_or(|amount| amount <= order.owed());
         match (wanted.actor, policy.who) {
+            (Actor::User(_), _) if order.in_person.is_some() => {
+                return Err(wrong("the tickets were bought at the box office, and only the box office can refund them"));
+            }
             (Actor::User(_), RefundWho::Staff | RefundWho::Nobody) => {
                 return Err(wrong("the event's refund policy does not let buyers refund tickets"));
             }
@@ -100,7 +108,7 @@ impl Transaction<'_> {
             (Actor::Staff(_), RefundWho::Nobody) if !is_retry => return Err(wrong("the event's refund policy does not allow refunds")),
             _ => (),
         }
-        let step = wanted.step.max(1);
+        let step = if order.in_person.is_some() { 1 } else { wanted.step.max(1) };
         match (wanted.amount, wanted.actor) {
             (Some(amount), _) if !amount.is_multiple_of(step) => {
                 let step = Money { amount: step, currency: self.sale.terms.currency };

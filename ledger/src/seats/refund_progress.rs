@@ -36,6 +36,12 @@ impl EventSale {
         self.orders.sorted().into_iter().map(|(_, order)| order)
     }
 
+    /// The first `max` orders for which `fits` returns `true`, ascending by `key`, which must differ between orders. It reads all orders,
+    /// but sorts only those that it returns.
+    pub fn first_orders<K: Ord>(&self, max: usize, key: impl Fn(&Order) -> K, fits: impl Fn(&Order) -> bool) -> Vec<&Order> {
+        self.orders.first_where(max, key, fits)
+    }
+
     /// Counts the orders by the state of their refunds. Reads all orders.
     pub fn refund_progress(&self) -> RefundProgress {
         let mut progress = RefundProgress::default();

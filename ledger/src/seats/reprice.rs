@@ -11,10 +11,12 @@ use super::prices::{LevelPrice, Use, hash_change, hash_level};
 use super::transaction::Transaction;
 use crate::change::Change;
 use crate::ids::HoldId;
+use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::plan::LevelIndex;
 use crate::pricing::{Policy, PriceCause, PriceChange};
 use crate::states::SaleState;
+use crate::time::Timestamp;
 
 impl Transaction<'_> {
     /// Takes the next step of a level's price, if it is due and the proposer knew the current price.
@@ -51,7 +53,7 @@ impl Transaction<'_> {
 
     /// Records when the sale opens: now, or at `opens_at` if that is later. Prices take their first step one interval after it.
     pub(crate) fn start_prices(&mut self) {
-        let from = self.sale.terms.opens_at.map_or(self.now.at, |opens_at| opens_at.max(self.now.at));
+        let from = self.first_step_from();
         for level in 0..self.sale.prices.levels.len() as u16 {
             self.change_price(LevelIndex(level), None, |level| level.stepped_at = from);
         }
@@ -89,37 +91,47 @@ impl Transaction<'_> {
         }
     }
 
-    /// Gives a level another price policy. Once the sale has opened, the policy must stay within the level's bounds.
-    pub(crate) fn set_policy(&mut self, level: LevelIndex, policy: &Policy, reason: &str) -> Result<SeatOutcome, Rejection> {
-        let place = usize::from(level.0);
-        if place >= self.sale.terms.prices.len() {
-            return Err(not_found("price level"));
-        }
-        let state = self.sale.head.state;
-        if matches!(state, SaleState::Closed | SaleState::Cancelled) {
-            return Err(Rejection::SaleMove { state });
-        }
-        let begun = state != SaleState::Published;
+    /// Gives a level another price policy, which starts from a corrected price or from the current one. Prices can always be lowered. They
+    /// cannot exceed the level's highest announced price while the sale runs and the level has buyers.
+    pub(crate) fn set_policy(
+        &mut self,
+        level: LevelIndex,
+        policy: &Policy,
+        corrected: Option<u64>,
+        reason: &str,
+    ) -> Result<SeatOutcome, Rejection> {
         let view = self.sale.price_view(level).ok_or_else(|| not_found("price level"))?;
-        let (price, taken) = (policy.opening_price(view.price, view.taken), view.taken);
-        let bounds = policy.bounds(price);
-        if begun && (bounds.0 < view.bounds.0 || bounds.1 > view.bounds.1) {
-            let detail = format!("the price must stay between {} and {}, as announced before the sale", view.bounds.0, view.bounds.1);
-            return Err(Rejection::Frozen { pointer: "/policy".into(), detail });
+        if self.sale.head.state == SaleState::Cancelled {
+            return Err(Rejection::SaleMove { state: SaleState::Cancelled });
         }
+        let (price, taken) = (policy.opening_price(corrected.unwrap_or(view.price), view.taken), view.taken);
+        let (floor, ceiling) = policy.bounds(price);
+        let is_bound = taken > 0 && self.sale.check_open(self.now.clock).is_ok();
+        if is_bound && ceiling > view.bounds.1 {
+            let highest = Money { amount: view.bounds.1, currency: self.sale.terms.currency };
+            let detail = format!("buyers were told that the price is at most {highest}: pause the sale to raise it");
+            return Err(Rejection::Frozen { pointer: if corrected.is_some() { "/price" } else { "/policy" }.into(), detail });
+        }
+        // A narrower policy keeps the announced bounds, so that staff can return to a wider one.
+        let keeps_bounds = is_bound && floor >= view.bounds.0 && corrected.is_none();
         self.open_prices();
         let tier = policy.tier(taken);
-        let cause = PriceCause::Policy { policy: policy.clone(), taken, reason: reason.to_string() };
-        let (at, sold) = (self.now.at, self.sale.price_inputs(level).sold);
+        let cause = PriceCause::Policy { policy: policy.clone(), taken, reason: reason.to_string(), price: corrected };
+        let (at, sold) = (self.first_step_from(), self.sale.price_inputs(level).sold);
         self.change_price(level, Some((price, cause)), |level| {
             level.tier = tier;
             level.stepped_at = at;
             level.sold_then = sold;
-            if !begun {
-                level.bounds = bounds;
+            if !keeps_bounds {
+                level.bounds = (floor, ceiling);
             }
         });
         Ok(SeatOutcome::Done)
+    }
+
+    /// Now, or the opening of the sale if that is later.
+    fn first_step_from(&self) -> Timestamp {
+        self.sale.terms.opens_at.map_or(self.now.at, |opens_at| opens_at.max(self.now.at))
     }
 
     /// Creates the price records of an event that has had only fixed prices.

@@ -3,8 +3,10 @@
 //! A scan from an offline gate has already happened, so it is always recorded. If it should have been refused, it becomes a conflict and
 //! does not count as an entry.
 
+use alloc::vec::Vec;
+
 use super::lifecycle::not_found;
-use super::pay::Decision;
+use super::pay::{Decision, wrong};
 use super::tickets::{
     CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, OTHER_GATES, SCANS_MAX, hash_conflict, hash_entry, hash_gate, hash_scan,
 };
@@ -23,7 +25,7 @@ impl Transaction<'_> {
         let known = scan.claim.map(|claim| claim.ticket).filter(|&ticket| self.sale.issued(ticket).is_some());
         let user = known.and_then(|ticket| Some(self.sale.holder_of(self.sale.issued(ticket)?.0, ticket)));
         let entry = known.and_then(|ticket| self.sale.book.entries.get(&ticket).copied());
-        let entry = entry.unwrap_or(Entry { inside: false, entries: 0, at, gate });
+        let entry = entry.unwrap_or(Entry { inside: false, entries: 0, at, gate, is_by_hand: false });
         if let Some(&conflict) = self.sale.book.scans.get(&scan.key()) {
             return match conflict {
                 Some(reason) if scan.offline_at.is_none() => Err(Rejection::TicketRefused { reason, used: None }),
@@ -71,6 +73,7 @@ impl Transaction<'_> {
         if issued.void {
             return Err(ScanReason::Void);
         }
+        let epoch = if scan.is_by_hand { issued.epoch } else { epoch };
         if epoch > issued.epoch {
             return Err(ScanReason::UnknownTicket);
         }
@@ -82,9 +85,33 @@ impl Transaction<'_> {
         if scan.direction == Direction::In && (moment < open || moment >= close) {
             return Err(ScanReason::OutsideDoors);
         }
-        let entries = entries_after(self.sale.book.entries.get(&ticket), scan.direction, self.sale.terms.entry.reentry)?;
+        let entries = entries_after(self.sale.book.entries.get(&ticket), scan, self.sale.terms.entry.reentry)?;
         let inside = scan.direction == Direction::In;
-        Ok((ticket, Entry { inside, entries, at, gate }))
+        Ok((ticket, Entry { inside, entries, at, gate, is_by_hand: scan.is_by_hand }))
+    }
+
+    /// Takes back the last entry of a ticket, whether or not its holder has left since. The scan itself stays recorded, so a late copy of
+    /// it does not count again.
+    pub(crate) fn undo_scan(&mut self, ticket: TicketId, gate: Option<&str>, by: Option<UserId>) -> Result<SeatOutcome, Rejection> {
+        let book = &self.sale.book;
+        let named = gate.and_then(|name| book.gate(name));
+        if by.is_some() && !named.is_some_and(|number| book.gates[usize::from(number)].allows_scanner(by)) {
+            return Err(not_found("gate"));
+        }
+        let user = self.sale.holder_of(self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?.0, ticket);
+        let entry = *book.entries.get(&ticket).ok_or_else(|| wrong("the ticket has not been used"))?;
+        if gate.is_some() && named != Some(entry.gate) {
+            return Err(wrong("the ticket was last scanned at another gate: undo the scan there, or in the console"));
+        }
+        if entry.entries > 1 {
+            self.set_entry(ticket, Entry { inside: false, entries: entry.entries - 1, ..entry });
+        } else {
+            self.sale.book.entries.remove(&ticket);
+            self.digest.remove(hash_entry(ticket, &entry));
+        }
+        self.change_gate(entry.gate, |gate| gate.undone = gate.undone.saturating_add(1));
+        self.emit_ticket(ticket, user, TicketChange::ScanUndone);
+        Ok(SeatOutcome::Done)
     }
 
     fn last_scan(&self, ticket: TicketId) -> Option<LastScan> {
@@ -136,6 +163,16 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
+    pub(crate) fn add_scanner(&mut self, name: &str, user: UserId) -> Result<SeatOutcome, Rejection> {
+        let known = self.sale.book.gate(name).map(|number| &self.sale.book.gates[usize::from(number)]);
+        let others = known.iter().flat_map(|gate| &gate.users).copied().filter(|other| *other != user);
+        let users: Vec<UserId> = others.chain([user]).collect();
+        if users.len() > GATE_USERS_MAX {
+            return Err(wrong(&alloc::format!("a gate has at most {GATE_USERS_MAX} scanners: close it to remove them")));
+        }
+        self.set_gate(name, &users, false)
+    }
+
     fn change_gate(&mut self, number: u16, change: impl FnOnce(&mut Gate)) {
         let event = self.sale.id;
         let Some(gate) = self.sale.book.gates.get_mut(usize::from(number)) else { return };
@@ -173,13 +210,14 @@ impl Transaction<'_> {
 }
 
 /// The number of a ticket's entries after this scan, or the reason to refuse the scan.
-fn entries_after(entry: Option<&Entry>, direction: Direction, reentry: Reentry) -> Result<u32, ScanReason> {
+fn entries_after(entry: Option<&Entry>, scan: &Scan, reentry: Reentry) -> Result<u32, ScanReason> {
     let (inside, entries) = entry.map_or((false, 0), |entry| (entry.inside, entry.entries));
-    match (direction, reentry) {
+    match (scan.direction, reentry) {
         (Direction::Out, _) if inside => Ok(entries),
         (Direction::Out, _) => Err(ScanReason::NotInside),
         (Direction::In, Reentry::Times(most)) if entries < most => Ok(entries + 1),
         (Direction::In, Reentry::Times(_)) => Err(ScanReason::AlreadyUsed),
+        (Direction::In, Reentry::Daily) if entry.is_some_and(|last| last.at < scan.day_began) => Ok(entries.saturating_add(1)),
         (Direction::In, _) if inside => Err(ScanReason::AlreadyUsed),
         (Direction::In, Reentry::None) if entries > 0 => Err(ScanReason::NoReentry),
         (Direction::In, _) => Ok(entries.saturating_add(1)),

@@ -14,7 +14,7 @@ pub use archive::{ArchiveCodec, EncodedEvent};
 
 use super::SeatLedger;
 use super::event::EventSale;
-use super::records::{Cell, Hold};
+use super::records::{AreaCell, Cell, Hold};
 use super::sale_round::SaleRound;
 use super::stubs;
 use super::waitlist::{ListedPlace, WaitlistEntry};
@@ -150,8 +150,9 @@ struct EventRecord {
     state: SaleState,
     #[n(4)]
     receipts: u64,
+    /// The capacity and the blocked places of each area.
     #[n(5)]
-    area_blocked: Vec<u32>,
+    areas: Vec<(u32, u32)>,
     #[n(6)]
     round: SaleRound,
     /// The end of the sale, if the event has had a waiting list.
@@ -175,7 +176,7 @@ fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
         terms: (*sale.terms).clone(),
         state: sale.head.state,
         receipts: sale.head.receipts,
-        area_blocked: sale.areas.iter().map(|area| area.blocked).collect(),
+        areas: sale.areas.iter().map(|area| (area.capacity, area.blocked)).collect(),
         round: sale.round,
         sales_end: sale.waitlist.sales_end,
     };
@@ -211,10 +212,11 @@ fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, Cod
     sale.round = record.round;
     sale.waitlist.sales_end = record.sales_end;
     sale.prices = super::prices::PriceBook::default();
-    if record.area_blocked.len() != sale.areas.len() {
+    if record.areas.len() != sale.areas.len() {
         return Err(CodecError::broken("a wrong number of areas"));
     }
-    for (area, count) in (0_u16..).zip(record.area_blocked) {
+    for (area, (capacity, count)) in (0_u16..).zip(record.areas) {
+        sale.areas[usize::from(area)] = AreaCell { capacity, available: capacity, ..AreaCell::default() };
         take_places(&mut sale, AreaIndex(area), SeatState::Blocked, count)?;
     }
     Ok(sale)

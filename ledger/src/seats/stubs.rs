@@ -51,6 +51,9 @@ pub struct Stub {
     /// The lowest and the highest id of its orders; zeros if it has none.
     #[n(9)]
     pub(super) orders: (OrderId, OrderId),
+    /// See [`EventSale::revenue`](super::EventSale::revenue).
+    #[n(10)]
+    pub revenue: u64,
 }
 
 /// A file that a stub names. Every replica keeps it, and so do backups.

@@ -74,11 +74,14 @@ pub struct Gate {
     /// `GATE_USERS_MAX`.
     #[n(6)]
     pub former: Vec<(UserId, Timestamp)>,
+    /// Entries that staff took back, of tickets that were last scanned here.
+    #[n(7)]
+    pub undone: u32,
 }
 
 impl Gate {
     pub(crate) fn new(name: &str) -> Self {
-        Self { name: name.into(), ins: 0, outs: 0, refused: 0, users: Vec::new(), is_closed: false, former: Vec::new() }
+        Self { name: name.into(), ins: 0, outs: 0, refused: 0, users: Vec::new(), is_closed: false, former: Vec::new(), undone: 0 }
     }
 
     /// Whether an account may scan here; `None` = the event's coordinator.
@@ -125,6 +128,9 @@ pub(crate) struct Entry {
     pub(crate) at: Timestamp,
     #[n(3)]
     pub(crate) gate: u16,
+    /// Whether the last scan was made without a code.
+    #[n(4)]
+    pub(crate) is_by_hand: bool,
 }
 
 /// An offline scan that should have been refused.
@@ -167,20 +173,8 @@ impl TicketBook {
     }
 }
 
-/// Comes before the former accounts of a gate. It is left out if there are none.
-const FORMER: u64 = 0x666f_726d;
-
 pub(crate) fn hash_gate(event: EventId, number: u16, gate: &Gate) -> u128 {
-    let hasher = RecordHasher::new(GATE).u128(event.0).u32(number.into()).bytes(gate.name.as_bytes());
-    let hasher = hasher.u32(gate.ins).u32(gate.outs).u32(gate.refused);
-    if gate.users.is_empty() && !gate.is_closed && gate.former.is_empty() {
-        return hasher.finish();
-    }
-    let hasher = gate.users.iter().fold(hasher.u64(gate.is_closed.into()), |hasher, user| hasher.u128(user.0));
-    if gate.former.is_empty() {
-        return hasher.finish();
-    }
-    gate.former.iter().fold(hasher.u64(FORMER), |hasher, (user, until)| hasher.u128(user.0).u64(until.0)).finish()
+    RecordHasher::new(GATE).u128(event.0).u32(number.into()).record(gate).finish()
 }
 
 pub(crate) fn hash_holder(ticket: TicketId, holder: &Holder) -> u128 {
@@ -192,7 +186,7 @@ pub(crate) fn hash_holder(ticket: TicketId, holder: &Holder) -> u128 {
 }
 
 pub(crate) fn hash_entry(ticket: TicketId, entry: &Entry) -> u128 {
-    let place = u64::from(entry.gate) << 1 | u64::from(entry.inside);
+    let place = u64::from(entry.gate) << 2 | u64::from(entry.is_by_hand) << 1 | u64::from(entry.inside);
     RecordHasher::new(ENTRY).u128(ticket.0).u64(place).u32(entry.entries).u64(entry.at.0).finish()
 }
 
@@ -249,10 +243,20 @@ impl EventSale {
         (entries.iter().filter(|(_, entry)| entry.inside).count() as u32, entries.len() as u32)
     }
 
+    /// Number of tickets that were ever admitted.
+    pub fn admitted(&self) -> u32 {
+        self.book.entries.len() as u32
+    }
+
     pub fn last_scan(&self, ticket: TicketId) -> Option<LastScan> {
         let entry = self.book.entries.get(&ticket)?;
         let gate = self.book.gates.get(usize::from(entry.gate)).map(|gate| (*gate.name).into()).unwrap_or_default();
-        Some(LastScan { at: entry.at, gate })
+        Some(LastScan { at: entry.at, gate, is_by_hand: entry.is_by_hand })
+    }
+
+    /// How often a ticket has admitted.
+    pub fn entries(&self, ticket: TicketId) -> u32 {
+        self.book.entries.get(&ticket).map_or(0, |entry| entry.entries)
     }
 
     /// The state of a ticket at `now`.
@@ -273,14 +277,6 @@ impl EventSale {
         known.map(|(ticket, known)| DeadCode { ticket, good_from: (!known.void).then_some(known.epoch) }).collect()
     }
 
-    /// The first `max` tickets after `after` for which `fits` returns `true`, ordered by id. Reads all orders.
-    pub fn tickets_after(&self, after: Option<TicketId>, max: usize, mut fits: impl FnMut(TicketId) -> bool) -> Vec<TicketId> {
-        let orders = self.orders.sorted();
-        let from = after.map_or(0, |after| orders.partition_point(|(order, _)| **order < order_of(after).0));
-        let tickets = orders[from..].iter().flat_map(|(_, order)| order.tickets()).map(|(id, _)| id);
-        tickets.filter(|&id| after.is_none_or(|after| id > after) && fits(id)).take(max).collect()
-    }
-
     /// Tickets that are offered to this e-mail address at `now`, ordered by id. Reads all tickets that were ever offered.
     pub fn offers_to(&self, email: &str, now: Timestamp) -> Vec<TicketId> {
         let holders = self.book.holders.sorted().into_iter();
@@ -296,7 +292,7 @@ impl EventSale {
     }
 
     /// The current owner of a ticket.
-    pub(crate) fn holder_of(&self, order: &Order, ticket: TicketId) -> UserId {
+    pub fn holder_of(&self, order: &Order, ticket: TicketId) -> UserId {
         self.book.holders.get(&ticket).map_or(order.user, |holder| holder.user)
     }
 

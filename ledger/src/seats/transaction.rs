@@ -196,7 +196,9 @@ impl Transaction<'_> {
         let (items, user, order, origin) = (hold.items.clone(), hold.user, hold.order, hold.origin);
         let from = if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
         let (promo, allocation) = (hold.promo.clone(), hold.allocation());
+        let blocked = hold.extras.as_ref().map(|extras| extras.blocked.clone()).unwrap_or_default();
         self.free_items(items.as_slice(), from, allocation);
+        self.set_seats(blocked, Cell::new(SeatState::Blocked, 0));
         self.count_hold(user, promo.as_ref(), false);
         self.update_demand(id, false);
         let count = items.count();
@@ -224,6 +226,7 @@ impl Transaction<'_> {
         self.changes.push(Change::Order { event: self.sale.id, order: order.id, user: order.user, state: order.state });
         let paid = self.sale.card_use(&order);
         self.sale.recount_card(None, paid);
+        self.sale.revenue = self.sale.revenue.wrapping_add(order.net());
         self.sale.orders.insert(order.id, order);
     }
 
@@ -232,9 +235,10 @@ impl Transaction<'_> {
         let event = self.sale.id;
         let paid = self.sale.orders.get(&id).and_then(|order| self.sale.card_use(order));
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
-        let before = (order.state, order.refunded);
+        let (before, net) = ((order.state, order.refunded), order.net());
         self.digest.remove(hashes::order(event, order));
         change(order);
+        self.sale.revenue = self.sale.revenue.wrapping_sub(net).wrapping_add(order.net());
         self.digest.add(hashes::order(event, order));
         if before != (order.state, order.refunded) {
             self.changes.push(Change::Order { event, order: id, user: order.user, state: order.state });

@@ -26,6 +26,8 @@ impl Transaction<'_> {
         let moved = match action {
             TicketAction::Scan(scan) => return self.scan(scan),
             TicketAction::SetGate { gate, users, is_closed } => self.set_gate(gate, users, *is_closed),
+            TicketAction::AddScanner { gate, user } => self.add_scanner(gate, *user),
+            TicketAction::UndoScan { ticket, gate, by } => self.undo_scan(*ticket, gate.as_deref(), *by),
             TicketAction::Offer { ticket, user, to, is_silent } => self.offer(*ticket, *user, to, *is_silent),
             TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
             TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),

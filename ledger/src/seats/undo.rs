@@ -1,10 +1,8 @@
 //! Changes of the sale's state, and seats that staff take off sale. Both can revoke holds. Refunds are in `refund`.
 
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::event::EventSale;
-use super::hashes;
 use super::records::Cell;
 use super::transaction::Transaction;
 use crate::command::{BlockAction, SaleAction, SaleTerms};
@@ -20,9 +18,9 @@ impl Transaction<'_> {
         use SaleState::{Cancelled, Closed, OnSale, Paused, Published};
         let state = self.sale.head.state;
         let next = match (action, state) {
-            (SaleAction::Open, Published) | (SaleAction::Resume, Paused) => OnSale,
+            (SaleAction::Open, Published | Closed) | (SaleAction::Resume, Paused | Closed) => OnSale,
             (SaleAction::Open, OnSale) if self.sale.terms.opens_at.is_some_and(|opens_at| opens_at > self.now.clock) => {
-                self.open_early();
+                self.set_terms(SaleTerms { opens_at: None, ..SaleTerms::clone(&self.sale.terms) });
                 OnSale
             }
             (SaleAction::Pause, OnSale) => Paused,
@@ -49,15 +47,6 @@ impl Transaction<'_> {
             self.agenda.backlog.extend(orders.filter(|(_, order)| order.has_valid_ticket()).map(|(&id, _)| (event, id)));
         }
         Ok(SeatOutcome::Sale(next))
-    }
-
-    /// Removes `opens_at` from the terms, so that the sale opens now.
-    fn open_early(&mut self) {
-        self.digest.remove(self.sale.head_hash());
-        let terms = SaleTerms { opens_at: None, ..SaleTerms::clone(&self.sale.terms) };
-        self.sale.head.terms_hash = hashes::terms(self.sale.id, self.sale.plan_hash, &terms);
-        self.sale.terms = Arc::new(terms);
-        self.digest.add(self.sale.head_hash());
     }
 
     /// Takes seats off sale or puts them back, all or none. Revokes the holds of these seats.

@@ -11,15 +11,13 @@ use alloc::string::String;
 
 use super::event::EventSale;
 use super::transfer::is_valid_email;
-use crate::command::{Choice, SaleTerms, SeatCommand};
+use crate::command::{Choice, SeatCommand};
 use crate::ids::{EventId, HoldId, OrderId, TicketId};
-use crate::limits::{
-    BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, HOLD_TTL_RANGE, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PRICE_MAX, REASON_CHARS_MAX,
-};
+use crate::limits::{BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PRICE_MAX, REASON_CHARS_MAX};
 use crate::orders::order_of;
 use crate::outcome::Rejection;
-use crate::plan::{AreaIndex, SeatIndex};
-use crate::pricing::invalid_policies_field;
+use crate::plan::{AREA_CAPACITY_MAX, AreaIndex, SeatIndex};
+use crate::pricing::Policy;
 use crate::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX, TicketAction};
 
 const ACKS_MAX: usize = 4096;
@@ -41,6 +39,9 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::Ticket { event, .. }
         | SeatCommand::Promo { event, .. }
         | SeatCommand::Reprice { event, .. }
+        | SeatCommand::SetTerms { event, .. }
+        | SeatCommand::SetCapacity { event, .. }
+        | SeatCommand::SetTypes { event, .. }
         | SeatCommand::SetPolicy { event, .. } => Some(*event),
         SeatCommand::Money(command) => Some(command.event()),
         SeatCommand::Queue(command) => Some(command.event()),
@@ -62,13 +63,16 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
 /// Only [`Rejection::Malformed`].
 pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(), Rejection> {
     match command {
-        SeatCommand::CreateEvent { terms, .. } => check_terms(terms),
+        SeatCommand::CreateEvent { terms, .. } | SeatCommand::SetTerms { terms, .. } => terms.check(),
+        SeatCommand::SetCapacity { area, capacity, .. } => check_capacity(*area, *capacity, sale),
         SeatCommand::Hold { event, hold, choice, promo, .. } => {
             check_hold_slot(*event, *hold)?;
             promo.as_deref().map_or(Ok(()), |code| promo::check_code("/promo", code))?;
             check_choice(choice, sale)
         }
-        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } => check_hold_slot(*event, *hold),
+        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } | SeatCommand::SetTypes { event, hold, .. } => {
+            check_hold_slot(*event, *hold)
+        }
         SeatCommand::PayBegin { event, hold, order, method, .. } => {
             check_hold_slot(*event, *hold)?;
             new_order(*event, *order)?;
@@ -98,10 +102,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         }
         SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action),
         SeatCommand::Promo { action, .. } => promo::check(action, sale),
-        SeatCommand::SetPolicy { policy, reason, .. } => {
-            chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
-            policy.invalid_field(None).map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/policy{pointer}"), detail)))
-        }
+        SeatCommand::SetPolicy { policy, price, reason, .. } => check_policy(policy, *price, reason),
         SeatCommand::OutboxAck { acks } => {
             if acks.len() > ACKS_MAX || !acks.is_sorted_by(|left, right| left.0 < right.0) {
                 return Err(malformed("/acks", format!("at most {ACKS_MAX}, ascending by target, without duplicates")));
@@ -150,24 +151,19 @@ fn at_most(pointer: &str, text: &str, bytes: usize) -> Result<(), Rejection> {
     if text.len() <= bytes { Ok(()) } else { Err(malformed(pointer, format!("{} bytes: at most {bytes} are allowed", text.len()))) }
 }
 
-fn check_terms(terms: &SaleTerms) -> Result<(), Rejection> {
-    let (shortest, longest) = HOLD_TTL_RANGE;
-    if terms.hold_ttl < shortest || terms.hold_ttl > longest {
-        return Err(malformed("/terms/hold_ttl", format!("{} ms: 1 second to 30 minutes are allowed", terms.hold_ttl.0)));
+fn check_policy(policy: &Policy, price: Option<u64>, reason: &str) -> Result<(), Rejection> {
+    chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
+    if price.is_some_and(|price| price > PRICE_MAX) {
+        return Err(malformed("/price", format!("at most {PRICE_MAX} minor units")));
     }
-    if let Some((pointer, detail)) = terms.refunds.invalid_field() {
-        return Err(malformed(pointer, detail));
+    policy.invalid_field(price).map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/policy{pointer}"), detail)))
+}
+
+fn check_capacity(area: AreaIndex, capacity: u32, sale: Option<&EventSale>) -> Result<(), Rejection> {
+    if sale.is_some_and(|sale| area.0 >= sale.seating.area_count()) {
+        return Err(malformed("/area", "the event's plan has no such area"));
     }
-    if let Some(problem) = terms.entry.invalid_field() {
-        return Err(malformed("/terms/entry", problem));
-    }
-    if let Some((pointer, detail)) = invalid_policies_field(&terms.pricing, &terms.prices) {
-        return Err(malformed(format!("/terms/pricing{pointer}"), detail));
-    }
-    match terms.prices.iter().position(|&price| price > PRICE_MAX) {
-        Some(level) => Err(malformed(format!("/terms/prices/{level}"), format!("at most {PRICE_MAX} minor units"))),
-        None => Ok(()),
-    }
+    if capacity > AREA_CAPACITY_MAX { Err(malformed("/capacity", format!("at most {AREA_CAPACITY_MAX}"))) } else { Ok(()) }
 }
 
 fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> {
@@ -185,6 +181,8 @@ fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> 
             ticket
         }
         TicketAction::EraseReasons { order } => return check_order_slot(event, *order),
+        TicketAction::AddScanner { gate, .. } => return check_gate(gate),
+        TicketAction::UndoScan { ticket, .. } => ticket,
         TicketAction::SetGate { gate, users, .. } => {
             check_gate(gate)?;
             if users.len() > GATE_USERS_MAX {

@@ -107,6 +107,12 @@ impl SeatLedger {
         self.with_agenda(|agenda| agenda.disputed.len())
     }
 
+    /// The numbers of an event's orders with a failed refund that is still owed, and with an undecided dispute.
+    pub fn open_incidents(&self, event: EventId) -> (usize, usize) {
+        let orders = (event, OrderId(0))..=(event, OrderId(u128::MAX));
+        self.with_agenda(|agenda| (agenda.owing.range(orders.clone()).count(), agenda.disputed.range(orders.clone()).count()))
+    }
+
     /// The first cancelled event with orders that still have to be refunded.
     pub fn refund_backlog(&self) -> Option<EventId> {
         self.with_agenda(|agenda| agenda.backlog.first().map(|first| first.0))

@@ -172,6 +172,25 @@ impl EventSale {
         Some(WaitlistView { quantity: waiting.quantity, max_price: waiting.max_price, position, offer })
     }
 
+    /// The buyers on the waiting list with their entries: first those with an offer, then the others in their order. Reads all entries.
+    pub fn waitlist(&self, now: Now) -> Vec<(UserId, WaitlistView)> {
+        let mut entries: Vec<&WaitlistEntry> = self.waitlist.buyers.sorted().into_iter().map(|(_, entry)| entry).collect();
+        entries.sort_by_key(|entry| (entry.offer.is_none(), entry.waiting));
+        let offers = entries.iter().filter(|entry| entry.offer.is_some()).count();
+        let view = |(at, entry): (usize, &WaitlistEntry)| {
+            let Waiting { user, quantity, max_price, .. } = entry.waiting;
+            let (position, offer) =
+                ((at + 1).checked_sub(offers).filter(|_| entry.offer.is_none()), entry.offer.and_then(|hold| self.hold(hold, now)));
+            (user, WaitlistView { quantity, max_price, position, offer })
+        };
+        entries.into_iter().enumerate().map(view).collect()
+    }
+
+    /// The number of buyers on the waiting list, including those with an offer.
+    pub fn waitlist_len(&self) -> usize {
+        self.waitlist.buyers.len()
+    }
+
     /// The end of the sale, as far as the waiting list knows; `None` if nobody is on it.
     pub fn waitlist_end(&self) -> Option<Timestamp> {
         self.waitlist.sales_end.filter(|_| !self.waitlist.buyers.is_empty())

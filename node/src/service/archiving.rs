@@ -45,7 +45,7 @@ impl Archiving {
 
 /// When the doors of an event have closed, its sale has ended, and buyers can no longer refund tickets.
 fn finished_at(event: &Event) -> Timestamp {
-    let ends = [Some(event.terms.entry.doors(event.starts_at).1), event.refunds_until(), event.ends_at()];
+    let ends = [Some(event.doors().1), event.refunds_until(&event.terms.refunds), event.ends_at()];
     ends.into_iter().flatten().fold(event.sales_end(), Timestamp::max)
 }
 

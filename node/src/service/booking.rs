@@ -34,6 +34,9 @@ impl Booking for Service {
     async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
+        if input.is_in_person {
+            return Box::pin(self.hold_in_person(write, event, input)).await;
+        }
         let sale_round = self.round_number(cx, event, input.sale_round).await?;
         if let Some(applied) = self.decided_hold(request, event, &input, sale_round)? {
             return hold_of(applied);
@@ -59,6 +62,28 @@ impl Booking for Service {
         };
         let found = self.find(cx, self.seats(event)?, look).await?;
         found.filter(|found| found.value.hold.user == caller.user).ok_or(Failure::NotFound("hold"))
+    }
+
+    async fn set_ticket_types(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        names: Vec<Option<String>>,
+    ) -> BackendResult<Written<HoldInfo>> {
+        let WriteContext { cx, caller, request } = write;
+        check_same_slot(event, hold)?;
+        // A type keeps its number for ever, so any replica that knows the name will do.
+        let look = |catalog: &CatalogLedger| {
+            let terms = &catalog.event(event)?.terms;
+            let number = |name: &Option<String>| name.as_deref().map_or(Some(None), |name| terms.type_named(name).map(Some));
+            Some((terms.currency, names.iter().map(number).collect::<Option<Vec<_>>>()?))
+        };
+        let found = self.find(cx, &self.catalog, look).await?;
+        let unknown = || invalid("/ticket_types", "no_such_type", "must have names from the event's ticket_types, or null");
+        let (currency, types) = found.ok_or_else(unknown)?.value;
+        let command = SeatCommand::SetTypes { request, event, hold, user: caller.user, types, bounds: self.payable_totals(currency) };
+        hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 
     async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
@@ -202,7 +227,7 @@ pub(super) fn check_same_slot(event: EventId, hold: HoldId) -> BackendResult<()>
     if hold.slot() == event.slot() { Ok(()) } else { Err(invalid("/hold", "wrong_event", "the hold belongs to another event")) }
 }
 
-fn hold_of(applied: Applied<SeatOutcome>) -> BackendResult<Written<HoldInfo>> {
+pub(super) fn hold_of(applied: Applied<SeatOutcome>) -> BackendResult<Written<HoldInfo>> {
     match applied.outcome {
         SeatOutcome::Hold(info) => Ok(Written { value: info, revision: applied.revision, replayed: applied.replayed }),
         SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),

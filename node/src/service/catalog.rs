@@ -17,9 +17,11 @@ use boxoffice_ledger::plan::Plan;
 use boxoffice_ledger::plan::encode_plan;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
+use parking_lot::MutexGuard;
 
 use super::events::{bad_cursor, check_role, invalid};
-use super::{Applied, Service, audited, refused};
+use super::import::names::place;
+use super::{Applied, Names, Service, audited, refused};
 use crate::mail::templates;
 use crate::new_id;
 
@@ -62,30 +64,11 @@ impl Catalog for Service {
     ) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
-        let mut venue = match target {
+        let before = match target {
             Some((id, version)) => Venue { version, ..self.own_venue(cx, caller, id).await? },
-            None => Venue {
-                id: VenueId::new(new_id::now_ms(), CATALOG_SLOT, new_id::entropy()),
-                name: String::new(),
-                city: String::new(),
-                country: String::new(),
-                time_zone: String::new(),
-                plan: None,
-                capacity: 0,
-                address: None,
-                owner: owner_of_new(caller),
-                version: 0,
-            },
+            None => blank_venue(caller),
         };
-        let before = venue.clone();
-        venue.name = input.name.unwrap_or(venue.name);
-        venue.city = input.city.unwrap_or(venue.city);
-        venue.country = input.country.unwrap_or(venue.country);
-        venue.time_zone = input.time_zone.unwrap_or(venue.time_zone);
-        venue.address = input.address.or(venue.address).filter(|address| !address.is_empty());
-        if jiff::tz::TimeZone::get(&venue.time_zone).is_err() {
-            return Err(invalid("/time_zone", "unknown_time_zone", "use an IANA name such as America/New_York"));
-        }
+        let venue = changed_venue(before.clone(), input)?;
         if venue.version != 0 && venue != before {
             self.check_not_shown_elsewhere(caller, |event| event.venue == venue.id)?;
         }
@@ -110,8 +93,12 @@ impl Catalog for Service {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
         let venue = self.own_venue(cx, caller, id).await?;
-        let capacity = plan.capacity();
-        let bytes = encode_plan(&plan);
+        let hash = self.store_plan(cx, &plan).await?;
+        self.put_venue_entry(write, Venue { plan: Some(hash), capacity: plan.capacity(), ..venue }).await
+    }
+
+    async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash> {
+        let bytes = encode_plan(plan);
         if bytes.len() > PLAN_BYTES_MAX {
             return Err(invalid("", "plan_too_large", "the plan is larger than 16 MiB when encoded"));
         }
@@ -124,7 +111,16 @@ impl Catalog for Service {
                 }
             }
         }
-        self.put_venue_entry(write, Venue { plan: Some(hash), capacity, ..venue }).await
+        Ok(hash)
+    }
+
+    async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>> {
+        self.fresh(cx, CATALOG).await?;
+        let wanted = place(name, city);
+        let id = self.current_names().venue(&wanted, owner_of_new(caller));
+        // The index keeps former names.
+        let venue = id.and_then(|id| self.catalog.read().venue(id).cloned());
+        Ok(venue.filter(|venue| place(&venue.name, &venue.city) == wanted).map(Arc::new))
     }
 
     async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>> {
@@ -179,6 +175,13 @@ impl Catalog for Service {
 }
 
 impl Service {
+    /// The names of all venues and performers that this node knows.
+    pub(super) fn current_names(&self) -> MutexGuard<'_, Names> {
+        let mut names = self.names.lock();
+        names.refresh(&self.catalog.read());
+        names
+    }
+
     /// A venue that the caller may change.
     async fn own_venue(&self, cx: Context, caller: Caller, id: VenueId) -> BackendResult<Venue> {
         let venue = Venue::clone(&self.venue(cx, id).await?.value);
@@ -196,7 +199,7 @@ impl Service {
         Ok(())
     }
 
-    async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> BackendResult<Written<Arc<Venue>>> {
+    pub(super) async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, request } = write;
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutVenue { request, venue }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
@@ -206,7 +209,7 @@ impl Service {
     }
 
     /// The id of a stored object, once this node has applied the write.
-    async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> BackendResult<u128> {
+    pub(super) async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> BackendResult<u128> {
         match &applied.outcome {
             CatalogOutcome::Stored { id, .. } => {
                 self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
@@ -247,6 +250,33 @@ impl Service {
             plan,
         })
     }
+}
+
+pub(super) fn blank_venue(caller: Caller) -> Venue {
+    Venue {
+        id: VenueId::new(new_id::now_ms(), CATALOG_SLOT, new_id::entropy()),
+        name: String::new(),
+        city: String::new(),
+        country: String::new(),
+        time_zone: String::new(),
+        plan: None,
+        capacity: 0,
+        address: None,
+        owner: owner_of_new(caller),
+        version: 0,
+    }
+}
+
+pub(super) fn changed_venue(mut venue: Venue, input: VenueInput) -> BackendResult<Venue> {
+    venue.name = input.name.unwrap_or(venue.name);
+    venue.city = input.city.unwrap_or(venue.city);
+    venue.country = input.country.unwrap_or(venue.country);
+    venue.time_zone = input.time_zone.unwrap_or(venue.time_zone);
+    venue.address = input.address.or(venue.address).filter(|address| !address.is_empty());
+    if jiff::tz::TimeZone::get(&venue.time_zone).is_err() {
+        return Err(invalid("/time_zone", "unknown_time_zone", "use an IANA name such as America/New_York"));
+    }
+    Ok(venue)
 }
 
 /// The owner of a new object. What operators create belongs to all operators.

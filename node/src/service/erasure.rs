@@ -240,7 +240,7 @@ impl Service {
 
 /// When the doors of an event close.
 pub fn closes_at(event: &Event) -> Timestamp {
-    event.terms.entry.doors(event.starts_at).1
+    event.doors().1
 }
 
 /// These commands have no second effect, so a repeat needs no remembered reply.

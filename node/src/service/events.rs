@@ -5,27 +5,26 @@ use std::time::Instant;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, CreatedEvent, EventFilter, EventPatch, EventView, Events, Failure, Freshness, NewEvent, Page, Problem,
-    Read, SaleStage, SaleView, WriteContext, Written,
+    BackendResult, Caller, Context, EventFilter, EventInput, EventView, Events, Failure, ManagedEvent, Page, Problem, Read, SaleStage,
+    SaleView, SavedEvent, When, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SeatCommand};
+use boxoffice_ledger::command::{BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId};
-use boxoffice_ledger::limits::EVENT_DURATION_MAX;
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::outcome::{CatalogOutcome, Rejection, SeatOutcome};
-use boxoffice_ledger::plan::SeatIndex;
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::requests::{Lookup, Requests};
-use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::SaleState;
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::crash_point;
 
 use super::archive_reads::archived_sale;
+use super::catalog::page_of;
 use super::{Service, audited, refused};
 use crate::event_lists::Rank;
-use crate::new_id;
 use crate::replica::Replica;
 
 #[async_trait]
@@ -55,95 +54,61 @@ impl Events for Service {
 
     async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> BackendResult<Read<EventView>> {
         let found = self.find(cx, &self.catalog, |catalog| self.listing(catalog, id)).await?;
-        let visible = found.filter(|found| may_see(&found.value.event, caller)).ok_or(Failure::NotFound("event"))?;
+        let may_see = |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| self.may_manage(caller, event));
+        let visible = found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
         Ok(visible.map(|view| self.with_sale(view)))
     }
 
-    async fn create_event(&self, write: WriteContext, new: NewEvent) -> BackendResult<Written<CreatedEvent>> {
-        let WriteContext { cx, caller, request } = write;
+    async fn managed_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Read<EventView>> {
         check_role(caller, Role::Coordinator)?;
-        let venue = self.find(cx, &self.catalog, |catalog| catalog.venue(new.venue).map(|venue| venue.plan)).await?;
-        let Some(venue) = venue else { return Err(invalid("/venue", "no_such_venue", "this venue does not exist")) };
-        let Some(plan) = venue.value else {
-            return Err(invalid("/venue", "no_plan", "the venue has no seating plan yet: POST /venue/{id}/plan first"));
-        };
-        self.check_payable(&new.terms)?;
-        self.check_images(&new.images).await?;
-        let duration = new.ends_at.map(|end| duration(new.starts_at, end)).transpose()?;
-        let published = new.status == EventStatus::Published;
-        let mut event = Event {
-            id: EventId::new(new_id::now_ms(), new_id::random_slot(), new_id::entropy()),
-            name: new.name,
-            description: new.description,
-            category: new.category,
-            venue: new.venue,
-            performers: new.performers,
-            starts_at: new.starts_at,
-            previous_start: None,
-            sales_end: new.sales_end,
-            first_start: None,
-            news: 0,
-            known_start: None,
-            plan,
-            terms: new.terms,
-            owner: caller.user,
-            status: new.status,
-            provisioned: false,
-            version: 0,
-            images: new.images,
-            duration,
-            organiser: None,
-            palette: None,
-            min_age: None,
-        };
-        new.details.apply(&mut event);
-        check_sale_times(&event, "/sales_end_at")?;
-        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
-        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
-        let id = match &applied.outcome {
-            CatalogOutcome::Stored { id, .. } => EventId(*id),
-            CatalogOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
-            CatalogOutcome::Done => return Err(Failure::Unknown),
-        };
-        self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
-        let ready = !published || self.wait_until_on_sale(cx, id).await;
-        let view = self.event_view(id).ok_or(Failure::Unknown)?;
-        Ok(applied.written(CreatedEvent { view, ready }))
+        let found = self.event(cx, Some(caller), id).await?;
+        if self.may_manage(caller, &found.value.event) { Ok(found) } else { Err(Failure::NotFound("event")) }
     }
 
-    async fn update_event(&self, write: WriteContext, id: EventId, version: u64, patch: EventPatch) -> BackendResult<Written<EventView>> {
-        let WriteContext { cx, caller, request } = write;
-        let mut event = self.own_event(cx, caller, id).await?;
-        event.version = version;
-        event.name = patch.name.unwrap_or(event.name);
-        event.description = patch.description.unwrap_or(event.description);
-        event.category = patch.category.unwrap_or(event.category);
-        patch.details.apply(&mut event);
-        if let Some(starts_at) = patch.starts_at {
-            move_start(&mut event, starts_at);
-        }
-        if let Some(end) = patch.ends_at {
-            event.duration = Some(duration(event.starts_at, end)?);
-        }
-        event.sales_end = patch.sales_end.or(event.sales_end);
-        event.performers = patch.performers.unwrap_or(event.performers);
-        if let Some(pricing) = patch.pricing {
-            self.check_policies_payable(event.terms.currency, &pricing, &event.terms.prices)?;
-            event.terms.pricing = pricing;
-        }
-        if let Some(images) = patch.images {
-            self.check_images(&images).await?;
-            event.images = images;
-        }
-        let checked = match (patch.starts_at, patch.sales_end) {
-            (Some(_), _) => self.check_sellable(&event),
-            (None, Some(_)) => check_sale_times(&event, "/sales_end_at"),
-            (None, None) => Ok(()),
+    /// The cursor is the rank of the last event on the page: the start if it is upcoming, or its complement.
+    async fn managed_events(
+        &self,
+        cx: Context,
+        caller: Caller,
+        when: Option<When>,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<ManagedEvent>>> {
+        let parse = |text: &str| text.split_once('.').and_then(|(rank, id)| Some((rank.parse::<u64>().ok()?, EventId::parse(id).ok()?)));
+        let (after, now) = (cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?, self.clock());
+        let rank = |event: &Event| {
+            let is_past = event.status != EventStatus::Draft && event.doors().1 <= now;
+            let fits = when.is_none_or(|when| is_past == (when == When::Past)) && self.may_manage(caller, event);
+            Some((if is_past { !event.starts_at.0 } else { event.starts_at.0 }, event.id)).filter(|rank| fits && Some(*rank) > after)
         };
-        if let Err(refusal) = checked {
+        let found = self.read(cx, &self.catalog, |catalog| catalog.events().filter_map(rank).collect::<Vec<_>>()).await?;
+        Ok(found.map(|mut ranks| {
+            ranks.sort_unstable();
+            let Page { items, next } = page_of(ranks, limit, |(rank, id)| format!("{rank}.{id}"));
+            Page { items: items.into_iter().filter_map(|(_, id)| self.with_figures(id)).collect(), next }
+        }))
+    }
+
+    async fn save_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>> {
+        check_role(write.caller, Role::Coordinator)?;
+        let event = self.prepare_event(write, input).await?;
+        self.put_event(write, event).await
+    }
+
+    async fn delete_draft(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
+        if let Err(refusal) = self.own_event(cx, caller, event).await {
             self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
         }
-        self.put_event(write, event).await
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::DeleteEvent { request, event }));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        self.wait_for_stored(cx, &applied).await?;
+        Ok(applied.written(()))
+    }
+
+    async fn set_capacity(&self, write: WriteContext, event: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>> {
+        self.own_event(write.cx, write.caller, event).await?;
+        self.staff_write(write, event, SeatCommand::SetCapacity { request: write.request, event, area, capacity }).await
     }
 
     async fn publish_event(&self, write: WriteContext, id: EventId, open: Option<bool>) -> BackendResult<Written<EventView>> {
@@ -160,22 +125,33 @@ impl Events for Service {
             event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
         }
         event.status = EventStatus::Published;
-        let mut written = self.put_event(write, event).await?;
-        self.wait_until_on_sale(cx, id).await;
-        written.value = self.event_view(id).unwrap_or(written.value);
-        Ok(written)
+        self.put_event(write, event).await.map(view_of)
     }
 
-    async fn postpone_event(&self, write: WriteContext, id: EventId, starts_at: Timestamp) -> BackendResult<Written<EventView>> {
+    async fn postpone_event(&self, write: WriteContext, id: EventId, starts_at: Option<Timestamp>) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.own_event(cx, caller, id).await?;
-        let before = event.starts_at;
-        move_start(&mut event, starts_at);
-        event.previous_start = Some(before);
-        if let Err(refusal) = self.check_sellable(&event) {
+        let refusal = match starts_at {
+            _ if event.status != EventStatus::Published => {
+                let detail = format!("the event is {}: only a published event can be postponed", event.status.into_str());
+                Some(Failure::Rejected(Rejection::WrongState { detail }, self.fresh(cx, CATALOG).await?.0))
+            }
+            Some(start) if start == event.starts_at && !event.is_undated => {
+                Some(invalid("/starts_at", "invalid", "must differ from the current start of the event"))
+            }
+            Some(start) => {
+                event.move_start(start);
+                self.start_error(&event)
+            }
+            None => {
+                event.is_undated = true;
+                None
+            }
+        };
+        if let Some(refusal) = refusal {
             self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
         }
-        self.put_event(write, event).await
+        self.put_event(write, event).await.map(view_of)
     }
 
     async fn move_sale(&self, write: WriteContext, id: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
@@ -285,12 +261,23 @@ impl Service {
         })
     }
 
-    /// Waits until the event's group has created the sale and this node has applied that. False when the deadline comes first.
-    async fn wait_until_on_sale(&self, cx: Context, id: EventId) -> bool {
+    /// An event with its revenue and its open incidents, as far as this node knows.
+    fn with_figures(&self, id: EventId) -> Option<ManagedEvent> {
+        let view = self.event_view(id)?;
+        let ledger = self.seats(id).ok()?.read();
+        let revenue = ledger.event(id).map(EventSale::revenue).or_else(|| Some(ledger.stubs().archived(id)?.revenue));
+        let (failed_refunds, open_disputes) = ledger.open_incidents(id);
+        Some(ManagedEvent { view, revenue: revenue.unwrap_or(0), failed_refunds, open_disputes })
+    }
+
+    /// Waits until the event's group has the sale with its newest terms, and this node has applied that. False when the deadline comes
+    /// first.
+    async fn wait_for_terms(&self, cx: Context, id: EventId) -> bool {
         let Some(group) = self.groups.get(&CATALOG) else { return false };
+        let is_delivered = |event: &Event| event.provisioned && event.delivered_terms == event.terms.version;
         loop {
             let applied = group.applied();
-            if self.catalog.read().event(id).is_some_and(|event| event.provisioned) {
+            if self.catalog.read().event(id).is_some_and(is_delivered) {
                 return self.barrier(cx, self.event_group(id)).await.is_ok();
             }
             if Instant::now() >= cx.deadline || group.wait_applied(applied + 1, cx.deadline.into()).await.is_err() {
@@ -313,85 +300,56 @@ impl Service {
         if is_new { Err(refusal) } else { Ok(()) }
     }
 
-    /// Refuses a new start that leaves no time for sales. The end of the sale moves with the start.
-    fn check_sellable(&self, event: &Event) -> BackendResult<()> {
+    /// Why an event cannot have its new start. The end of the sale has moved with it.
+    fn start_error(&self, event: &Event) -> Option<Failure> {
         let end = event.sales_end();
-        if event.status != EventStatus::Cancelled && end <= self.clock() {
-            return Err(invalid("/sales_end_at", "in_the_past", "the sale would end in the past: change sales_end_at, too"));
+        if end <= self.clock() {
+            return Some(invalid("/sales_end_at", "in_the_past", "the sale would end in the past: change sales_end_at, too"));
         }
-        check_sale_times(event, "/starts_at")
+        let is_too_early = event.terms.opens_at.is_some_and(|opens_at| opens_at >= end);
+        is_too_early.then(|| invalid("/starts_at", "too_early", "the sale would end before it opens"))
     }
 
-    /// An event that the caller may manage: one of their own, or any event for operators.
+    pub(super) fn may_manage(&self, caller: Caller, event: &Event) -> bool {
+        self.manages(caller, Some(event.owner))
+    }
+
+    /// An event that the caller may manage.
     pub(super) async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
         check_role(caller, Role::Coordinator)?;
         let event = self.find(cx, &self.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
-        if may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
+        if self.may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
     }
 
-    async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<EventView>> {
+    /// Writes a command of staff to an event's group, with an entry in the audit trail.
+    pub(super) async fn staff_write(&self, write: WriteContext, event: EventId, command: SeatCommand) -> BackendResult<Written<()>> {
+        let command = SeatCommand::Audited(audited(write.cx, write.caller, command));
+        let applied = self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?;
+        match applied.outcome {
+            SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Ok(applied.written(())),
+        }
+    }
+
+    /// Stores an event. If that gives its group something to do, waits for it.
+    async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
-        let id = event.id;
         if let Err(refusal) = self.recall_if_running(cx, &event).await {
             self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
         }
+        let is_unchanged = |old: &Event| old.provisioned && SaleTerms { version: old.terms.version, ..event.terms.clone() } == old.terms;
+        let must_wait = event.status == EventStatus::Published && !self.catalog.read().event(event.id).is_some_and(is_unchanged);
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
-        if let CatalogOutcome::Rejected(rejection) = applied.outcome {
-            return refused(rejection, applied.revision, applied.replayed);
-        }
-        self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
+        let id = EventId(self.wait_for_stored(cx, &applied).await?);
+        let ready = !must_wait || self.wait_for_terms(cx, id).await;
         let view = self.event_view(id).ok_or(Failure::Unknown)?;
-        Ok(applied.written(view))
+        Ok(applied.written(SavedEvent { view, ready }))
     }
 }
 
-/// Refuses a sale that ends before it opens, or goes on when tickets no longer admit. `changed` points to the field that was set.
-fn check_sale_times(event: &Event, changed: &str) -> BackendResult<()> {
-    let end = event.sales_end();
-    if event.terms.opens_at.is_some_and(|opens_at| opens_at >= end) {
-        return Err(invalid(changed, "too_early", "the sale would end before it opens"));
-    }
-    if end > event.terms.entry.doors(event.starts_at).1 {
-        return Err(invalid("/sales_end_at", "too_late", "must not be after the doors close: see entry.doors_after_s"));
-    }
-    Ok(())
-}
-
-/// Whether the caller may manage an event: one of their own, or any event for operators.
-pub(super) fn may_manage(caller: Caller, event: &Event) -> bool {
-    caller.role >= Role::Operator || (caller.role >= Role::Coordinator && event.owner == caller.user)
-}
-
-/// Changes the start of an event. The end of its sale moves by the same time, and the public sees the previous start. The deadline for
-/// refunds only moves while the event is a draft, because buyers rely on it later.
-fn move_start(event: &mut Event, starts_at: Timestamp) {
-    let moved = |end: Timestamp| match starts_at.0.checked_sub(event.starts_at.0) {
-        Some(later) => Timestamp(end.0.saturating_add(later)),
-        None => Timestamp(end.0.saturating_sub(event.starts_at.0 - starts_at.0)),
-    };
-    event.sales_end = event.sales_end.map(moved);
-    if event.status == EventStatus::Draft {
-        event.terms.refunds.until = event.terms.refunds.until.map(moved);
-    }
-    if event.status == EventStatus::Published && starts_at != event.starts_at {
-        event.previous_start = Some(event.starts_at);
-    }
-    event.starts_at = starts_at;
-}
-
-/// How long an event with this start and end lasts.
-fn duration(starts_at: Timestamp, ends_at: Timestamp) -> BackendResult<Millis> {
-    let duration = ends_at.since(starts_at);
-    if duration == Millis(0) || duration > EVENT_DURATION_MAX {
-        return Err(invalid("/ends_at", "out_of_range", "must be after the start, by at most 366 days"));
-    }
-    Ok(duration)
-}
-
-/// Whether the caller may see the event.
-fn may_see(event: &Event, caller: Option<Caller>) -> bool {
-    event.status != EventStatus::Draft || caller.is_some_and(|caller| caller.user == event.owner || caller.role >= Role::Operator)
+fn view_of(saved: Written<SavedEvent>) -> Written<EventView> {
+    Written { value: saved.value.view, revision: saved.revision, replayed: saved.replayed }
 }
 
 /// Refuses a caller below `role`.

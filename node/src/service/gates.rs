@@ -1,38 +1,55 @@
 //! Gates: online and offline scans, the data that gates need offline, and the coordinator's report.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventTicket, Failure, GateInput, GateView, Gates, OfflineScan, Page, Read, Revision, ScanInput,
-    ScanReport, ScanView, TicketKey, Uploaded, WriteContext, Written,
+    BackendResult, Caller, Context, EventView, Failure, Found, GateInput, GateView, Gates, OfflineScan, Read, RecordQuery, Revision,
+    ScanInput, ScanReport, ScanView, Shown, TicketKey, Uploaded, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Text};
-use boxoffice_ledger::command::{Event, SeatCommand};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
-use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{Gate, SeatLedger};
-use boxoffice_ledger::tickets::{Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome, TicketState};
+use boxoffice_ledger::tickets::{Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome};
 use boxoffice_ledger::time::Timestamp;
 
-use super::catalog::page_of;
-use super::events::{bad_cursor, may_manage};
-use super::{Service, audited, refused};
+use super::Service;
+use super::event_input::part_of;
+use super::events::invalid;
 use crate::tickets::keys::from_keyboard_input;
+
+/// When a new day of an event begins at its venue, for daily entry. Concerts end after midnight.
+const DAY_BEGINS: jiff::civil::Time = jiff::civil::time(5, 0, 0, 0);
 
 #[async_trait]
 impl Gates for Service {
     async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> BackendResult<Written<()>> {
-        let WriteContext { cx, caller, request } = write;
-        self.own_event(cx, caller, event).await?;
+        self.own_event(write.cx, write.caller, event).await?;
         let action = TicketAction::SetGate { gate: gate.name, users: gate.users, is_closed: gate.is_closed };
-        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Ticket { request, event, action }));
-        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        match applied.outcome {
-            SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
-            _ => Ok(applied.written(())),
+        self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await
+    }
+
+    async fn add_scanner(&self, write: WriteContext, event: EventId, gate: String) -> BackendResult<Written<(UserId, Timestamp)>> {
+        let doors_close = self.own_event(write.cx, write.caller, event).await?.doors().1;
+        self.check_doors_not_closed(write.cx, doors_close).await?;
+        let user = UserId(part_of(write, "scanner").request.id.0);
+        let action = TicketAction::AddScanner { gate, user };
+        let Written { revision, replayed, .. } =
+            self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await?;
+        Ok(Written { value: (user, doors_close), revision, replayed })
+    }
+
+    async fn undo_scan(&self, write: WriteContext, event: EventId, ticket: TicketId, gate: Option<String>) -> BackendResult<Written<()>> {
+        let (known, by) = self.door_event(write.cx, write.caller, event, Gate::allows_scanner).await?;
+        if by.is_some() {
+            self.check_doors_not_closed(write.cx, known.event.doors().1).await?;
+            gate.as_ref().ok_or_else(|| invalid("/gate", "missing", "is required for stewards"))?;
         }
+        let action = TicketAction::UndoScan { ticket, gate, by };
+        self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await
     }
 
     async fn scan(&self, cx: Context, caller: Caller, input: ScanInput) -> BackendResult<Written<ScanView>> {
@@ -40,26 +57,28 @@ impl Gates for Service {
             Some(event) => Some(self.door_event(cx, caller, event, Gate::allows_scanner).await?),
             None => None,
         };
-        let pass = self.keyring.verify(&from_keyboard_input(&input.code)).ok_or(Failure::NotAdmitted(ScanReason::BadCode))?;
-        let (event, by) = match named {
-            Some(found) if found.0.id == pass.event => found,
+        let claim = self.claim(&input.shown, input.event).ok_or(Failure::NotAdmitted(ScanReason::BadCode))?;
+        let (view, by) = match named {
+            Some(found) if found.0.event.id == claim.event => found,
             Some(_) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
             // A scan that names no event counts for the ticket's event, if the caller may scan there.
-            None => match self.door_event(cx, caller, pass.event, Gate::allows_scanner).await {
+            None => match self.door_event(cx, caller, claim.event, Gate::allows_scanner).await {
                 Err(Failure::NotFound(_)) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
                 other => other?,
             },
         };
-        let claim = Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch };
-        let ScanInput { gate, nonce, direction, .. } = input;
-        let made = GateScan { event: &event, gate: &gate, nonce: &nonce, direction, claim: Some(claim), offline_at: None, by };
-        let applied = self.ticket_write(cx, event.id, made.request(), made.action()).await?;
+        let ScanInput { gate, nonce, direction, shown, .. } = input;
+        let made = GateScan { view: &view, gate: &gate, nonce: &nonce, direction, shown: &shown, claim: Some(claim), offline_at: None, by };
+        let applied = self.ticket_write(cx, claim.event, made.request(), made.action(self.clock())).await?;
         let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else { return Err(Failure::Unknown) };
-        // The seat of an issued ticket never changes, so this replica is good enough even if it is slightly behind.
-        let found = self.find(cx, self.seats(event.id)?, |ledger| ledger.ticket(event.id, pass.ticket)).await?;
-        let ticket = found.ok_or(Failure::Unknown)?.value;
+        // The seat and the type of an issued ticket never change, so this replica is good enough even if it is slightly behind.
+        let look = |ledger: &SeatLedger| {
+            let (sale, ticket) = (ledger.event(claim.event)?, ledger.ticket(claim.event, claim.ticket)?);
+            Some((ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned()), ticket))
+        };
+        let (ticket_type, ticket) = self.find(cx, self.seats(claim.event)?, look).await?.ok_or(Failure::Unknown)?.value;
         let initials = user.map(|user| self.initials(user)).unwrap_or_default();
-        Ok(applied.written(ScanView { ticket, initials, direction, entries, at }))
+        Ok(applied.written(ScanView { ticket, ticket_type, initials, direction, entries, at }))
     }
 
     /// Scans of the same ticket are written in order; others are written concurrently.
@@ -71,8 +90,8 @@ impl Gates for Service {
         gate: String,
         scans: Vec<OfflineScan>,
     ) -> BackendResult<Written<Vec<Uploaded>>> {
-        let (event, by) = self.door_event(cx, caller, event, Gate::accepts_offline_scans).await?;
-        let claims: Vec<Option<Claim>> = scans.iter().map(|scan| self.claim(&scan.code)).collect();
+        let (view, by) = self.door_event(cx, caller, event, Gate::accepts_offline_scans).await?;
+        let claims: Vec<Option<Claim>> = scans.iter().map(|scan| self.claim(&scan.shown, Some(event))).collect();
         let mut uploaded = Vec::with_capacity(scans.len());
         let mut last: Option<(Revision, bool)> = None;
         while uploaded.len() < scans.len() {
@@ -80,10 +99,10 @@ impl Gates for Service {
             let mut seen = BTreeSet::new();
             let apart = claims[from..].iter().take_while(|claim| claim.is_none_or(|claim| seen.insert(claim.ticket))).count();
             let wave = (from..from + apart).map(|at| {
-                let OfflineScan { nonce, at: scanned_at, direction, code } = &scans[at];
+                let OfflineScan { nonce, at: scanned_at, direction, shown } = &scans[at];
                 let (offline_at, claim) = (Some(*scanned_at), claims[at]);
-                let made = GateScan { event: &event, gate: &gate, nonce, direction: *direction, claim, offline_at, by };
-                self.ticket_write(cx, event.id, made.request_of(code), made.action())
+                let made = GateScan { view: &view, gate: &gate, nonce, direction: *direction, shown, claim, offline_at, by };
+                self.ticket_write(cx, event, made.request(), made.action(*scanned_at))
             });
             for done in futures::future::join_all(wave).await {
                 let done = done?;
@@ -99,9 +118,10 @@ impl Gates for Service {
     }
 
     async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<GateView>> {
-        let (event, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
-        let dead = self.frozen_sale(cx, event.id).await?.map(|sale| sale.dead_codes());
-        Ok(dead.map(|dead| GateView { doors: doors(&event), event: Arc::new(event), dead }))
+        let (EventView { event, venue, .. }, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
+        let time_zone = venue.time_zone.clone();
+        let sale = self.frozen_sale(cx, event.id).await?;
+        Ok(sale.map(|sale| GateView { event, time_zone, issued: sale.totals().sold, admitted: sale.admitted(), dead: sale.dead_codes() }))
     }
 
     async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>> {
@@ -122,23 +142,18 @@ impl Gates for Service {
         Ok(Read { value, revision, age_ms })
     }
 
-    async fn event_tickets(
+    async fn door_list(
         &self,
         cx: Context,
         caller: Caller,
         event: EventId,
-        state: Option<TicketState>,
+        after: Option<TicketId>,
         limit: usize,
-        cursor: Option<&str>,
-    ) -> BackendResult<Read<Page<EventTicket>>> {
-        let after = cursor.map(|text| TicketId::parse(text).map_err(|_| bad_cursor())).transpose()?;
-        self.own_event(cx, caller, event).await?;
-        let (Read { value: sale, revision, age_ms }, now) = (self.frozen_sale(cx, event).await?, self.clock());
-        let stands = |ticket| sale.ticket_state(ticket, now);
-        let found = sale.tickets_after(after, limit + 1, |ticket| state.is_none() || stands(ticket) == state);
-        let view = |id| Some(EventTicket { ticket: sale.ticket(id)?, state: stands(id)?, scanned: sale.last_scan(id) });
-        let items: Vec<EventTicket> = found.into_iter().filter_map(view).collect();
-        Ok(Read { value: page_of(items, limit, |view| view.ticket.id.to_string()), revision, age_ms })
+    ) -> BackendResult<Read<Found<TicketId>>> {
+        let (view, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
+        self.check_doors_not_closed(cx, view.event.doors().1).await?;
+        self.audit_door_list(cx, caller, event).await?;
+        self.tickets_of_event(cx, view, RecordQuery { text: None, state: None, after, limit }).await
     }
 
     fn ticket_keys(&self) -> Vec<TicketKey> {
@@ -147,9 +162,22 @@ impl Gates for Service {
 }
 
 impl Service {
-    fn claim(&self, code: &str) -> Option<Claim> {
-        let pass = self.keyring.verify(&from_keyboard_input(code))?;
-        Some(Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch })
+    /// What a gate was shown; `None` for a code that is not valid. A ticket from the door list belongs to the gate's event.
+    fn claim(&self, shown: &Shown, event: Option<EventId>) -> Option<Claim> {
+        match shown {
+            Shown::Ticket(ticket) => Some(Claim { event: event?, ticket: *ticket, epoch: 0 }),
+            Shown::Code(code) => {
+                let pass = self.keyring.verify(&from_keyboard_input(code))?;
+                Some(Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch })
+            }
+        }
+    }
+
+    async fn check_doors_not_closed(&self, cx: Context, doors_close: Timestamp) -> BackendResult<()> {
+        if doors_close > self.clock() {
+            return Ok(());
+        }
+        Err(Failure::Rejected(Rejection::WrongState { detail: "the doors have closed".into() }, self.fresh(cx, CATALOG).await?.0))
     }
 
     /// Returns the event if the caller may scan there. The organiser and operators may scan at every gate. Other accounts need a gate that
@@ -160,16 +188,15 @@ impl Service {
         caller: Caller,
         event: EventId,
         lets: fn(&Gate, Option<UserId>) -> bool,
-    ) -> BackendResult<(Event, Option<UserId>)> {
-        let found = self.find(cx, &self.catalog, |catalog| catalog.event(event).cloned()).await?;
-        let event = found.ok_or(Failure::NotFound("event"))?.value;
-        if may_manage(caller, &event) {
-            return Ok((event, None));
+    ) -> BackendResult<(EventView, Option<UserId>)> {
+        let view = self.find(cx, &self.catalog, |catalog| self.listing(catalog, event)).await?.ok_or(Failure::NotFound("event"))?.value;
+        if self.may_manage(caller, &view.event) {
+            return Ok((view, None));
         }
         let is_registered =
-            |ledger: &SeatLedger| ledger.event(event.id)?.gates().iter().any(|gate| lets(gate, Some(caller.user))).then_some(());
-        self.find_in_memory(cx, event.id, is_registered).await?.ok_or(Failure::NotFound("event"))?;
-        Ok((event, Some(caller.user)))
+            |ledger: &SeatLedger| ledger.event(event)?.gates().iter().any(|gate| lets(gate, Some(caller.user))).then_some(());
+        self.find_in_memory(cx, event, is_registered).await?.ok_or(Failure::NotFound("event"))?;
+        Ok((view, Some(caller.user)))
     }
 
     /// Initials of a user, if this node knows the account.
@@ -183,10 +210,11 @@ impl Service {
 
 /// A scan by a gate.
 struct GateScan<'a> {
-    event: &'a Event,
+    view: &'a EventView,
     gate: &'a str,
     nonce: &'a str,
     direction: Direction,
+    shown: &'a Shown,
     claim: Option<Claim>,
     offline_at: Option<Timestamp>,
     by: Option<UserId>,
@@ -196,36 +224,38 @@ impl GateScan<'_> {
     /// The same for every retry of this scan, on any node. Another code with the same nonce gives the same id with another fingerprint,
     /// which the ledger refuses.
     fn request(&self) -> Request {
-        self.request_of("")
-    }
-
-    /// Like [`GateScan::request`]; `code` distinguishes codes that could not be verified.
-    fn request_of(&self, code: &str) -> Request {
         let kind: &[u8] = if self.offline_at.is_some() { b"offline" } else { b"online" };
         let id = self.hash(&[kind, self.gate.as_bytes(), self.nonce.as_bytes()]);
         let claim = self.claim.map_or((0, 0), |claim| (claim.ticket.0, claim.epoch));
-        let code = if self.claim.is_some() { "" } else { code };
+        // Codes that could not be verified differ only by their text.
+        let code = match self.shown {
+            Shown::Code(code) if self.claim.is_none() => code,
+            _ => "",
+        };
         let direction = [self.direction as u8];
         let print = self.hash(&[&claim.0.to_le_bytes(), &claim.1.to_le_bytes(), &direction, code.as_bytes()]);
         Request { id: RequestId(id), fingerprint: print as u64 }
     }
 
-    fn action(&self) -> TicketAction {
+    /// `at` is the time of the scan.
+    fn action(&self, at: Timestamp) -> TicketAction {
         TicketAction::Scan(Scan {
             gate: self.gate.to_owned(),
             nonce: self.hash(&[self.gate.as_bytes(), self.nonce.as_bytes()]) as u64,
             direction: self.direction,
             claim: self.claim,
-            doors: doors(self.event),
+            doors: self.view.event.doors(),
             offline_at: self.offline_at,
             by: self.by,
+            is_by_hand: matches!(self.shown, Shown::Ticket(_)),
+            day_began: day_began(at, &self.view.venue.time_zone).unwrap_or(Timestamp(0)),
         })
     }
 
     /// Each part is preceded by its length, so that different lists of parts have different hashes.
     fn hash(&self, parts: &[&[u8]]) -> u128 {
         let mut hasher = blake3::Hasher::new_derive_key("boxoffice 2026 scan");
-        hasher.update(&self.event.id.0.to_le_bytes());
+        hasher.update(&self.view.event.id.0.to_le_bytes());
         for part in parts {
             hasher.update(&(part.len() as u64).to_le_bytes());
             hasher.update(part);
@@ -236,6 +266,23 @@ impl GateScan<'_> {
     }
 }
 
-fn doors(event: &Event) -> (Timestamp, Timestamp) {
-    event.terms.entry.doors(event.starts_at)
+/// The last time at or before `at` when it was [`DAY_BEGINS`] in the zone.
+fn day_began(at: Timestamp, zone: &str) -> Option<Timestamp> {
+    let local = jiff::Timestamp::from_microsecond(i64::try_from(at.0).ok()?).ok()?.in_tz(zone).ok()?;
+    let day = if local.time() < DAY_BEGINS { local.date().yesterday().ok()? } else { local.date() };
+    Some(Timestamp(u64::try_from(day.to_datetime(DAY_BEGINS).in_tz(zone).ok()?.timestamp().as_microsecond()).ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use boxoffice_api::wire::Rfc3339;
+
+    use super::*;
+
+    #[test]
+    fn the_night_belongs_to_the_day_before() {
+        let began = |text| Rfc3339(day_began(Rfc3339::parse(text).unwrap().0, "Europe/Berlin").unwrap()).to_string();
+        assert_eq!(began("2031-07-12T02:30:00+02:00"), "2031-07-11T03:00:00Z");
+        assert_eq!(began("2031-07-12T05:00:00+02:00"), "2031-07-12T03:00:00Z");
+    }
 }

@@ -113,6 +113,9 @@ impl Service {
     /// Mails a guest the link to their tickets, with the orders that they have had no e-mail about.
     pub async fn mail_new_orders(&self, cx: Context, user: UserId) -> Result<bool, SendError> {
         let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
+        if account.email.is_empty() {
+            return Ok(false);
+        }
         self.mailer.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;
         Ok(true)
     }
@@ -190,7 +193,7 @@ impl Service {
         account.filter(|account| account.is_guest_link(self.credentials.hash(token), at)).ok_or(Failure::LinkOver)
     }
 
-    async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> BackendResult<()> {
+    pub(super) async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> BackendResult<()> {
         let applied = self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?;
         match applied.outcome {
             AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),

@@ -2,7 +2,7 @@
 //! share log entries. Ids are derived from names and keys, so a repeated import finds the existing objects on any node at any time. Changes
 //! that were made to them since are kept.
 
-mod names;
+pub(super) mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
 

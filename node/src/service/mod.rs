@@ -7,10 +7,12 @@ mod archive_reads;
 mod archiving;
 mod backups;
 mod booking;
+mod box_office;
 mod catalog;
 mod changes;
 mod delivery_measures;
 mod erasure;
+mod event_input;
 mod events;
 mod gates;
 mod guests;
@@ -36,6 +38,7 @@ mod queue;
 mod readiness;
 mod reads;
 mod reconcile;
+mod records;
 mod recovery;
 mod refunding;
 mod search;
@@ -97,6 +100,7 @@ pub use payable::CARDS_MAX;
 pub use payment_events::{EDGE_OWNS_MS, Later};
 pub use queue::{Join, Joins};
 pub use reconcile::{StepOutcome, clip};
+pub use records::SCANS_MAX;
 pub use webhooks::scope_of;
 
 /// How long a read waits for a revision that this node has not applied yet.
@@ -135,6 +139,8 @@ pub struct Service {
     pub hold_limiters: BTreeMap<GroupId, HoldLimiter>,
     /// Permits for holds that go to the log although nothing is left, by event group; see `booking.rs`.
     pub sold_out_holds: BTreeMap<GroupId, tokio::sync::Semaphore>,
+    /// Permits for scans of whole sales by staff; see `records.rs`.
+    pub sale_scans: Arc<tokio::sync::Semaphore>,
     /// Fetches public random values for the draws of queues.
     pub beacon: Beacon,
     /// The payment provider.

@@ -32,7 +32,8 @@ impl Service {
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
         let account = self.accounts(group)?.read().user(notice.user).cloned();
-        let Some(account) = account else { return Ok(None) };
+        // Guests of the box office may have no address.
+        let Some(account) = account.filter(|account| !account.email.is_empty()) else { return Ok(None) };
         let cx = context_of_system();
         // The e-mail must include the change that it reports, which this node may not have applied yet.
         self.barrier(cx, CATALOG).await?;
@@ -98,7 +99,7 @@ impl Service {
 
     /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or offered again, or the event has started.
     fn offer_expired(&self, notice: &Notice, ticket: TicketId, to: String, event: &EventView) -> BackendResult<Option<Email>> {
-        let (id, is_to_come) = (event.event.id, event.event.starts_at > self.clock());
+        let (id, is_to_come) = (event.event.id, event.event.expected_start() > self.clock());
         let (known, at) = {
             let accounts = self.accounts(self.user_group(notice.user))?.read();
             (accounts.ticket(notice.user, ticket), accounts.at())

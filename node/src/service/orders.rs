@@ -5,17 +5,19 @@ use boxoffice_api::backend::{
     AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Freshness, Incidents, OrderView, Orders, Progress, Read,
     RefundCounts, RefundInput, RefundView, SaleStage, SaleStatus, WriteContext, Written,
 };
-use boxoffice_api::wire::{Named, Rfc3339, Text, money};
-use boxoffice_ledger::command::{Event, MoneyCommand, Role, SeatCommand};
+use boxoffice_api::wire::{CurrencyCode, Named, Rfc3339, Text, money};
+use boxoffice_ledger::command::{MoneyCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::orders::{Attempt, DisputeState, Order, Refund};
+use boxoffice_ledger::orders::{Attempt, DisputeState, Order, Refund, Takings};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::time::Timestamp;
 
 use super::archive_reads::FoundOrder;
 use super::{Service, audited, refused};
+use crate::new_id;
 
 #[async_trait]
 impl Orders for Service {
@@ -44,7 +46,7 @@ impl Orders for Service {
                 actor,
                 reason: input.reason,
                 block: input.block,
-                until: self.catalog.read().event(event).and_then(Event::refunds_until),
+                until: self.refunds_until(event),
                 step: self.payable_totals(currency).total_step,
             }
         });
@@ -63,26 +65,44 @@ impl Orders for Service {
     }
 
     async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
-        self.own_event(cx, caller, event).await?;
-        let end = self.catalog.read().event(event).map(Event::sales_end).ok_or(Failure::NotFound("event"))?;
+        let known = self.own_event(cx, caller, event).await?;
+        let (end, tax_bps) = (known.sales_end(), known.tax_bps.unwrap_or(0));
         let Read { value: frozen, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let (totals, (stage, _)) = (frozen.totals(), SaleStage::at(frozen.state(), frozen.terms().opens_at, end, self.clock()));
-        let refunds = (stage == SaleStage::Cancelled).then(|| frozen.refund_progress());
+        let (waiting, currency) = (frozen.waitlist_len(), Text(CurrencyCode(frozen.terms().currency)));
+        let count = move || {
+            let mut takings = Takings::default();
+            frozen.orders().for_each(|order| takings += order.takings(tax_bps));
+            ((stage == SaleStage::Cancelled).then(|| frozen.refund_progress()), frozen.incidents(), takings.into())
+        };
+        let (refunds, found, takings) = self.scan_sale(cx, count).await?;
         let refunds = refunds.map(|all| RefundCounts { orders: all.orders, done: all.done, pending: all.pending, failed: all.failed });
-        let found = frozen.incidents();
         let incidents = Incidents {
             refund_failed: found.refund_failed.into(),
             disputed: found.disputed.into(),
             charged_back: found.charged_back.into(),
         };
         let (available, held, sold, capacity) = (totals.available, totals.held, totals.sold, totals.total());
-        let value = SaleStatus { event: Text(event), state: Named(stage), available, held, sold, capacity, refunds, incidents };
+        let value = SaleStatus {
+            event: Text(event),
+            state: Named(stage),
+            available,
+            held,
+            sold,
+            capacity,
+            refunds,
+            incidents,
+            waiting,
+            currency,
+            takings,
+        };
         Ok(Read { value, revision, age_ms })
     }
 
     async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
         let Read { value: FoundOrder { event, currency, order: known }, revision, age_ms } = self.order_of(cx, caller, order).await?;
         let mine = known.user == caller.user;
+        let tax = self.catalog.read().event(event).and_then(|event| Some((event.tax_bps?, event.tax_in(known.total))));
         let value = OrderView {
             order,
             event,
@@ -100,12 +120,27 @@ impl Orders for Service {
             refunds: known.refunds.iter().map(|refund| refund_view(order, refund, currency)).collect(),
             disputes: if mine { Vec::new() } else { disputes(&known, currency) },
             attempts: if mine { Vec::new() } else { known.attempts.iter().map(attempt_view).collect() },
+            tax,
+            in_person: known.in_person.as_ref().map(|sale| sale.tender),
         };
         Ok(Read { value, revision, age_ms })
     }
 }
 
 impl Service {
+    /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better than that in the catalog.
+    fn refunds_until(&self, event: EventId) -> Option<Timestamp> {
+        let policy = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().refunds);
+        self.catalog.read().event(event).and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
+    }
+
+    /// An order of an event that the caller manages.
+    pub(super) async fn managed_order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<FoundOrder> {
+        let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
+        self.check_staff(cx, caller, found.event).await?;
+        Ok(found)
+    }
+
     /// An order that the caller may see.
     async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<FoundOrder>> {
         let found = self.find_order(cx, order, Some(caller.user)).await?.ok_or(Failure::NotFound("order"))?;
@@ -186,6 +221,5 @@ fn disputes(order: &Order, currency: Currency) -> Vec<DisputeView> {
 
 /// The id of the refund that a request starts. It is derived from the request's id, so a retry finds the same refund.
 fn refund_of(request: Request, event: EventId) -> RefundId {
-    const SLOT_BITS: u128 = 0xfff << 68;
-    RefundId((request.id.0 & !SLOT_BITS) | (u128::from(event.slot().number()) << 68))
+    RefundId(new_id::in_slot(request.id.0, event.slot()))
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use boxoffice_api::backend::BackendResult;
+use boxoffice_api::backend::{BackendResult, Failure, Problem};
 use boxoffice_ledger::command::{HoldBounds, SaleTerms};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::{Currency, Money};
@@ -58,10 +58,14 @@ impl Service {
         {
             return Err(invalid("/currency", "not_payable", &detail));
         }
-        let fault = |(at, &price): (usize, &u64)| Some((at, self.price_error(currency, price)?));
-        match terms.prices.iter().enumerate().find_map(fault) {
-            Some((at, detail)) => Err(invalid(&format!("/prices/{at}"), "not_payable", &detail)),
-            None => self.check_policies_payable(currency, &terms.pricing, &terms.prices),
+        let fault = |(at, &price): (usize, &u64)| {
+            Some(Problem { pointer: format!("/prices/{at}"), code: "not_payable", detail: self.price_error(currency, price)? })
+        };
+        let problems: Vec<Problem> = terms.prices.iter().enumerate().filter_map(fault).collect();
+        if problems.is_empty() {
+            self.check_policies_payable(currency, &terms.pricing, &terms.prices)
+        } else {
+            Err(Failure::Invalid(problems))
         }
     }
 

@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Booking, Caller, Checkout, Context, Failure, HoldView, Payment, Progress, Revision, WriteContext, Written,
+    BackendResult, Booking, Caller, Checkout, Context, Failure, Freshness, HoldView, InPersonSale, Payment, Progress, Revision,
+    WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
@@ -71,7 +72,10 @@ impl Checkout for Service {
         check_same_slot(event, hold)?;
         self.check_open()?;
         if !self.provider.takes_payments() {
-            self.check_free(cx, caller, event, hold).await?;
+            self.check_free(cx, caller, event, hold, Failure::NoProvider).await?;
+        } else if method.is_empty() {
+            let refusal = invalid("/payment_method", "missing", "is required, because the total is not zero");
+            self.check_free(cx, caller, event, hold, refusal).await?;
         }
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let attempt = attempt_of(request, event);
@@ -99,6 +103,16 @@ impl Checkout for Service {
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
             _ => Err(Failure::Unknown),
         }
+    }
+
+    async fn sell_in_person(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        sale: InPersonSale,
+    ) -> BackendResult<Written<Payment>> {
+        self.sell_hold(write, event, hold, sale).await
     }
 }
 
@@ -144,10 +158,14 @@ impl Service {
         Err(Failure::Rejected(Rejection::AttemptLive, revision))
     }
 
-    /// Without a payment provider, refuses a hold that is not free, before its seats are pinned.
-    async fn check_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<()> {
-        let held = self.get_hold(cx, caller, event, hold).await?.value;
-        if held.hold.total == 0 { Ok(()) } else { Err(Failure::NoProvider) }
+    /// Refuses a hold that is not free, before its seats are pinned.
+    async fn check_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId, refusal: Failure) -> BackendResult<()> {
+        let mut held = self.get_hold(cx, caller, event, hold).await?.value;
+        if held.hold.total > 0 {
+            // This node may not have applied the ticket types yet.
+            held = self.get_hold(Context { freshness: Freshness::Linearizable, ..cx }, caller, event, hold).await?.value;
+        }
+        if held.hold.total == 0 { Ok(()) } else { Err(refusal) }
     }
 
     /// Waits for the provider's response to an authorization, and records it.

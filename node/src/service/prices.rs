@@ -10,15 +10,18 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 
+use super::events::invalid;
 use super::{Service, audited, refused};
 
 #[async_trait]
 impl Pricing for Service {
     async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>> {
         let prices = self.read_prices(cx, event, |sale| Some(view(sale)), "event").await?;
-        // A sale also opens and closes by time.
-        let stage = self.sale_view(event).map(|sale| sale.stage);
-        Ok(prices.map(|prices| PricesView { stage: stage.unwrap_or(prices.stage), ..prices }))
+        Ok(prices.map(|prices| self.with_stage(prices)))
+    }
+
+    fn current_prices(&self, event: EventId) -> Vec<u64> {
+        self.seats(event).ok().and_then(|replica| replica.read().event(event).map(EventSale::prices)).unwrap_or_default()
     }
 
     async fn price_history(
@@ -35,20 +38,27 @@ impl Pricing for Service {
     async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
         let WriteContext { cx, caller, request } = write;
         let terms = self.own_event(cx, caller, event).await?.terms;
-        let PolicyChange { level, policy, reason } = change;
-        let price = terms.prices.get(usize::from(level.0)).copied().unwrap_or(0);
-        self.check_policies_payable(terms.currency, std::slice::from_ref(&policy), &[price])?;
-        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetPolicy { request, event, level, policy, reason }));
+        let PolicyChange { level, policy, price, reason } = change;
+        if let Some(detail) = price.and_then(|price| self.price_error(terms.currency, price)) {
+            return Err(invalid("/price", "not_payable", &detail));
+        }
+        self.check_policies_payable(terms.currency, std::slice::from_ref(&policy), &[price.unwrap_or(0)])?;
+        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetPolicy { request, event, level, policy, reason, price }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         if let SeatOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
         let view = self.read_after_write(cx, event, &applied, |sale| Some(view(sale))).await?;
-        Ok(applied.written(view))
+        Ok(applied.written(self.with_stage(view)))
     }
 }
 
 impl Service {
+    /// A sale also opens and closes by time.
+    fn with_stage(&self, prices: PricesView) -> PricesView {
+        PricesView { stage: self.sale_view(prices.event).map_or(prices.stage, |sale| sale.stage), ..prices }
+    }
+
     /// Reads an event's sale. Anyone may do this.
     async fn read_prices<T>(
         &self,

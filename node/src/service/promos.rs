@@ -17,7 +17,7 @@ use super::{Applied, Service, audited, refused};
 impl Promotions for Service {
     async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Written<PromoView>> {
         let WriteContext { cx, .. } = write;
-        let (PromoAction::Create { code, .. } | PromoAction::Switch { code, .. }) = &action else { return Err(Failure::Unknown) };
+        let (PromoAction::Create { code, .. } | PromoAction::Change { code, .. }) = &action else { return Err(Failure::Unknown) };
         let code = code.clone();
         let applied = self.promo_write(write, event, action).await?;
         let view = self.read_after_write(cx, event, &applied, |sale| sale.promo(&code).map(|found| view(sale, found))).await?;

@@ -110,7 +110,7 @@ impl Service {
         let Some(when) = filter.when else { return true };
         let catalog = self.catalog.read();
         let Some(event) = catalog.event(ticket.event) else { return when == When::Upcoming };
-        let over = event.terms.entry.doors(event.starts_at).1 <= self.clock();
+        let over = event.doors().1 <= self.clock();
         over == (when == When::Past)
     }
 
@@ -186,7 +186,7 @@ impl Service {
     /// Adds the code, if the ticket admits. Only its owner may see the result.
     pub(super) fn with_code(&self, mut view: TicketView) -> TicketView {
         if let Some(EventView { event, venue, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
-            view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.terms.entry.doors(event.starts_at))));
+            view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.doors())));
             view.has_pdf = pdf::can_print(&view.ticket, event, venue);
         }
         view

@@ -127,11 +127,11 @@ impl Service {
 
     /// Why a ticket cannot get a new code, for an account with this version; `None` if it can.
     fn reissue_error(&self, ticket: &TicketRecord, version: u32) -> Option<&'static str> {
-        let (entry, starts_at) = self.catalog.read().event(ticket.event).map(|event| (event.terms.entry, event.starts_at))?;
+        let (entry, doors) = self.catalog.read().event(ticket.event).map(|event| (event.terms.entry, event.doors()))?;
         let now = self.clock();
         // An offline gate may have admitted the old code. Organisers avoid that risk by ending transfers.
         let is_final = !entry.transfer || entry.transfer_until.is_some_and(|until| now >= until);
-        if is_final && now >= entry.doors(starts_at).0 {
+        if is_final && now >= doors.0 {
             return Some("the doors are open, so the code can no longer be replaced");
         }
         (ticket.epoch > CODES_MAX.saturating_add(version)).then_some("the code was replaced too often: log out everywhere, then try again")

@@ -132,7 +132,7 @@ impl Page {
 
     fn footer(&mut self, printed: &Printed<'_>) {
         let ticket = printed.ticket;
-        let (open, close) = printed.event.terms.entry.doors(printed.event.starts_at);
+        let (open, close) = printed.event.doors();
         let zone = &printed.venue.time_zone;
         self.rule(326.0);
         self.content.set_fill_gray(0.1);

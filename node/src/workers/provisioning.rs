@@ -1,5 +1,5 @@
-//! Creates the sales of published events in their event groups. Runs on the leader of the catalog. Every step can be repeated. Many events
-//! are set up concurrently, so that their commands share log entries.
+//! Creates the sales of published events in their event groups, and delivers corrected terms. Runs on the leader of the catalog. Every step
+//! can be repeated. Many events are set up concurrently, so that their commands share log entries.
 
 use std::sync::Arc;
 
@@ -13,6 +13,7 @@ use boxoffice_ledger::states::SaleState;
 use futures::{StreamExt, stream};
 
 use super::{PAUSE, context, leads_catalog, wait_for_work, write};
+use crate::replica::Replica;
 use crate::service::{Service, is_imported};
 
 /// Events that are set up concurrently.
@@ -40,7 +41,7 @@ pub async fn run(service: Arc<Service>) {
     }
 }
 
-/// The next published events that their groups do not have yet. Imported ones come last, because no coordinator is waiting for them.
+/// The next published events that their groups do not have yet, or not with their newest terms. Imported ones come last, because no coordinator is waiting for them.
 fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
     let catalog = service.catalog.read();
     let (imported, made): (Vec<EventId>, Vec<EventId>) = catalog.unprovisioned().partition(|id| is_imported(*id));
@@ -53,7 +54,7 @@ fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
 async fn provision_or_warn(service: &Service, event: Event) -> bool {
     let done = provision(service, &event).await;
     if let Err(why) = &done {
-        tracing::warn!(event = %event.id, why, "event not on sale yet, retrying");
+        tracing::warn!(event = %event.id, why, "event not on sale with its newest terms yet, retrying");
     }
     done.is_err()
 }
@@ -62,6 +63,17 @@ async fn provision(service: &Service, event: &Event) -> Result<(), &'static str>
     let group = service.event_group(event.id);
     let replica = service.events.get(&group).ok_or("no such group")?;
     service.barrier(context(), group).await.map_err(|_| "its group has no quorum")?;
+    if !event.provisioned {
+        create_sale(service, event, replica).await?;
+    }
+    if event.terms.version > 0 {
+        send(service, event, SeatCommand::SetTerms { event: event.id, terms: event.terms.clone(), start: event.expected_start() }).await?;
+    }
+    let done = CatalogCommand::Provisioned { event: event.id, terms: event.terms.version };
+    write::<CatalogLedger>(service, CATALOG, &done).await.map(drop).map_err(|_| "the catalog has no quorum")
+}
+
+async fn create_sale(service: &Service, event: &Event, replica: &Replica<SeatLedger>) -> Result<(), &'static str> {
     if !replica.read().has_plan(event.plan) {
         let bytes = service.catalog.read().plan_bytes(event.plan).ok_or("the catalog does not have its plan")?;
         for chunk in crate::service::chunks(event.plan, &bytes) {
@@ -69,13 +81,12 @@ async fn provision(service: &Service, event: &Event) -> Result<(), &'static str>
         }
     }
     send(service, event, SeatCommand::CreateEvent { event: event.id, plan: event.plan, terms: event.terms.clone() }).await?;
-    let on_sale = replica.read().event(event.id).is_some_and(|sale| sale.state() == SaleState::OnSale);
-    if !on_sale && !event.terms.opens_by_hand {
+    let is_unopened = replica.read().event(event.id).is_none_or(|sale| sale.state() == SaleState::Published);
+    if is_unopened && !event.terms.opens_by_hand {
         let request = Request { id: RequestId(event.id.0), fingerprint: 0 };
         send(service, event, SeatCommand::SetSale { request, event: event.id, action: SaleAction::Open }).await?;
     }
-    let done = CatalogCommand::Provisioned { event: event.id };
-    write::<CatalogLedger>(service, CATALOG, &done).await.map(drop).map_err(|_| "the catalog has no quorum")
+    Ok(())
 }
 
 async fn send(service: &Service, event: &Event, command: SeatCommand) -> Result<(), &'static str> {

@@ -51,7 +51,7 @@ impl Gates for Fake {
         self.enter("gate")?;
         self.known(event)?;
         let event = self.view(None).event;
-        let doors = event.terms.entry.doors(event.starts_at);
+        let doors = event.doors();
         let dead = vec![
             DeadCode { ticket: TicketId::of_order(self.order_id(), 0), good_from: Some(3) },
             DeadCode { ticket: TicketId::of_order(self.order_id(), 1), good_from: None },

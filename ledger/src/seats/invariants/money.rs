@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 
 use super::Check;
-use crate::orders::{ATTEMPTS_MAX, Actor, Attempt, DISPUTES_MAX, Order, Refund};
+use crate::orders::{ATTEMPTS_MAX, Actor, Attempt, DISPUTES_MAX, Order, Refund, included_tax};
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 use crate::states::{AttemptState, OrderState, RefundState};
@@ -66,7 +66,12 @@ fn check_cancelled(order: &Order) -> Check {
 /// The amount paid equals the value of the valid tickets, plus what was refunded, plus what was kept.
 fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
     let paid = matches!(last(order), Some(AttemptState::Authorized | AttemptState::Captured | AttemptState::Voided));
-    must!(if order.total == 0 { !paid } else { paid }, "its payment does not match its total");
+    must!(paid == (order.total > 0 && order.in_person.is_none()), "its payment does not match its total");
+    let is_kept_from_provider = order.attempts.is_empty() && order.refunds.iter().all(|refund| refund.state == RefundState::Done);
+    must!(order.in_person.is_none() || is_kept_from_provider, "it was sold in person, but the provider is involved");
+    let takings = order.takings(1900);
+    must!(takings.net() == order.net() as i64, "its movements add up to {}, not {}", takings.net(), order.net());
+    must!(takings.tax == included_tax(order.net(), 1900) as i64, "the tax of its movements does not add up");
     must!(order.receipt > 0 && !order.tickets.is_empty(), "confirmed without receipt or tickets");
     let value = |void: bool| order.tickets.iter().filter(|ticket| ticket.void == void).map(|ticket| i128::from(ticket.price)).sum::<i128>();
     must!(value(true) + value(false) == i128::from(order.total), "its tickets do not add up to its total");

@@ -6,7 +6,6 @@ use super::Check;
 use crate::pricing::{CHANGES_MAX, Policy};
 use crate::seats::event::EventSale;
 use crate::seats::prices::{LevelPrice, PriceBook, Use};
-use crate::states::SaleState;
 
 pub(super) fn check(sale: &EventSale) -> Check {
     let book = &sale.prices;
@@ -20,7 +19,7 @@ pub(super) fn check(sale: &EventSale) -> Check {
         let taken = book.uses.get(number).map_or(0, Use::taken);
         check_level(level, taken).map_err(|what| format!("price level {number}: {what}"))?;
         let (from, to) = level.now.policy.bounds(level.now.price);
-        let kept = sale.head.state == SaleState::Published || (level.bounds.0 <= from && to <= level.bounds.1);
+        let kept = level.bounds.0 <= from && to <= level.bounds.1;
         must!(kept, "price level {number}: its policy allows {from} to {to}, but its bounds are {:?}", level.bounds);
     }
     Ok(())

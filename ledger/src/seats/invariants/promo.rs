@@ -26,6 +26,7 @@ fn check_codes(sale: &EventSale) -> Check {
     must!(codes.len() == book.codes.len(), "a duplicate code");
     for (promo, tally) in sale.promos() {
         let terms = &promo.terms;
+        must!(terms.tickets_max.is_none_or(|most| tally.tickets <= most), "code {} was used for {} tickets", promo.code, tally.tickets);
         must!(
             terms.uses_max.is_none_or(|most| tally.uses() <= most),
             "code {} was used {} times, more than its limit",

@@ -38,6 +38,9 @@ pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             check_refund(*order, tickets, *amount)
         }
+        MoneyCommand::SellInPerson { event, hold, order, .. } => {
+            super::check_hold_slot(*event, *hold).and(super::new_order(*event, *order))
+        }
         MoneyCommand::RefundNext { limit, .. } => match limit {
             1..=REFUND_NEXT_MAX => Ok(()),
             _ => Err(malformed("/limit", format!("{limit}: 1 to {REFUND_NEXT_MAX} are allowed"))),

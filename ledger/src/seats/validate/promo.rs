@@ -17,7 +17,7 @@ pub(super) fn check(action: &PromoAction, sale: Option<&EventSale>) -> Result<()
             }
             check_terms(terms)
         }
-        PromoAction::Switch { code, .. } => check_code("/code", code),
+        PromoAction::Change { code, terms, .. } => check_code("/code", code).and(terms.as_ref().map_or(Ok(()), check_terms)),
         PromoAction::Allocate { name, seats, areas, .. } => {
             check_name("/name", name)?;
             if (seats.is_empty() && areas.is_empty()) || seats.len() > BLOCK_SEATS_MAX {
@@ -52,8 +52,8 @@ fn check_terms(terms: &PromoTerms) -> Result<(), Rejection> {
         _ => (),
     }
     terms.allocation.as_deref().map_or(Ok(()), |name| check_name("/allocation", name))?;
-    let none = [("/uses_max", terms.uses_max), ("/per_user_max", terms.per_user_max)].into_iter().find(|(_, most)| *most == Some(0));
-    if let Some((pointer, _)) = none {
+    let limits = [("/uses_max", terms.uses_max), ("/per_user_max", terms.per_user_max), ("/tickets_max", terms.tickets_max)];
+    if let Some((pointer, _)) = limits.into_iter().find(|(_, most)| *most == Some(0)) {
         return Err(malformed(pointer, "at least 1"));
     }
     if terms.budget == Some(0) {

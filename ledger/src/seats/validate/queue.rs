@@ -6,6 +6,7 @@ use super::{at_most, chars_at_most, malformed};
 use crate::command::QueueCommand;
 use crate::limits::{HOLD_ITEMS_MAX, QUEUE_BEACON_BYTES_MAX, QUEUE_JOINS_MAX, REASON_CHARS_MAX};
 use crate::outcome::Rejection;
+use crate::queue::QueueAction;
 
 pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
     match command {
@@ -17,6 +18,11 @@ pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
         }
         QueueCommand::Draw { beacon: Some(value), .. } if value.is_empty() => Err(malformed("/beacon", "the beacon needs a value")),
         QueueCommand::Draw { beacon: Some(value), .. } => at_most("/beacon", value, QUEUE_BEACON_BYTES_MAX),
+        QueueCommand::Control { action: QueueAction::Limit { active_max, rate_max }, .. }
+            if [*active_max, *rate_max].contains(&Some(0)) =>
+        {
+            Err(malformed(if *active_max == Some(0) { "/active_max" } else { "/rate_max" }, "at least 1"))
+        }
         QueueCommand::Control { reason, .. } => chars_at_most("/reason", reason, REASON_CHARS_MAX),
         QueueCommand::JoinWaitlist { quantity, .. } if !(1..=HOLD_ITEMS_MAX).contains(quantity) => {
             Err(malformed("/quantity", format!("{quantity}: 1 to {HOLD_ITEMS_MAX} are allowed")))

@@ -53,7 +53,8 @@ pub fn of_place(wanted: &ImportPlace) -> String {
     place(&wanted.name, &wanted.city)
 }
 
-fn place(name: &str, city: &str) -> String {
+/// The normalised name and city of a venue.
+pub fn place(name: &str, city: &str) -> String {
     format!("{} | {}", fold(name), fold(city))
 }
 

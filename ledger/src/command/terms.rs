@@ -1,0 +1,116 @@
+//! The terms of a sale, and their validation.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::RefundPolicy;
+use crate::limits::{HOLD_TTL_RANGE, PRICE_MAX};
+use crate::money::Currency;
+use crate::outcome::Rejection;
+use crate::pricing::{Policy, invalid_policies_field};
+use crate::ticket_types::{TicketType, TypeNumber, invalid_types_field};
+use crate::tickets::EntryTerms;
+use crate::time::{Millis, Timestamp};
+use minicbor::{CborLen, Decode, Encode};
+
+/// The terms on which an event is sold. The catalog and the event's group each have a copy. A correction is written to the catalog, and
+/// then delivered to the group. It cannot change the currency, the prices or their policies: after publishing, the group decides prices.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct SaleTerms {
+    #[n(0)]
+    pub currency: Currency,
+    /// The price of each level of the plan, in minor units, by level index.
+    #[n(1)]
+    pub prices: Vec<u64>,
+    /// The most tickets one user may hold or own at a time, over all price levels. 0 = no limit.
+    #[n(2)]
+    pub per_user_limit: u32,
+    /// How many holds one user may release or let expire within a day before the next hold must wait, longer each time
+    /// ([`crate::seats::Lapses`]). 0 = no limit.
+    #[n(3)]
+    pub lapses_max: u32,
+    /// The TTL of a hold: 2 to 30 minutes.
+    #[n(4)]
+    pub hold_ttl: Millis,
+    /// Whether to refuse a choice that leaves a single free seat between taken ones.
+    #[n(5)]
+    pub orphan_rule: bool,
+    /// The earliest time of a hold; `None` = as soon as the sale is open.
+    #[n(6)]
+    pub opens_at: Option<Timestamp>,
+    /// Whether the sale stays closed until its coordinator opens it.
+    #[n(7)]
+    pub opens_by_hand: bool,
+    /// The refund policy for buyers and staff.
+    #[n(8)]
+    pub refunds: RefundPolicy,
+    /// When tickets admit, and whether they may be transferred.
+    #[n(9)]
+    pub entry: EntryTerms,
+    /// The price policy of each level, by level index; empty = all prices are fixed.
+    #[n(10)]
+    pub pricing: Vec<Policy>,
+    /// Reduced prices that buyers can choose for a seat. Once the event is published, types are only appended or switched off.
+    #[n(11)]
+    pub ticket_types: Vec<TicketType>,
+    /// The number of corrections since the event was published. Set only by the catalog.
+    #[n(12)]
+    pub version: u32,
+}
+
+impl SaleTerms {
+    /// The default terms: fixed prices, 8 tickets per buyer, holds of 8 minutes, refunds by staff, and a sale that opens at once.
+    pub fn new(currency: Currency, prices: Vec<u64>) -> Self {
+        Self {
+            currency,
+            prices,
+            per_user_limit: 8,
+            lapses_max: 12,
+            hold_ttl: Millis::from_mins(8),
+            orphan_rule: false,
+            opens_at: None,
+            opens_by_hand: false,
+            refunds: RefundPolicy::default(),
+            entry: EntryTerms::default(),
+            pricing: Vec::new(),
+            ticket_types: Vec::new(),
+            version: 0,
+        }
+    }
+
+    pub fn ticket_type(&self, number: TypeNumber) -> Option<&TicketType> {
+        self.ticket_types.get(number.index())
+    }
+
+    /// The ticket type with exactly this name.
+    pub fn type_named(&self, name: &str) -> Option<TypeNumber> {
+        TypeNumber::at(self.ticket_types.iter().position(|known| known.name == name)?)
+    }
+
+    /// Checks the terms by themselves.
+    ///
+    /// # Errors
+    /// [`Rejection::Malformed`], for the first invalid field.
+    pub(crate) fn check(&self) -> Result<(), Rejection> {
+        let malformed = |pointer: &str, detail: &str| Err(Rejection::Malformed { pointer: pointer.into(), detail: detail.into() });
+        if self.hold_ttl < HOLD_TTL_RANGE.0 || self.hold_ttl > HOLD_TTL_RANGE.1 {
+            return malformed("/terms/hold_ttl", "1 second to 30 minutes");
+        }
+        if let Some((pointer, detail)) = self.refunds.invalid_field() {
+            return malformed(pointer, detail);
+        }
+        if let Some(problem) = self.entry.invalid_field() {
+            return malformed("/terms/entry", problem);
+        }
+        if let Some((pointer, detail)) = invalid_policies_field(&self.pricing, &self.prices) {
+            return malformed(&format!("/terms/pricing{pointer}"), &detail);
+        }
+        if let Some((pointer, detail)) = invalid_types_field(&self.ticket_types) {
+            return malformed(&format!("/terms/ticket_types{pointer}"), &detail);
+        }
+        match self.prices.iter().position(|&price| price > PRICE_MAX) {
+            Some(level) => malformed(&format!("/terms/prices/{level}"), "at most 1,000,000,000,000 minor units"),
+            None => Ok(()),
+        }
+    }
+}
