@@ -14,13 +14,16 @@ use crate::headers::BEARER;
 use crate::json::{self, Rfc3339};
 use crate::layout::PriceList;
 
+/// How many seats and areas the `detail` of a problem names. Its other members list all of them.
+const NAMED_MAX: usize = 3;
+
 impl From<Failure> for HttpProblem {
     fn from(failure: Failure) -> Self {
         from_failure(failure, None)
     }
 }
 
-/// The problem for a failure. `offer` provides the labels and prices of seats, if the event is known.
+/// The problem for a failure. `offer` provides the labels and prices of seats: a handler whose command names seats or areas must pass it.
 pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem {
     match failure {
         Failure::Rejected(rejection, revision) => {
@@ -150,7 +153,8 @@ fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
         Rejection::NothingFits => HttpProblem::new(Code::NothingFits, "No free seats fit the request."),
         Rejection::Orphans { seats } => {
             let seats: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, offer)).collect();
-            HttpProblem::new(Code::OrphanSeats, format!("Single seats that would be left: {}.", seats.len())).with("seats", seats.into())
+            let detail = detail_of(seats.iter().map(|seat| format!("Seat {} would be left alone.", label(seat, "seat"))));
+            HttpProblem::new(Code::OrphanSeats, detail).with("seats", seats.into())
         }
         Rejection::LimitReached { limit, have } => {
             HttpProblem::new(Code::LimitReached, format!("You have {have} of {limit} tickets. This request would exceed the limit."))
@@ -265,11 +269,10 @@ fn seats_unavailable(
             value
         })
         .collect();
-    let detail = match conflicts.as_slice() {
-        [only] => format!("Seat {} is {}.", only["seat"].as_str().unwrap_or("?"), only["state"].as_str().unwrap_or("taken")),
-        many => format!("{} seats or areas are not available.", many.len() + areas.len()),
-    };
     let areas: Vec<Value> = areas.iter().map(|&(area, free)| json::area_value(area, offer, "available", free)).collect();
+    let taken = conflicts.iter().map(|seat| format!("Seat {} is {}.", label(seat, "seat"), seat["state"].as_str().unwrap_or("taken")));
+    let short = areas.iter().map(|area| format!("Area {} has only {} available.", label(area, "area"), area["available"]));
+    let detail = detail_of(taken.chain(short));
     let alternatives: Vec<Value> = alternatives
         .iter()
         .map(|seats| {
@@ -284,4 +287,18 @@ fn seats_unavailable(
     let problem = HttpProblem::new(Code::SeatUnavailable, detail).with("conflicts", conflicts.into());
     let problem = if areas.is_empty() { problem } else { problem.with("areas", areas.into()) };
     problem.with("alternatives", alternatives.into())
+}
+
+/// The label of a seat or an area in a problem, or its index if the seating plan is not known.
+fn label(place: &Value, member: &str) -> String {
+    place[member].as_str().map_or_else(|| format!("#{}", place["index"]), str::to_owned)
+}
+
+/// Joins the first sentences about seats and areas, and counts the others.
+fn detail_of(mut sentences: impl Iterator<Item = String>) -> String {
+    let named = sentences.by_ref().take(NAMED_MAX).collect::<Vec<_>>().join(" ");
+    match sentences.count() {
+        0 => named,
+        more => format!("{named} And {more} more."),
+    }
 }

@@ -16,6 +16,7 @@ use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::{SaleMoveRefused, SeatUnavailable, WrongState};
 use crate::extract::{Json, Path};
 use crate::json::{LINE, Named, SeatRef, Text};
+use crate::refusal::from_failure;
 use crate::response::{JsonResponse, JsonResult};
 use crate::state::App;
 
@@ -94,7 +95,7 @@ async fn block(
     let mut check = Check::default();
     let seats = resolve_seats(&mut check, &offer.layout, &body.seats);
     check.done()?;
-    let done = app.backend.block_seats(write, event, seats, action, reason).await?;
+    let done = app.backend.block_seats(write, event, seats, action, reason).await.map_err(|failure| from_failure(failure, Some(&offer)))?;
     Ok(JsonResponse::written(&done, BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision)))
 }
 

@@ -165,10 +165,26 @@ async fn a_taken_seat_is_named_with_what_is_free_instead() {
 }
 
 #[tokio::test]
+async fn staff_are_told_the_labels_of_refused_seats() {
+    let app = TestApp::new();
+    let block = ("block", r#"{"seats":[0],"action":"block","reason":"camera"}"#);
+    for (path, body) in [block, ("allocation", r#"{"seats":[0],"action":"add","name":"Fans"}"#)] {
+        let path = format!("/event/{}/{path}", event_id());
+        // The first request caches the layout, so that only the second command itself fails.
+        app.fake.fail(None);
+        app.staff("POST", &path, body).await;
+        let sold = Rejection::SeatsUnavailable { conflicts: vec![(SeatIndex(0), SeatState::Sold)], areas: vec![], alternatives: vec![] };
+        app.fake.fail(Some(Failure::Rejected(sold, AT)));
+        assert_eq!(app.staff("POST", &path, body).await.json["detail"], "Seat A-1-1 is sold.", "{path}");
+    }
+}
+
+#[tokio::test]
 async fn areas_orphans_prices_and_limits_are_explained() {
     let areas = vec![(AreaIndex(0), 2)];
     let lost = hold_with(Failure::Rejected(Rejection::SeatsUnavailable { conflicts: vec![], areas, alternatives: vec![] }, AT)).await;
     assert_eq!(lost.json["areas"], json!([{"index": 0, "area": "Floor", "available": 2}]));
+    assert_eq!(lost.json["detail"], "Area Floor has only 2 available.");
     let lonely = hold_with(Failure::Rejected(Rejection::Orphans { seats: vec![SeatIndex(2)] }, AT)).await;
     assert_eq!(lonely.json["seats"][0]["seat"], "A-1-3");
     let dear = Rejection::PriceChanged { total: 700, currency: Currency::parse("EUR").unwrap() };
