@@ -56,7 +56,8 @@ fn charge(number: u128, method: &str) -> Charge {
     let slot = Slot::new(7);
     let (attempt, order) = (AttemptId::new(1, slot, number), OrderId::for_tickets(1, slot, number << 16));
     let total = Money { amount: TOTAL, currency: Currency::parse("EUR").expect("a currency") };
-    Charge { origin: Origin { attempt, order, event: EventId::new(1, slot, 1) }, total, method: method.to_owned(), begun_s: 0 }
+    let origin = Origin { attempt, order, event: EventId::new(1, slot, 1) };
+    Charge { origin, total, method: method.to_owned(), begun_s: 0, event_name: "Aida".into() }
 }
 
 fn declined(code: &str) -> ProviderStatus {
@@ -289,6 +290,8 @@ async fn an_attempt_with_changed_parameters_is_found_by_its_metadata() {
     let bench = bench(Vec::new());
     let first = charge(1, "pm_test_ok");
     let seen = bench.stripe.authorize(&first).await.expect("a response");
+    let renamed = Charge { event_name: "Nabucco".into(), ..first.clone() };
+    assert_eq!(bench.stripe.authorize(&renamed).await, Ok(seen.clone()));
     let changed = Charge { method: "pm_card_visa".into(), ..first };
     assert_eq!(bench.stripe.authorize(&changed).await, Ok(seen));
     assert_eq!(bench.provider.ledger().await.len(), 1);

@@ -18,7 +18,11 @@ const SLOW_MS: u64 = 30_000;
 /// How long `processing` takes, in milliseconds.
 const PROCESSING_MS: u64 = 2_000;
 
-const CREATE_PARAMETERS: [&str; 10] = [
+/// Stripe's limits, in characters.
+const DESCRIPTION_CHARS_MAX: usize = 1_000;
+const STATEMENT_CHARS_MAX: usize = 22;
+
+const CREATE_PARAMETERS: [&str; 11] = [
     "amount",
     "currency",
     "payment_method",
@@ -29,6 +33,7 @@ const CREATE_PARAMETERS: [&str; 10] = [
     "return_url",
     "use_stripe_sdk",
     "description",
+    "statement_descriptor_suffix",
 ];
 
 /// `POST /v1/payment_intents`. `key` is the key for drawing faults.
@@ -41,6 +46,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     let amount = form.amount("amount")?.unwrap_or_default();
     let currency = form.required("currency")?.to_ascii_lowercase();
     amounts::check_total(&currency, amount)?;
+    check_descriptions(form)?;
     let manual = match form.get("capture_method") {
         None | Some("automatic" | "automatic_async") => false,
         Some("manual") => true,
@@ -63,6 +69,8 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         token: token.map(ToOwned::to_owned),
         uses_sdk: form.get("use_stripe_sdk").map_or(token.is_some(), |value| value == "true"),
         metadata: form.metadata(),
+        description: form.get("description").map(ToOwned::to_owned),
+        statement_descriptor_suffix: form.get("statement_descriptor_suffix").map(ToOwned::to_owned),
         return_url: form.get("return_url").map(ToOwned::to_owned),
         status: if method.is_some() { Status::RequiresConfirmation } else { Status::RequiresPaymentMethod },
         authorized: 0,
@@ -163,6 +171,28 @@ pub fn finish_processing(draft: &mut Draft<'_>, id: &str) {
     if let Some(mut intent) = draft.books.intents().get(id).filter(|intent| intent.status == Status::Processing).cloned() {
         intent.settles_ms = None;
         authorize(draft, &mut intent);
+    }
+}
+
+/// Refuses a description or a statement suffix that Stripe refuses. Only ASCII counts as Latin here.
+fn check_descriptions(form: &Form) -> Result<(), ApiError> {
+    let invalid =
+        |name: &str, rule: &str| Err(ApiError::invalid("parameter_invalid_string", &format!("The {name} {rule}.")).with_param(name));
+    if form.get("description").is_some_and(|text| text.chars().count() > DESCRIPTION_CHARS_MAX) {
+        return invalid("description", "must be at most 1000 characters");
+    }
+    let name = "statement_descriptor_suffix";
+    let Some(suffix) = form.get(name) else { return Ok(()) };
+    if !suffix.chars().all(|letter| matches!(letter, ' '..='~')) {
+        invalid(name, "must contain only Latin characters")
+    } else if suffix.contains(['<', '>', '\\', '\'', '"', '*']) {
+        invalid(name, "cannot contain any of < > \\ ' \" *")
+    } else if suffix.len() > STATEMENT_CHARS_MAX {
+        invalid(name, "must be at most 22 characters")
+    } else if !suffix.contains(|letter: char| letter.is_ascii_alphabetic()) {
+        invalid(name, "must contain at least one letter")
+    } else {
+        Ok(())
     }
 }
 

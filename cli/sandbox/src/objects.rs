@@ -35,12 +35,14 @@ pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge:
         "confirmation_method": "automatic",
         "created": intent.created_ms / 1000,
         "currency": intent.currency,
+        "description": intent.description,
         "last_payment_error": refusal(intent),
         "latest_charge": latest_charge,
         "livemode": false,
         "metadata": intent.metadata,
         "next_action": next_action,
         "payment_method": intent.method,
+        "statement_descriptor_suffix": intent.statement_descriptor_suffix,
         "status": intent.status.into_str(),
     })
 }

@@ -79,6 +79,10 @@ pub struct Intent {
     pub uses_sdk: bool,
     /// Set by the caller.
     pub metadata: BTreeMap<String, String>,
+    /// Set by the caller, for the dashboard.
+    pub description: Option<String>,
+    /// Set by the caller, for the buyer's card statement.
+    pub statement_descriptor_suffix: Option<String>,
     /// Where the buyer returns to from the sandbox's page.
     pub return_url: Option<String>,
     pub status: Status,

@@ -113,6 +113,18 @@ fn id(object: &Value) -> &str {
 }
 
 #[tokio::test]
+async fn descriptions_are_stored_and_invalid_suffixes_refused() {
+    let bench = Bench::new();
+    let described = |suffix: &str| format!("{}&description=Aida&statement_descriptor_suffix={suffix}", form("pm_test_ok"));
+    for suffix in ["2031", "A*B", "O%27NEILL", "%D0%9Aa", "ABCDEFGHIJKLMNOPQRSTUVW"] {
+        let (status, refusal) = bench.post("/v1/payment_intents", suffix, &described(suffix)).await;
+        assert_eq!((status, &refusal["error"]["param"]), (400, &json!("statement_descriptor_suffix")), "{suffix}");
+    }
+    let (_, intent) = bench.post("/v1/payment_intents", "k1", &described("AIDA+2")).await;
+    assert_eq!((&intent["description"], &intent["statement_descriptor_suffix"]), (&json!("Aida"), &json!("AIDA 2")));
+}
+
+#[tokio::test]
 async fn money_is_authorized_captured_and_refunded() {
     let bench = Bench::new();
     let (status, intent) = bench.pay("k1", "pm_test_ok").await;

@@ -57,7 +57,7 @@ pub enum ProviderStatus {
     Cancelled,
 }
 
-/// An attempt to create. All of it is in the ledger, so that any node can repeat the call with the same content.
+/// An attempt to create. All of it is in the ledger, so that any node can repeat the call. Only the event's name can differ then.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Charge {
     pub origin: Origin,
@@ -66,6 +66,9 @@ pub struct Charge {
     pub method: String,
     /// When the attempt began, in seconds since the Unix epoch.
     pub begun_s: u64,
+    /// The event's current name, by which people recognise the payment; empty if this node does not know the event yet. A repeat with
+    /// another name must return the first attempt.
+    pub event_name: String,
 }
 
 /// A refund to create.

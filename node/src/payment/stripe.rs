@@ -5,6 +5,7 @@
 //! `docs/payments.md` lists the behaviour of Stripe that this relies on.
 
 mod amounts;
+mod descriptions;
 mod events;
 mod reading;
 mod wire;
@@ -45,6 +46,10 @@ const CONFIRMATION_TOKEN: &str = "ctoken_";
 /// the key still prevents a second one. And if the key is forgotten too, one of the two is cancelled when its event arrives.
 const SEARCH_PAGES_MAX: usize = 5;
 const SEARCH_MARGIN_S: u64 = 15;
+
+/// The most pages of that search once Stripe refuses the key, as it does if the event was renamed since the first try. A miss then fails
+/// the payment, so the search covers far more intents than Stripe's rate limit allows in the 30 s of an attempt.
+const SPENT_KEY_PAGES_MAX: usize = 100;
 
 /// The most pages of refunds or disputes of one payment.
 const PAGES_MAX: usize = 20;
@@ -132,6 +137,23 @@ impl StripeProvider {
         Err(NoResponse)
     }
 
+    /// Looks for the intent of an attempt among the newest `pages_max` pages.
+    async fn search(&self, charge: &Charge, pages_max: usize) -> Result<Option<ProviderAttempt>, NoResponse> {
+        let (attempt, since) = (charge.origin.attempt.to_string(), charge.begun_s.saturating_sub(SEARCH_MARGIN_S).to_string());
+        let mut after = None;
+        for _ in 0..pages_max {
+            let page = self.wire.list(INTENTS, &[("created[gte]", &since)], after.as_deref()).await?.ok_or(NoResponse)?;
+            if let Some(found) = page.objects.iter().rfind(|intent| intent["metadata"]["attempt"] == attempt) {
+                return reading::attempt(found).map(Some);
+            }
+            after = page.next;
+            if after.is_none() {
+                break;
+            }
+        }
+        Ok(None)
+    }
+
     /// The result of a creation that the provider refused.
     fn refused_attempt(&self, charge: &Charge, error: &Value) -> ProviderAttempt {
         let (code, attempt) = (reading::failure_code(error), charge.origin.attempt);
@@ -176,6 +198,7 @@ impl PaymentProvider for StripeProvider {
         let currency = charge.total.currency.code().to_ascii_lowercase();
         let (metadata, return_url) = (self.metadata(charge.origin), return_url(&self.return_url, charge.origin));
         let method = if charge.method.starts_with(CONFIRMATION_TOKEN) { "confirmation_token" } else { "payment_method" };
+        let (description, suffix) = (descriptions::description(charge), descriptions::statement_suffix(&charge.event_name));
         let mut form = vec![
             ("amount", amount.as_str()),
             ("currency", &currency),
@@ -187,8 +210,10 @@ impl PaymentProvider for StripeProvider {
             // Together, these make the next action a redirect. With a token, Stripe may otherwise ask for one that only Stripe.js can run.
             ("use_stripe_sdk", "false"),
             ("return_url", &return_url),
+            ("description", &description),
             EXPAND,
         ];
+        form.extend(suffix.as_deref().map(|suffix| ("statement_descriptor_suffix", suffix)));
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         let provider_error = || (ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }, String::new());
         match self.wire.post(INTENTS, Some(&key), &form).await? {
@@ -204,24 +229,12 @@ impl PaymentProvider for StripeProvider {
             }
             ApiResponse::Refused(error) => Ok(self.refused_attempt(charge, &error)),
             ApiResponse::Denied(_) => Ok(provider_error()),
-            ApiResponse::KeySpent => Ok(self.find(charge).await?.unwrap_or_else(provider_error)),
+            ApiResponse::KeySpent => Ok(self.search(charge, SPENT_KEY_PAGES_MAX).await?.unwrap_or_else(provider_error)),
         }
     }
 
     async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse> {
-        let (attempt, since) = (charge.origin.attempt.to_string(), charge.begun_s.saturating_sub(SEARCH_MARGIN_S).to_string());
-        let mut after = None;
-        for _ in 0..SEARCH_PAGES_MAX {
-            let page = self.wire.list(INTENTS, &[("created[gte]", &since)], after.as_deref()).await?.ok_or(NoResponse)?;
-            if let Some(found) = page.objects.iter().rfind(|intent| intent["metadata"]["attempt"] == attempt) {
-                return reading::attempt(found).map(Some);
-            }
-            after = page.next;
-            if after.is_none() {
-                break;
-            }
-        }
-        Ok(None)
+        self.search(charge, SEARCH_PAGES_MAX).await
     }
 
     async fn payment(&self, reference: &str) -> Result<Option<ProviderPayment>, NoResponse> {

@@ -49,9 +49,9 @@ impl ActivePayment {
         self.pending(Some(Progress::new(AttemptState::Unknown, None, None)), revision)
     }
 
-    fn charge(&self, method: String, begun_ms: u64) -> Charge {
+    fn charge(&self, method: String, begun_ms: u64, event_name: String) -> Charge {
         let total = Money { amount: self.info.total, currency: self.info.currency };
-        Charge { origin: self.origin, total, method, begun_s: begun_ms / 1000 }
+        Charge { origin: self.origin, total, method, begun_s: begun_ms / 1000, event_name }
     }
 
     /// The response to an attempt that failed with this code. Only the buyer's own failures are declines.
@@ -93,7 +93,7 @@ impl Checkout for Service {
                 if replayed {
                     return Box::pin(self.resume_payment(begun)).await;
                 }
-                let charge = begun.charge(method, self.clock().as_millis());
+                let charge = begun.charge(method, self.clock().as_millis(), self.name_for_charge(event));
                 Box::pin(self.authorize(begun, self.provider.authorize(&charge))).await
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
@@ -195,7 +195,7 @@ impl Service {
         let result = self.payment_result(&begun, begun.revision).await?;
         let open = self.seats(event)?.read().open_attempt(event, order, attempt);
         let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else { return Ok(result) };
-        let charge = begun.charge(open.attempt.method.to_string(), open.attempt.begun_at.as_millis());
+        let charge = begun.charge(open.attempt.method.to_string(), open.attempt.begun_at.as_millis(), self.name_for_charge(event));
         self.authorize(begun, self.find_or_authorize(&charge)).await
     }
 

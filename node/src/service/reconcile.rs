@@ -101,7 +101,7 @@ impl Service {
     async fn poll_provider(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let known = &open.attempt;
         let seen = match &*known.reference {
-            "" => self.find_or_authorize(&charge_of(open)).await?,
+            "" => self.find_or_authorize(&charge_of(open, self.name_for_charge(open.event))).await?,
             reference => self.provider.payment(reference).await?.map(|payment| (payment.status, payment.reference)).ok_or(NoResponse)?,
         };
         crash_point!("saga.after_look");
@@ -109,6 +109,11 @@ impl Service {
         let is_known = matches!(&command, SeatCommand::Money(MoneyCommand::Note { reference, action, .. })
             if **reference == *known.reference && action.as_deref().is_none_or(|url| Some(url) == known.action.as_deref()));
         Ok((!is_known).then_some(command))
+    }
+
+    /// The name of an event in this node's catalog, or nothing: a payment does not wait for the catalog.
+    pub(super) fn name_for_charge(&self, event: EventId) -> String {
+        self.catalog.read().event(event).map(|event| event.name.clone()).unwrap_or_default()
     }
 
     /// Authorizes an attempt that the provider may have already.
@@ -147,12 +152,13 @@ fn origin_of(open: &OpenAttempt) -> Origin {
     Origin { event: open.event, order: open.order, attempt: open.attempt.id }
 }
 
-fn charge_of(open: &OpenAttempt) -> Charge {
+fn charge_of(open: &OpenAttempt, event_name: String) -> Charge {
     Charge {
         origin: origin_of(open),
         total: Money { amount: open.total, currency: open.currency },
         method: open.attempt.method.to_string(),
         begun_s: open.attempt.begun_at.as_millis() / 1000,
+        event_name,
     }
 }
 
