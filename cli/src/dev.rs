@@ -19,7 +19,7 @@ use clap::Args;
 use super::demo::{self, Crowd, DemoEvent};
 use super::token;
 use boxoffice_sandbox::methods::METHODS;
-use cluster::LocalCluster;
+use cluster::{LocalCluster, Options};
 
 /// Arguments.
 #[derive(Args)]
@@ -41,6 +41,9 @@ pub struct DevArgs {
     /// Do not encrypt the traffic between nodes, to measure what TLS costs.
     #[arg(long)]
     insecure_peers: bool,
+    /// Let all coordinators manage all events, venues and performers.
+    #[arg(long)]
+    single_organiser: bool,
     /// Also print all nodes, events and test payment methods.
     #[arg(long)]
     verbose: bool,
@@ -58,7 +61,8 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         }
         std::fs::remove_dir_all(&args.data).with_context(|| format!("cannot remove {}", args.data.display()))?;
     }
-    let mut cluster = LocalCluster::start(&args.data, args.port, args.insecure_peers)?;
+    let options = Options { insecure_peers: args.insecure_peers, single_organiser: args.single_organiser };
+    let mut cluster = LocalCluster::start(&args.data, args.port, options)?;
     let runtime = super::runtime(1)?;
     let outcome = runtime.block_on(async {
         cluster.wait_until_ready().await?;

@@ -9,7 +9,7 @@ use boxoffice_bench::rush::faults::Machines;
 use boxoffice_bench::rush::{self, RushArgs};
 use boxoffice_cluster_config::ids::NodeId;
 
-use super::dev::cluster::{LocalCluster, config_file};
+use super::dev::cluster::{LocalCluster, Options, config_file};
 
 /// The first port of the nodes. It is below the range for outgoing connections. Otherwise a node's port could be taken when it restarts.
 const PORT: u16 = 7_600;
@@ -25,7 +25,7 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
     };
     let is_empty = boxoffice_node::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
     ensure!(is_empty, "{} is not empty: choose a new directory", dir.display());
-    let own = Arc::new(Own(Mutex::new(LocalCluster::start(dir, PORT, false)?)));
+    let own = Arc::new(Own(Mutex::new(LocalCluster::start(dir, PORT, Options::default())?)));
     let config = config_file(dir, NodeId(1));
     let ready = super::runtime(1)?.block_on(own.cluster().wait_until_ready());
     let outcome = ready.and_then(|()| rush::run(args, &config, Some(Arc::clone(&own) as Arc<dyn Machines>)));

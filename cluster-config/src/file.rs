@@ -41,6 +41,9 @@ pub struct Config {
     /// Origins of other sites whose pages may call this cluster with an access token, such as `https://shop.example`.
     #[serde(default)]
     pub allowed_origins: Vec<String>,
+    /// Whether all coordinators work for one organiser, and so manage all events, venues and performers; the same on every node.
+    #[serde(default)]
+    pub single_organiser: bool,
     /// The founders of the cluster. Nodes that join later are not listed here, but find the cluster through the founders.
     pub members: Vec<Member>,
     /// Numbers of groups. They are the same on every node, and fixed when the cluster is created.

@@ -189,6 +189,7 @@ pub(crate) fn assemble(
         node: config.node,
         cluster: config.cluster.clone(),
         counts: config.groups,
+        single_organiser: config.single_organiser,
         groups: config.groups.all().filter_map(|group| raft.group(group).map(|handle| (group, handle))).collect(),
         catalog: replicas.catalog,
         events: replicas.events,

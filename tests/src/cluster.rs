@@ -47,6 +47,7 @@ pub struct Options {
     pub nodes: u64,
     pub groups: GroupCounts,
     pub accounts: Accounts,
+    pub single_organiser: bool,
     /// Rate limits.
     pub limits: Limits,
     /// The timers and sizes of Raft.
@@ -100,6 +101,7 @@ impl Default for Options {
             raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
             archive: Archive::default(),
             accounts: Accounts::default(),
+            single_organiser: false,
             changes: Changes::default(),
             takes_payments: true,
             bank_time_s: None,
@@ -218,6 +220,7 @@ impl Cluster {
                 tickets: TicketKeys::default(),
                 archive: options.archive,
                 accounts: options.accounts,
+                single_organiser: options.single_organiser,
                 changes: options.changes,
                 webhooks: Webhooks { allow_private: true },
                 beacon: Beacon { endpoints: drand::endpoints() },

@@ -22,7 +22,7 @@ pub trait Events: Send + Sync + 'static {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<EventView>>>;
-    /// One event. Only its owner and operators see a draft.
+    /// One event. Only those who manage a draft see it.
     async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>>;
     /// Creates an event. Returns when its seats can be held, or earlier with `ready: false`.
     async fn create_event(&self, write: WriteContext, event: NewEvent) -> BackendResult<Written<CreatedEvent>>;

@@ -39,7 +39,7 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}", OPTIONAL, EVENTS, show)
         .summary("getEvent", "Retrieve an event")
         .description(
-            "Only its owner and operators can see a draft. Add `.jsonld` to the id, or send `Accept: application/ld+json`, to get \
+            "Only those who manage a draft can see it. Add `.jsonld` to the id, or send `Accept: application/ld+json`, to get \
              schema.org data. Add `.ics`, or send `Accept: text/calendar`, to get a calendar entry. The revision has two parts: that of \
              the catalog and that of the event's group.",
         )

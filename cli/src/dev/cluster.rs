@@ -31,6 +31,13 @@ pub const NODES: u16 = 3;
 /// The timeout of the first start. On a slow disk, writing the first log segments takes most of it.
 const START_MAX: Duration = Duration::from_secs(180);
 
+/// The flags of `boxoffice dev` that change the nodes' configurations.
+#[derive(Clone, Copy, Default)]
+pub struct Options {
+    pub insecure_peers: bool,
+    pub single_organiser: bool,
+}
+
 /// See the module.
 pub struct LocalCluster {
     pub data: PathBuf,
@@ -44,7 +51,7 @@ impl LocalCluster {
     ///
     /// # Errors
     /// When the data has another format, which leaves it untouched, when files cannot be written, or when a process cannot be started.
-    pub fn start(data: &Path, port: u16, insecure_peers: bool) -> anyhow::Result<Self> {
+    pub fn start(data: &Path, port: u16, options: Options) -> anyhow::Result<Self> {
         for number in 1..=NODES {
             let checked = boxoffice_node::start::check_data_format(&data.join(format!("n{number}")));
             checked.context("another version wrote this data; `boxoffice dev --fresh` deletes it and starts over")?;
@@ -54,8 +61,8 @@ impl LocalCluster {
         boxoffice_node::secret::create(&data.join("secret"))?;
         let ports = free_ports(port)?;
         let provider = Provider::prepare(&data, ports[usize::from(2 * NODES)])?;
-        let tls = certificates::prepare(&data, insecure_peers)?;
-        let configs = write_configs(&data, &ports, &provider, &tls)?;
+        let tls = certificates::prepare(&data, options.insecure_peers)?;
+        let configs = write_configs(&data, &ports, &provider, &tls, options)?;
         let nodes = Nodes::start(&data, &configs, &provider)?;
         Ok(Self { data, configs, provider, nodes })
     }
@@ -110,7 +117,7 @@ pub fn config_file(data: &Path, node: NodeId) -> PathBuf {
     data.join(format!("n{}.toml", node.0))
 }
 
-fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -> anyhow::Result<Vec<Config>> {
+fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], options: Options) -> anyhow::Result<Vec<Config>> {
     let member = |number: u16| Member {
         node: NodeId(u64::from(number)),
         peer: format!("127.0.0.1:{}", ports[usize::from(NODES + number - 1)]),
@@ -127,6 +134,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls]) -
             peer: member.peer.clone(),
             probes: None,
             secret_file: data.join("secret"),
+            single_organiser: options.single_organiser,
             members: members.clone(),
             groups: GroupCounts::default(),
             // All clients are on this machine, even load generators: no limit per address, and one per account that `bench` stays below.

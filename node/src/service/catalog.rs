@@ -153,7 +153,7 @@ impl Catalog for Service {
         let mut performer = match target {
             Some((id, version)) => {
                 let performer = Performer::clone(&self.performer(cx, id).await?.value);
-                check_owner(caller, performer.owner, "this performer belongs to another organiser")?;
+                self.check_manages(caller, performer.owner, "this performer belongs to another organiser")?;
                 Performer { version, ..performer }
             }
             None => Performer {
@@ -182,15 +182,24 @@ impl Service {
     /// A venue that the caller may change.
     async fn own_venue(&self, cx: Context, caller: Caller, id: VenueId) -> BackendResult<Venue> {
         let venue = Venue::clone(&self.venue(cx, id).await?.value);
-        check_owner(caller, venue.owner, "this venue belongs to another organiser: suggest a correction with POST /venue/{id}/correction")?;
+        self.check_manages(
+            caller,
+            venue.owner,
+            "this venue belongs to another organiser: suggest a correction with POST /venue/{id}/correction",
+        )?;
         Ok(venue)
     }
 
-    /// Refuses a change that is visible on the public pages of other coordinators' events. Operators can make it.
+    fn check_manages(&self, caller: Caller, owner: Option<UserId>, detail: &'static str) -> BackendResult<()> {
+        if self.manages(caller, owner) { Ok(()) } else { Err(Failure::Forbidden(detail)) }
+    }
+
+    /// Refuses a change that is visible on the public pages of events that the caller does not manage.
     fn check_not_shown_elsewhere(&self, caller: Caller, shows: impl Fn(&Event) -> bool) -> BackendResult<()> {
         let now = self.clock();
-        let is_others = |event: &Event| event.owner != caller.user && event.status == EventStatus::Published && event.over_at() > now;
-        if caller.role < Role::Operator && self.catalog.read().events().any(|event| shows(event) && is_others(event)) {
+        let is_others =
+            |event: &Event| !self.manages(caller, Some(event.owner)) && event.status == EventStatus::Published && event.over_at() > now;
+        if self.catalog.read().events().any(|event| shows(event) && is_others(event)) {
             return Err(Failure::Forbidden("events of other organisers use this: ask an operator to change it"));
         }
         Ok(())
@@ -252,10 +261,6 @@ impl Service {
 /// The owner of a new object. What operators create belongs to all operators.
 pub(super) fn owner_of_new(caller: Caller) -> Option<UserId> {
     (caller.role < Role::Operator).then_some(caller.user)
-}
-
-fn check_owner(caller: Caller, owner: Option<UserId>, detail: &'static str) -> BackendResult<()> {
-    if caller.role >= Role::Operator || owner == Some(caller.user) { Ok(()) } else { Err(Failure::Forbidden(detail)) }
 }
 
 /// Splits an encoded plan into chunks, one per command.

@@ -25,7 +25,7 @@ const READS_MAX: usize = 64;
 
 /// Which changes a reader gets.
 pub struct Scope<'a> {
-    /// Only this account's events. `None` = all events, and each change names its user.
+    /// Only the events that this coordinator manages. `None` = all events, and each change names its user.
     pub owner: Option<UserId>,
     pub event: Option<EventId>,
     /// Only these types; empty = all.
@@ -172,7 +172,7 @@ impl Service {
             }
             let (Some(event), Some(kind)) = (event_of(change), kind(change)) else { continue };
             let is_asked = scope.event.is_none_or(|only| only == event) && wants(scope.types, kind);
-            if !is_asked || !self.is_owned(cx, scope, event).await? {
+            if !is_asked || !self.is_in_scope(cx, scope, event).await? {
                 continue;
             }
             let id = ChangeId { group, index: row.index, number: *number };
@@ -189,13 +189,14 @@ impl Service {
     }
 
     /// Whether the reader may see an event's changes. An event that this node's catalog does not have yet is confirmed by a quorum.
-    async fn is_owned(&self, cx: Context, scope: &Scope<'_>, event: EventId) -> BackendResult<bool> {
-        let Some(owner) = scope.owner else { return Ok(true) };
+    async fn is_in_scope(&self, cx: Context, scope: &Scope<'_>, event: EventId) -> BackendResult<bool> {
+        let Some(user) = scope.owner else { return Ok(true) };
+        let reader = Caller { user, role: Role::Coordinator };
         let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| event.owner);
         if let Some(known) = look(&self.catalog.read()) {
-            return Ok(known == owner);
+            return Ok(self.manages(reader, Some(known)));
         }
         let found = self.find(cx, &self.catalog, look).await?;
-        Ok(found.is_some_and(|found| found.value == owner))
+        Ok(found.is_some_and(|found| self.manages(reader, Some(found.value))))
     }
 }

@@ -55,7 +55,9 @@ impl Events for Service {
 
     async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> BackendResult<Read<EventView>> {
         let found = self.find(cx, &self.catalog, |catalog| self.listing(catalog, id)).await?;
-        let visible = found.filter(|found| may_see(&found.value.event, caller)).ok_or(Failure::NotFound("event"))?;
+        let may_see =
+            |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| self.manages(caller, Some(event.owner)));
+        let visible = found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
         Ok(visible.map(|view| self.with_sale(view)))
     }
 
@@ -322,11 +324,11 @@ impl Service {
         check_sale_times(event, "/starts_at")
     }
 
-    /// An event that the caller may manage: one of their own, or any event for operators.
+    /// An event that the caller manages.
     pub(super) async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
         check_role(caller, Role::Coordinator)?;
         let event = self.find(cx, &self.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
-        if may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
+        if self.manages(caller, Some(event.owner)) { Ok(event) } else { Err(Failure::NotFound("event")) }
     }
 
     async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<EventView>> {
@@ -358,11 +360,6 @@ fn check_sale_times(event: &Event, changed: &str) -> BackendResult<()> {
     Ok(())
 }
 
-/// Whether the caller may manage an event: one of their own, or any event for operators.
-pub(super) fn may_manage(caller: Caller, event: &Event) -> bool {
-    caller.role >= Role::Operator || (caller.role >= Role::Coordinator && event.owner == caller.user)
-}
-
 /// Changes the start of an event. The end of its sale moves by the same time, and the public sees the previous start. The deadline for
 /// refunds only moves while the event is a draft, because buyers rely on it later.
 fn move_start(event: &mut Event, starts_at: Timestamp) {
@@ -387,11 +384,6 @@ fn duration(starts_at: Timestamp, ends_at: Timestamp) -> BackendResult<Millis> {
         return Err(invalid("/ends_at", "out_of_range", "must be after the start, by at most 366 days"));
     }
     Ok(duration)
-}
-
-/// Whether the caller may see the event.
-fn may_see(event: &Event, caller: Option<Caller>) -> bool {
-    event.status != EventStatus::Draft || caller.is_some_and(|caller| caller.user == event.owner || caller.role >= Role::Operator)
 }
 
 /// Refuses a caller below `role`.

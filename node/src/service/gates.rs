@@ -17,7 +17,7 @@ use boxoffice_ledger::tickets::{Claim, Direction, Scan, ScanReason, Scanned, Tic
 use boxoffice_ledger::time::Timestamp;
 
 use super::catalog::page_of;
-use super::events::{bad_cursor, may_manage};
+use super::events::bad_cursor;
 use super::{Service, audited, refused};
 use crate::tickets::keys::from_keyboard_input;
 
@@ -163,7 +163,7 @@ impl Service {
     ) -> BackendResult<(Event, Option<UserId>)> {
         let found = self.find(cx, &self.catalog, |catalog| catalog.event(event).cloned()).await?;
         let event = found.ok_or(Failure::NotFound("event"))?.value;
-        if may_manage(caller, &event) {
+        if self.manages(caller, Some(event.owner)) {
             return Ok((event, None));
         }
         let is_registered =

@@ -73,7 +73,7 @@ impl Import<'_> {
         let (found, missing) = {
             let mut names = self.service.names.lock();
             names.refresh(&self.service.catalog.read());
-            split(places.into_iter().map(|(name, place)| (names.venue(&name, owner), name, place)))
+            split(places.into_iter().map(|(name, place)| (names.venue(&name, owner, self.service.single_organiser), name, place)))
         };
         tally.reused = found.len();
         let plans: BTreeSet<u32> = missing.iter().map(|(_, place)| place.capacity).collect();
@@ -120,7 +120,7 @@ impl Import<'_> {
         let owner = owner_of_new(self.caller);
         let (found, missing) = {
             let names = self.service.names.lock();
-            split(all.into_iter().map(|(name, performer)| (names.performer(&name, owner), name, performer)))
+            split(all.into_iter().map(|(name, performer)| (names.performer(&name, owner, self.service.single_organiser), name, performer)))
         };
         tally.reused = found.len();
         let id = |name: &String| PerformerId::new(0, Slot::new(0), owned_hash("performer", name, owner));
@@ -141,18 +141,25 @@ impl Import<'_> {
         Ok(performers)
     }
 
+    /// The id of the event with this key, so that a second import finds it. Each coordinator has their own ids, and the coordinators of a
+    /// single organiser share theirs. An event from before that setting changed keeps its id.
+    fn event_id(&self, key: &str) -> EventId {
+        let [own, shared] = [self.caller.user.0, 0].map(|owner| {
+            let entropy = hash("event", &[&owner.to_le_bytes(), key.as_bytes()]);
+            EventId::new(0, Slot::new((entropy >> 112) as u16), entropy)
+        });
+        let catalog = self.service.catalog.read();
+        let is_managed = |id: &EventId| catalog.event(*id).is_some_and(|event| self.service.manages(self.caller, Some(event.owner)));
+        [own, shared].into_iter().find(is_managed).unwrap_or(if self.service.single_organiser { shared } else { own })
+    }
+
     async fn events(
         &mut self,
         items: Vec<ImportItem>,
         places: &BTreeMap<String, VenueId>,
         performers: &BTreeMap<String, PerformerId>,
     ) -> BackendResult<Vec<ImportOutcome>> {
-        let owner = self.caller.user.0.to_le_bytes();
-        let id = |item: &ImportItem| {
-            let entropy = hash("event", &[&owner, item.key.as_bytes()]);
-            EventId::new(0, Slot::new((entropy >> 112) as u16), entropy)
-        };
-        let ids: Vec<EventId> = items.iter().map(id).collect();
+        let ids: Vec<EventId> = items.iter().map(|item| self.event_id(&item.key)).collect();
         let mut outcomes: Vec<Option<ImportOutcome>> = vec![None; ids.len()];
         let mut commands = Vec::new();
         {

@@ -41,6 +41,7 @@ mod refunding;
 mod search;
 mod seat_map_history;
 mod status;
+mod team;
 mod tickets;
 mod transfers;
 mod waitlist;
@@ -108,6 +109,8 @@ pub struct Service {
     pub cluster: ClusterName,
     /// How many groups of each kind there are.
     pub counts: GroupCounts,
+    /// Whether all coordinators manage all events, venues and performers; see `team.rs`.
+    pub single_organiser: bool,
     /// The Raft groups.
     pub groups: BTreeMap<GroupId, Group>,
     /// This node's replica of the catalog.

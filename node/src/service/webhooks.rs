@@ -248,6 +248,8 @@ pub fn scope_of(webhook: &Webhook) -> Scope<'_> {
     Scope { owner: (!webhook.all_events).then_some(webhook.owner), event: webhook.event, types: &webhook.types }
 }
 
+/// A webhook is personal even with `single_organiser`. It stops when its owner loses access, so a colleague who could change its URL would
+/// keep getting changes after they have left.
 fn may_use(webhook: &Webhook, caller: Caller) -> bool {
     webhook.owner == caller.user || caller.role >= Role::Operator
 }
