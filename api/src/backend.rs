@@ -29,6 +29,7 @@ mod queue;
 mod reads;
 mod sale;
 mod search;
+mod team;
 mod tickets;
 mod types;
 mod waitlist;
@@ -60,6 +61,7 @@ pub use queue::*;
 pub use reads::*;
 pub use sale::*;
 pub use search::*;
+pub use team::*;
 pub use tickets::*;
 pub use types::*;
 pub use waitlist::*;
@@ -79,6 +81,7 @@ pub trait Backend:
     + PaymentRecords
     + Diagnostics
     + Identity
+    + Team
     + Guests
     + PersonalData
     + Promotions

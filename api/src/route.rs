@@ -39,6 +39,7 @@ pub mod search;
 pub mod seat;
 pub mod session;
 pub mod site;
+pub mod staff;
 pub mod ticket;
 pub mod transfer;
 pub mod user;
@@ -85,8 +86,8 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
     routes.tag("Images", "Images and posters of events.", &[media::routes]);
     routes.tag(
         "Accounts",
-        "Accounts with their password, e-mail address, role and personal data, and API keys.",
-        &[user::routes, personal_data::routes, key::routes],
+        "Accounts with their password, e-mail address, role and personal data, the staff, and API keys.",
+        &[user::routes, personal_data::routes, staff::routes, key::routes],
     );
     routes.tag("Guests", "Purchases with an e-mail address and without a password.", &[guest::routes]);
     routes.tag("Sessions", "Log-in, refresh and log-out.", &[session::routes]);

@@ -142,6 +142,14 @@ impl AccountLedger {
         self.accounts.len()
     }
 
+    /// The accounts with a role from `gate` up, by id. It reads all accounts.
+    pub fn staff(&self) -> impl Iterator<Item = &Account> {
+        self.accounts
+            .sorted_where(|account| account.role >= Role::Gate && account.erasure.is_none())
+            .into_iter()
+            .map(|(_, account)| &**account)
+    }
+
     pub fn user(&self, id: UserId) -> Option<&Account> {
         self.accounts.get(&id).map(|account| &**account)
     }

@@ -150,13 +150,15 @@ async fn set_role(
     Path(user): Path<UserId>,
     Json(body): Json<RoleBody>,
 ) -> JsonResult<AccountOut<'static>> {
-    // `guest` cannot be assigned: guests are created by `POST /user/guest`, and become customers by the link in their mailbox.
-    let Some(role) = body.role.parse().ok().filter(|role| *role != Role::Guest) else {
-        let known = Role::VARIANTS[1..].join(", ");
-        return Err(HttpProblem::field("/role", "invalid", format!("must be one of {known}")));
-    };
-    let done = app.backend.set_role(write, user, role).await?;
+    let done = app.backend.set_role(write, user, assignable_role(&body.role)?).await?;
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
+}
+
+/// The role in the field `role`. `guest` cannot be assigned: guests are created by `POST /user/guest`, and become customers by the link in
+/// their mailbox.
+pub fn assignable_role(name: &str) -> Result<Role, HttpProblem> {
+    let role = name.parse().ok().filter(|role| *role != Role::Guest);
+    role.ok_or_else(|| HttpProblem::field("/role", "invalid", format!("must be one of {}", Role::VARIANTS[1..].join(", "))))
 }
 
 async fn change_password(

@@ -17,6 +17,7 @@ mod promo;
 mod queue;
 mod reads;
 mod search;
+mod team;
 mod waitlist;
 
 use std::collections::BTreeMap;

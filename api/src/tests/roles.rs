@@ -68,7 +68,7 @@ fn expected(route: &Route) -> Option<Role> {
         (Verb::Post, "/user" | "/session" | "/session/refresh" | "/admin/claim") | (Verb::Delete, "/session") => None,
         (Verb::Post, "/payment/webhook") => None,
         (Verb::Post, "/user/password/reset" | "/user/password/reset/confirm" | "/user/email/confirm" | "/user/email/undo") => None,
-        (Verb::Post, "/user/{id}/role" | "/admin/key/rotate") => Some(Role::Admin),
+        (Verb::Post, "/user/{id}/role" | "/admin/key/rotate") | (_, "/staff") => Some(Role::Admin),
         (_, path) if ["/session", "/key", "/user/password", "/user/email"].iter().any(|own| path.starts_with(own)) => Some(Role::Customer),
         (Verb::Delete, "/event/{id}/gate/{name}") => Some(Role::Coordinator),
         (Verb::Post | Verb::Patch, path) if ["/event", "/venue", "/performer"].iter().any(|open| path.starts_with(open)) => {
@@ -148,7 +148,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
 
 #[test]
 fn keys_never_manage_accounts() {
-    let private = ["/user/password", "/user/email", "/user/guest", "/session", "/key", "/admin/key"];
+    let private = ["/user/password", "/user/email", "/user/guest", "/session", "/key", "/admin/key", "/staff"];
     let is_private = |route: &&Route| private.iter().any(|start| route.path.starts_with(start));
     assert!(ROUTES.all.iter().filter(is_private).all(|route| route.scope.is_none()));
 }

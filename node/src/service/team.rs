@@ -1,15 +1,73 @@
-//! The staff: who manages what.
+//! The staff: who they are, and who manages what.
 
-use boxoffice_api::backend::Caller;
+use async_trait::async_trait;
+use boxoffice_api::backend::{Account, BackendResult, Caller, Context, Failure, Page, Read, Team, WriteContext, Written};
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
 
 use super::Service;
+use super::accounts::account_view;
+use super::catalog::page_of;
+use super::events::{check_role, invalid};
+use crate::blocking::blocking;
+use crate::new_id;
+
+#[async_trait]
+impl Team for Service {
+    async fn staff(&self, cx: Context, caller: Caller, after: Option<UserId>, limit: usize) -> BackendResult<Read<Page<Account>>> {
+        check_role(caller, Role::Admin)?;
+        let mut all: Option<Read<Vec<Account>>> = None;
+        for group in self.counts.user_groups() {
+            let found = self.staff_of_group(cx, group).await?;
+            // A response has one revision: that of the first group.
+            let all = all.get_or_insert(Read { value: Vec::new(), revision: found.revision, age_ms: 0 });
+            all.age_ms = all.age_ms.max(found.age_ms);
+            all.value.extend(found.value.into_iter().filter(|account| after.is_none_or(|after| account.user > after)));
+        }
+        let mut all = all.ok_or(Failure::NotFound("group"))?;
+        all.value.sort_unstable_by_key(|account| account.user);
+        Ok(all.map(|accounts| page_of(accounts, limit, |account| account.user.to_string())))
+    }
+
+    async fn set_staff_role(&self, write: WriteContext, email: &str, role: Role) -> BackendResult<Written<Account>> {
+        check_role(write.caller, Role::Admin)?;
+        let Some(account) = self.account_at(write.cx, email).await?.filter(|account| account.role != Role::Guest) else {
+            return Err(if self.has_guest_at(write.cx, email).await? {
+                invalid("/email", "guest", "has only bought as a guest: ask your colleague to create an account and confirm the address")
+            } else {
+                invalid("/email", "no_account", "has no account: check the spelling, or ask your colleague to create an account first")
+            });
+        };
+        // Anybody can register with a colleague's address. Taking access away is safe in any case.
+        if role > account.role && !account.email_confirmed {
+            return Err(invalid("/email", "unconfirmed", "is not confirmed: ask your colleague to log in and confirm it, then try again"));
+        }
+        self.set_role(write, account.id, role).await
+    }
+
+    fn is_single_organiser(&self) -> bool {
+        self.single_organiser
+    }
+}
 
 impl Service {
     /// Whether the caller manages an event, a venue or a performer with this owner; `None` = it belongs to the operators. Operators manage
     /// everything. Coordinators manage what they own, and with `single_organiser` everything else too.
     pub(super) fn manages(&self, caller: Caller, owner: Option<UserId>) -> bool {
         caller.role >= Role::Operator || (caller.role >= Role::Coordinator && (self.single_organiser || owner == Some(caller.user)))
+    }
+
+    /// The staff in one group of users. Roles have no index, so this scans a frozen copy, and the group goes on applying entries.
+    async fn staff_of_group(&self, cx: Context, group: GroupId) -> BackendResult<Read<Vec<Account>>> {
+        let Read { value: frozen, revision, age_ms } = self.read(cx, self.accounts(group)?, |ledger| ledger.clone()).await?;
+        let staff = blocking(move || Ok(frozen.staff().map(account_view).collect::<Vec<_>>())).await;
+        Ok(Read { value: staff.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
+    }
+
+    /// Whether a guest has bought tickets with this address.
+    async fn has_guest_at(&self, cx: Context, email: &str) -> BackendResult<bool> {
+        let accounts = self.accounts(self.user_slot_group(new_id::slot_of_email(email)))?;
+        Ok(self.read(cx, accounts, |ledger| ledger.guests_at(email).next().is_some()).await?.value)
     }
 }

@@ -64,6 +64,8 @@ impl Script<'_, '_> {
         self.call(&visitor, "undoEmailChange", &[], json!({"token": mailed, "password": OTHER_PASSWORD})).await;
         let admin = self.cluster.client(1, Role::Admin);
         self.call(&admin, "setRole", &[("id", &id(&account))], json!({"role": "gate"})).await;
+        self.call(&admin, "setStaffRole", &[], json!({"email": email, "role": "gate"})).await;
+        self.call(&admin, "listStaff", &[("limit", "1")], Value::Null).await;
         let (_, leaving) = self.account("lea").await;
         self.call(&leaving, "updateUser", &[], json!({"name": "Lea Ving"})).await;
         self.call(&leaving, "exportUser", &[], Value::Null).await;
