@@ -182,7 +182,6 @@ pub(crate) fn assemble(
     let media = Library::open(&config.media, &config.data_dir, raft.blob_peers(), crate::scheduling::cores())?;
     let archive = Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
     let shared_files = Arc::new(SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) });
-    raft.serve_blobs(Arc::downgrade(&shared_files) as Weak<dyn Blobs>);
     raft.announce_settings(shared_settings::fingerprints(config, secret));
     let (links_asked, asked) = tokio::sync::mpsc::channel(workers::links::WAITING_MAX);
     let service = Service {
@@ -229,7 +228,9 @@ pub(crate) fn assemble(
         settling: parking_lot::Mutex::default(),
         raft: Arc::clone(raft),
     };
-    Ok((Arc::new(service), asked))
+    let service = Arc::new(service);
+    raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
+    Ok((service, asked))
 }
 
 /// Serves until `stop` completes, then shuts down in order: leaderships are handed over before the first connection is closed, so that

@@ -70,6 +70,19 @@ impl BlobPeers {
         }
     }
 
+    /// Reads a file that fits into one piece.
+    ///
+    /// # Errors
+    /// Why the peer did not send it, for people.
+    pub async fn read_small(&self, peer: NodeId, hash: BlobHash, timeout: Duration) -> Result<Bytes, String> {
+        let ask = proto::ReadBlob { hash: Bytes::copy_from_slice(&hash), offset: 0, bytes_max: PIECE_BYTES_MAX };
+        match self.call(peer, request::Body::ReadBlob(ask), timeout).await {
+            Ok(reply::Body::BlobPiece(piece)) => Ok(piece.data),
+            Ok(_) => Err("unexpected response".to_owned()),
+            Err(CallError::NotSent(why) | CallError::Lost(why) | CallError::Refused(_, why)) => Err(why),
+        }
+    }
+
     /// Asks a peer to fetch a file from this node and store it. Returns whether the peer confirmed within `timeout` that it has the file.
     pub async fn keep(&self, peer: NodeId, hash: BlobHash, timeout: Duration) -> bool {
         let ask = proto::KeepBlob { hash: Bytes::copy_from_slice(&hash) };

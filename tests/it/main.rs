@@ -55,6 +55,7 @@ mod sessions;
 mod simulate;
 mod sold_out;
 mod takeover;
+mod team;
 mod texts;
 mod tidy;
 mod tls;

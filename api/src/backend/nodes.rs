@@ -8,7 +8,7 @@ use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BackendResult, Caller, Context, Read, WriteContext, Written};
+use super::{BackendResult, Caller, ClusterStatus, Context, Read, WriteContext, Written};
 use crate::wire::{Named, Rfc3339, object};
 
 /// The state of a node.
@@ -146,6 +146,8 @@ pub trait Membership: Send + Sync + 'static {
     async fn bootstrap(&self, caller: Caller) -> BackendResult<Bootstrapped>;
     /// All members, including removed ones.
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>>;
+    /// Asks every member for its status. Needs no quorum, and does not wait long for a member.
+    async fn cluster_status(&self) -> BackendResult<ClusterStatus>;
     /// Assigns a number to a new node and creates its token.
     async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>>;
     /// Lets a node join with its token. `level` is the newest feature level that its build knows. A wrong node number does not use up the

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::inspection::Group;
-use crate::backend::{Bootstrapped, Caller, Context, Invited, Joined, MemberView, WriteContext};
+use crate::backend::{Bootstrapped, Caller, ClusterStatus, Context, Invited, Joined, MemberView, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
 use crate::error::Code::{LinkOver, NotFound, NotReady, WrongState};
@@ -76,8 +76,19 @@ pub fn routes(routes: &mut Routes) {
         .response(204, "The node is removed.")
         .header("Boxoffice-Revision", true)
         .problems(&[NotFound, WrongState]);
+    status_route(routes);
     bootstrap_route(routes);
     leader_routes(routes);
+}
+
+fn status_route(routes: &mut Routes) {
+    routes
+        .get("/cluster/status", OPERATOR, OPERATE, status)
+        .summary("getClusterStatus", "Check whether the cluster can sell")
+        .description("Asks every member for its status, and waits up to 1.5 s for it. Needs no quorum.")
+        .local()
+        .response(200, "The verdict, the nodes, the groups and the backups.")
+        .problems(&[NotReady]);
 }
 
 fn bootstrap_route(routes: &mut Routes) {
@@ -129,6 +140,10 @@ impl PathParam for NodeNumber {
     fn describe() -> (String, Value) {
         ("Number of the node.".into(), json!({"type": "integer", "minimum": 1, "maximum": u64::MAX}))
     }
+}
+
+async fn status(State(app): State<App>) -> JsonResult<ClusterStatus> {
+    Ok(JsonResponse::new(app.backend.cluster_status().await?))
 }
 
 async fn bootstrap(State(app): State<App>, caller: Caller) -> JsonResult<Bootstrapped> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use boxoffice_api::backend::MemberView;
+use boxoffice_api::backend::{GroupHealth, GroupView, MemberView};
 use boxoffice_api::client::Client;
 use boxoffice_ledger::members::MemberState;
 use serde_json::{Value, json};
@@ -30,8 +30,8 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let responses: Vec<Option<Value>> = futures::future::join_all(asked).await;
     // Every node has the backup status, because it is replicated. The command works without it, too.
     let backup = args.connection.client()?.get("/backup").await.unwrap_or_default();
-    let newest = newest(&responses);
-    let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &newest)).collect();
+    let lags = lags(&responses);
+    let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &lags)).collect();
     let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
     let id = responses.iter().flatten().find_map(|response| response["cluster_id"].as_str()).unwrap_or_default();
     let problems: Vec<String> = lines.iter().filter_map(problem).collect();
@@ -81,32 +81,28 @@ async fn ask(url: &str, token: Option<String>) -> Option<Value> {
     timeout(TIMEOUT, client.get("/status")).await.ok()?.ok()
 }
 
-/// The newest log index of each group on any node.
-fn newest(responses: &[Option<Value>]) -> BTreeMap<u64, u64> {
-    let mut newest = BTreeMap::new();
-    for (group, last) in responses.iter().flatten().flat_map(|response| groups(response, "last")) {
-        let known = newest.entry(group).or_insert(0);
-        *known = last.max(*known);
+/// The largest lag of each node that responded, in any group.
+fn lags(responses: &[Option<Value>]) -> BTreeMap<u64, u64> {
+    let groups_of = |status: &Value| Some((status["node"].as_u64()?, serde_json::from_value(status["groups"].clone()).ok()?));
+    let nodes: Vec<(u64, Vec<GroupView>)> = responses.iter().flatten().filter_map(groups_of).collect();
+    let groups = GroupHealth::of_nodes(nodes.iter().map(|(node, groups)| (*node, groups.as_slice())));
+    let mut lags = BTreeMap::new();
+    for replica in groups.iter().flat_map(|group| &group.replicas) {
+        let lag = lags.entry(replica.node).or_insert(0);
+        *lag = replica.lag.max(*lag);
     }
-    newest
+    lags
 }
 
-/// The value of a field for each group in a node's response.
-fn groups<'a>(response: &'a Value, field: &'a str) -> impl Iterator<Item = (u64, u64)> + 'a {
-    let groups = response["groups"].as_array().into_iter().flatten();
-    groups.filter_map(move |group| Some((group["group"].as_u64()?, group[field].as_u64()?)))
-}
-
-fn line(member: &MemberView, response: Option<&Value>, newest: &BTreeMap<u64, u64>) -> Value {
+fn line(member: &MemberView, response: Option<&Value>, lags: &BTreeMap<u64, u64>) -> Value {
     let mut line =
         json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "answers": response.is_some()});
     let Some(response) = response else { return line };
-    let behind = groups(response, "applied").map(|(group, applied)| newest.get(&group).map_or(0, |last| last.saturating_sub(applied)));
     let roles = |role: &str| response["groups"].as_array().map_or(0, |groups| groups.iter().filter(|group| group["role"] == role).count());
     line["leads"] = roles("leader").into();
     line["votes"] = (roles("leader") + roles("follower") + roles("candidate")).into();
     line["follows"] = roles("learner").into();
-    line["lag"] = behind.max().into();
+    line["lag"] = lags.get(&member.node).copied().into();
     line["writable"] = response["writable"].clone();
     for field in ["version", "feature_level", "feature_level_supported"] {
         line[field] = response[field].clone();
@@ -153,17 +149,21 @@ mod tests {
 
     #[test]
     fn the_table_shows_nodes_that_are_silent_or_behind() {
-        let group = |group: u64, role: &str, applied: u64| json!({"group": group, "role": role, "applied": applied, "last": applied});
-        let status = |groups: [Value; 2], writable: bool, version: &str, supported: u64| {
+        let group = |group: u32, role: &str, applied: u64| {
+            let (kind, role) = ("events".to_owned(), role.to_owned());
+            json!(GroupView { group, kind, role, leader: None, term: 1, applied, last: applied, ahead_ms: 0 })
+        };
+        let status = |node: u64, groups: [Value; 2], writable: bool, version: &str, supported: u64| {
             json!({
-                "groups": groups, "writable": writable, "version": version, "feature_level": 1, "feature_level_supported": supported,
+                "node": node, "groups": groups, "writable": writable, "version": version,
+                "feature_level": 1, "feature_level_supported": supported,
             })
         };
-        let good = status([group(0, "leader", 40), group(1, "follower", 7)], true, "0.2.0", 2);
-        let slow = status([group(0, "follower", 10), group(1, "learner", 7)], false, "0.1.0", 1);
+        let good = status(1, [group(0, "leader", 40), group(1, "follower", 7)], true, "0.2.0", 2);
+        let slow = status(3, [group(0, "follower", 10), group(1, "learner", 7)], false, "0.1.0", 1);
         let responses = [Some(good), None, Some(slow)];
-        let newest = newest(&responses);
-        let lines: Vec<Value> = (1..=3).zip(&responses).map(|(number, response)| line(&node(number), response.as_ref(), &newest)).collect();
+        let lags = lags(&responses);
+        let lines: Vec<Value> = (1..=3).zip(&responses).map(|(number, response)| line(&node(number), response.as_ref(), &lags)).collect();
         let rows: Vec<Vec<String>> = lines.iter().map(row).collect();
         let expected = "\
 node  state   answers  leads  votes  follows  lag  disk  version   level  http

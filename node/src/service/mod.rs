@@ -9,6 +9,7 @@ mod backups;
 mod booking;
 mod catalog;
 mod changes;
+mod cluster_status;
 mod delivery_measures;
 mod erasure;
 mod events;
@@ -127,7 +128,7 @@ pub struct Service {
     /// Names of venues and performers, for imports.
     pub names: parking_lot::Mutex<Names>,
     pub media: Arc<Library>,
-    /// The files that other nodes request, as long as this exists.
+    /// The files that other nodes request.
     pub shared_files: Arc<SharedFiles>,
     /// The files of archived events.
     pub archive: Arc<Archive>,

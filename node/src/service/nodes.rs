@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    Address, BackendResult, Bootstrapped, Caller, Context, Failure, Freshness, Invited, Joined, MemberView, Membership, Read, Revision,
-    WriteContext, Written,
+    Address, BackendResult, Bootstrapped, Caller, ClusterStatus, Context, Failure, Freshness, Invited, Joined, MemberView, Membership,
+    Read, Revision, WriteContext, Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -43,6 +43,10 @@ impl Membership for Service {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
         let (members, status) = (self.read(cx, &self.catalog, |catalog| catalog.members().clone()).await?, self.raft.status());
         Ok(members.map(|members| members.all().map(|member| self.member_view(&status, member)).collect()))
+    }
+
+    async fn cluster_status(&self) -> BackendResult<ClusterStatus> {
+        self.survey_cluster().await
     }
 
     async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>> {

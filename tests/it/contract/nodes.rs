@@ -12,6 +12,7 @@ impl Script<'_, '_> {
         let (visitor, operator, admin) =
             (self.visitor.clone(), self.cluster.client(1, Role::Operator), self.cluster.client(1, Role::Admin));
         self.call(&operator, "listMembers", &[], Value::Null).await;
+        self.call(&operator, "getClusterStatus", &[], Value::Null).await;
         let new = json!({"peer": "box2.example.net:7580", "http": "http://box2.example.net:7480", "ttl_s": 600});
         let invited = self.call(&admin, "inviteMember", &[], new).await;
         let (node, token) = (invited["node"].clone(), invited["token"].clone());

@@ -19,6 +19,33 @@ fn ended(failure: &str) -> BackupView {
     BackupView::ended(BackupNote { backup: BackupId(76), began_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() })
 }
 
+pub fn status() -> BackupStatus {
+    BackupStatus {
+        enabled: true,
+        target: "/backups".into(),
+        on_own_disk: false,
+        encrypted: true,
+        every_hours: 24,
+        ship_seconds: 60,
+        keep: 7,
+        asked: Some(Text(backup_id())),
+        running: Some(BackupView::running(backup_id(), 1, 13, 5)),
+        last: Some(ended("")),
+        failed: Some(ended("the disk is full")),
+        next_at: Some(Rfc3339(Timestamp(9_000_000))),
+        shipped_until: None,
+        failure: None,
+        recovery: Some(RecoveryView::new(Recovery {
+            backup: BackupId(70),
+            incarnation: 1_790_000_000,
+            cut_at: Timestamp(5_000_000),
+            is_open: false,
+            asked: 0,
+            returned: 0,
+        })),
+    }
+}
+
 #[async_trait]
 impl Backups for Fake {
     async fn request_backup(&self, _: WriteContext) -> BackendResult<Written<BackupId>> {
@@ -28,31 +55,7 @@ impl Backups for Fake {
 
     async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>> {
         self.enter("backups")?;
-        let status = BackupStatus {
-            enabled: true,
-            target: "/backups".into(),
-            on_own_disk: false,
-            encrypted: true,
-            every_hours: 24,
-            ship_seconds: 60,
-            keep: 7,
-            asked: Some(Text(backup_id())),
-            running: Some(BackupView::running(backup_id(), 1, 13, 5)),
-            last: Some(ended("")),
-            failed: Some(ended("the disk is full")),
-            next_at: Some(Rfc3339(Timestamp(9_000_000))),
-            shipped_until: None,
-            failure: None,
-            recovery: Some(RecoveryView::new(Recovery {
-                backup: BackupId(70),
-                incarnation: 1_790_000_000,
-                cut_at: Timestamp(5_000_000),
-                is_open: false,
-                asked: 0,
-                returned: 0,
-            })),
-        };
-        self.read(cx, status)
+        self.read(cx, status())
     }
 
     async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>> {

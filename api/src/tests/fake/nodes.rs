@@ -32,6 +32,15 @@ impl Membership for Fake {
         self.read(cx, vec![member(1, MemberState::Active), member(2, MemberState::Invited)])
     }
 
+    async fn cluster_status(&self) -> BackendResult<ClusterStatus> {
+        self.enter("cluster_status")?;
+        let (NodeView { node, cluster, groups, version, .. }, MemberView { http, state, .. }) =
+            (node_view(), member(1, MemberState::Active));
+        let nodes = vec![NodeHealth { node, http, state, reachable: true, problem: None, version: Some(version) }];
+        let groups = GroupHealth::of_nodes([(node, groups.as_slice())]);
+        Ok(ClusterStatus { cluster, node, verdict: Named(Verdict::BookingsWork), nodes, groups, backup: super::backup::status() })
+    }
+
     async fn invite_member(&self, _: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>> {
         self.enter(&format!("invite_member {peer} {http} {}", ttl.0))?;
         self.written(Invited { node: 4, token: TOKEN.into(), expires_at: Rfc3339(EXPIRES) })
