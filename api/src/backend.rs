@@ -8,6 +8,7 @@ mod backup;
 mod booking;
 mod catalog;
 mod changes;
+mod cluster_status;
 mod diagnostics;
 mod events;
 mod gates;
@@ -30,6 +31,7 @@ mod reads;
 mod records;
 mod sale;
 mod search;
+mod team;
 mod tickets;
 mod types;
 mod waitlist;
@@ -40,6 +42,7 @@ pub use backup::*;
 pub use booking::*;
 pub use catalog::*;
 pub use changes::*;
+pub use cluster_status::*;
 pub use diagnostics::*;
 pub use events::*;
 pub use gates::*;
@@ -62,6 +65,7 @@ pub use reads::*;
 pub use records::*;
 pub use sale::*;
 pub use search::*;
+pub use team::*;
 pub use tickets::*;
 pub use types::*;
 pub use waitlist::*;
@@ -82,6 +86,7 @@ pub trait Backend:
     + PaymentRecords
     + Diagnostics
     + Identity
+    + Team
     + Guests
     + PersonalData
     + Promotions

@@ -10,6 +10,7 @@ mod booking;
 mod box_office;
 mod catalog;
 mod changes;
+mod cluster_status;
 mod delivery_measures;
 mod erasure;
 mod event_input;
@@ -44,6 +45,7 @@ mod refunding;
 mod search;
 mod seat_map_history;
 mod status;
+mod team;
 mod tickets;
 mod transfers;
 mod waitlist;
@@ -112,6 +114,8 @@ pub struct Service {
     pub cluster: ClusterName,
     /// How many groups of each kind there are.
     pub counts: GroupCounts,
+    /// Whether all coordinators manage all events, venues and performers; see `team.rs`.
+    pub single_organiser: bool,
     /// The Raft groups.
     pub groups: BTreeMap<GroupId, Group>,
     /// This node's replica of the catalog.
@@ -128,7 +132,7 @@ pub struct Service {
     /// Names of venues and performers, for imports.
     pub names: parking_lot::Mutex<Names>,
     pub media: Arc<Library>,
-    /// The files that other nodes request, as long as this exists.
+    /// The files that other nodes request.
     pub shared_files: Arc<SharedFiles>,
     /// The files of archived events.
     pub archive: Arc<Archive>,
