@@ -20,14 +20,16 @@ export const isOrdinary = (model, seat) => model.kind[seat] !== ACCESSIBLE && mo
 
 /**
  * The runs of adjacent seats in a row that pass a test, as `[first, end)`.
- * @param {import("./map/model.js").Row} row
+ * @param {SeatModel} model @param {import("./map/model.js").Row} row
  * @param {(seat: number) => boolean} passes
  */
-function* runsOf({ first, count }, passes) {
-  for (let begin = first, end = first; end <= first + count; end++) {
-    if (end < first + count && passes(end)) continue;
-    if (end > begin) yield [begin, end];
-    begin = end + 1;
+function* runsOf(model, { first, count }, passes) {
+  for (let begin = first; begin < first + count; begin++) {
+    if (!passes(begin)) continue;
+    let end = begin + 1;
+    while (model.joined[end] && passes(end)) end++;
+    yield [begin, end];
+    begin = end - 1;
   }
 }
 
@@ -38,7 +40,7 @@ function* runsOf({ first, count }, passes) {
 export function orphans(model, states, chosen) {
   const alone = [];
   for (const row of new Set([...chosen].map((seat) => model.row[seat]))) {
-    for (const [begin, end] of runsOf(model.rows[row], (seat) => states[seat] === FREE && isOrdinary(model, seat))) {
+    for (const [begin, end] of runsOf(model, model.rows[row], (seat) => states[seat] === FREE && isOrdinary(model, seat))) {
       const taken = [...chosen].filter((seat) => seat >= begin && seat < end).sort((a, b) => a - b);
       if (taken.length === 0 || end - begin <= taken.length + 1) continue;
       let edge = begin;
@@ -57,7 +59,7 @@ export function orphans(model, states, chosen) {
  */
 export function withoutCompanion(model, states, chosen) {
   const beside = (/** @type {number} */ seat, /** @type {number} */ kind) =>
-    [seat - 1, seat + 1].filter((other) => model.row[other] === model.row[seat] && model.kind[other] === kind);
+    [seat - 1, seat + 1].filter((other) => model.joined[Math.max(seat, other)] && model.kind[other] === kind);
   const stays = (/** @type {number} */ seat) => states[seat] === FREE && !chosen.has(seat);
   const alone = [...chosen]
     .filter((seat) => model.kind[seat] === COMPANION)
@@ -105,7 +107,7 @@ function bestInRow(model, states, amounts, { quantity, maxPrice, accessible, see
   const luck = 1 + 0.3 * Math.abs(Math.sin(seed * (row.first + 1)));
   /** @type {Map<number, Offer>} */
   const best = new Map();
-  for (const [begin, end] of runsOf(row, (seat) => states[seat] === FREE && isOrdinary(model, seat) !== accessible)) {
+  for (const [begin, end] of runsOf(model, row, (seat) => states[seat] === FREE && isOrdinary(model, seat) !== accessible)) {
     for (let first = begin; first + quantity <= end; first++) {
       const leavesSingle = first - begin === 1 || end - first - quantity === 1;
       if (!accessible && leavesSingle && end - begin !== quantity + 1) continue;

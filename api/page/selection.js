@@ -122,7 +122,7 @@ export class Selection {
     const blockAt = (/** @type {number} */ first) => Array.from({ length: size }, (_, at) => first + at);
     const first = model.nextBest(near, (start) => {
       const block = blockAt(start);
-      const fits = block.every((seat) => model.row[seat] === model.row[start] && seats.states[seat] === FREE && isOrdinary(model, seat));
+      const fits = block.every((seat) => (seat === start || model.joined[seat]) && seats.states[seat] === FREE && isOrdinary(model, seat));
       return fits && !(this.event.orphan_rule && orphans(model, seats.states, new Set(block)).length > 0);
     });
     return first < 0 ? [] : blockAt(first);

@@ -3,10 +3,12 @@
 //! Seats have consecutive indexes in plan order: section by section, row by row, seat by seat. All other code refers to a seat by its
 //! index. Labels are for display.
 
+mod aisles;
 mod encoding;
 mod index;
 mod validate;
 
+pub(crate) use aisles::median;
 pub use encoding::{decode_plan, encode_plan};
 pub use index::{PlanIndex, SeatPlace};
 pub use validate::PlanProblem;
@@ -100,16 +102,16 @@ pub struct Level {
 pub struct Section {
     /// Unique among the sections and areas of the plan.
     pub name: String,
-    /// Front to back.
+    /// Rows that are directly behind each other in the hall follow each other here.
     pub rows: Vec<Row>,
 }
 
-/// A row of adjacent seats.
+/// A row of seats, which aisles may interrupt.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Row {
     /// Unique within the section.
     pub name: String,
-    /// Left to right. Neighbours in this list are next to each other.
+    /// From one end to the other. Neighbours in this list are adjacent, unless [`Plan::aisles`] has an aisle between them.
     pub seats: Vec<Seat>,
 }
 

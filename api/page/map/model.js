@@ -10,7 +10,7 @@ import { boxAround, boxOf, buildGrid, closer, clusters, convexHull, grow, inside
  * @typedef {[name: string, level: number, dx: number, dy: number, kind?: string | number]} Seat placed relative to the previous seat
  * @typedef {object} Layout
  * @property {{name: string}[]} levels
- * @property {{name: string, rows: {name: string, seats: Seat[]}[]}[]} sections
+ * @property {{name: string, rows: {name: string, seats: Seat[], aisles?: number[]}[]}[]} sections
  * @property {Omit<Area, "width" | "height">[]} areas
  * @property {[number, number]} [focal]
  */
@@ -31,6 +31,8 @@ export class SeatModel {
     this.kind = new Uint8Array(total);
     this.section = new Uint16Array(total);
     this.row = new Uint32Array(total);
+    /** 1 for a seat that is next to the previous one: in the same row, and with no aisle between them. */
+    this.joined = new Uint8Array(total);
     /** @type {string[]} */
     this.names = new Array(total);
     /** @type {Row[]} */
@@ -79,6 +81,8 @@ export class SeatModel {
         rows.push(this.rows.length);
         const rowFirst = seat;
         for (const one of row.seats) this.putSeat(seat++, one, number);
+        this.joined.fill(1, rowFirst + 1, seat);
+        for (const place of row.aisles ?? []) this.joined[rowFirst + place] = 0;
         this.rows.push({ name: row.name, section: number, first: rowFirst, count: seat - rowFirst });
       }
       const box = { x0: 0, y0: 0, x1: 0, y1: 0 };

@@ -17,6 +17,8 @@ test("a single seat may be left only if every choice leaves one", () => {
     ["....", [2, 1], [0, 3]],
     ["x...x", [1, 2], []],
     ["C.....", [2, 3], [1]],
+    ["...._....", [1, 2], [0, 3]],
+    ["._....", [1, 2], []],
   ]) {
     const { model, states } = hall(row);
     assert.deepEqual(orphans(model, states, new Set(chosen)), alone, `${row} ${chosen}`);
@@ -30,6 +32,8 @@ test("a free wheelchair space keeps a companion seat", () => {
     [["CWC"], [0], []],
     [["CWC"], [0, 2], [1]],
     [["WCW"], [0, 1], []],
+    [["CW_C"], [0], [1]],
+    [["W_C"], [1], []],
     [["..W", "C.."], [3], []],
   ]) {
     const { model, states } = hall(...rows);
@@ -47,6 +51,12 @@ test("offers are near the stage, include the cheapest seats, and follow the wish
   assert.deepEqual(offered(hall(...rows), { quantity: 7 }), []);
   const firsts = new Set([1, 2, 3, 4, 5, 6, 7, 8].map((seed) => `${offered(hall(...rows), { seed })[0]}`));
   assert.ok(firsts.size > 1, "a crowd gets different offers");
+});
+
+test("no offer reaches across an aisle", () => {
+  assert.deepEqual(offered(hall("xx._.xx")), []);
+  assert.deepEqual(offered(hall("x._..")), [[2, 3]]);
+  assert.deepEqual(offered(hall("W_C"), { accessible: true }), []);
 });
 
 test("in every row of eight seats, an offer exists if seats are adjacent, and breaks no rule", () => {

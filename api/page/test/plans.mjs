@@ -18,11 +18,15 @@ export function modelOf(layout) {
 
 /**
  * A hall from one text per row: `.` is free, `x` sold, `W` a wheelchair space, `C` a companion seat, `R` a restricted view, and `1` a free
- * seat of the second price level. The stage is in front of the middle of the first row.
+ * seat of the second price level. `_` is an aisle. The stage is in front of the middle of the first row.
  */
 export function hall(...rows) {
   const kinds = { W: "accessible", C: "companion", R: "restricted" };
-  const row = (text, at) => ({ name: `${at + 1}`, seats: [...text].map((sign, seat) => [`${seat + 1}`, +(sign === "1"), seat * 20, at * 20, kinds[sign]]) });
+  const row = (text, at) => ({
+    name: `${at + 1}`,
+    seats: [...text.replaceAll("_", "")].map((sign, seat) => [`${seat + 1}`, +(sign === "1"), seat * 20, at * 20, kinds[sign]]),
+    aisles: [...text.matchAll(/_/g)].map(({ index }, before) => index - before),
+  });
   const model = modelOf({
     levels: [{ name: "I" }, { name: "II" }],
     sections: [{ name: "A", rows: rows.map(row) }],
@@ -30,7 +34,7 @@ export function hall(...rows) {
     focal: [(rows[0].length - 1) * 10, -100],
   });
   const seats = new SeatStates(model.section, 1);
-  seats.replace(Uint8Array.from(rows.join(""), (sign) => (sign === "x" ? 2 : 0)), 1);
+  seats.replace(Uint8Array.from(rows.join("").replaceAll("_", ""), (sign) => (sign === "x" ? 2 : 0)), 1);
   return { model, seats, states: seats.states };
 }
 

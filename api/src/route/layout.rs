@@ -78,6 +78,7 @@ async fn show(State(app): State<App>, cx: Context, Path(hash): Path<PlanHash>, f
 /// seats. They get dense indexes in order of appearance.
 fn layout_bytes(hash: PlanHash, plan: &Plan, form: Form) -> Vec<u8> {
     let mut origin = Point::default();
+    let mut aisles = plan.aisles().into_iter();
     let sections: Vec<Value> = plan
         .sections
         .iter()
@@ -97,7 +98,11 @@ fn layout_bytes(hash: PlanHash, plan: &Plan, form: Form) -> Vec<u8> {
                             kind => json!([name, level, x, y, kind.into_str()]),
                         }
                     });
-                    json!({"name": row.name, "seats": seats.collect::<Vec<_>>()})
+                    let mut row = json!({"name": row.name, "seats": seats.collect::<Vec<_>>()});
+                    if let Some(aisles) = aisles.next().filter(|aisles| !aisles.is_empty()) {
+                        row["aisles"] = aisles.into();
+                    }
+                    row
                 })
                 .collect();
             json!({"name": section.name, "rows": rows})
@@ -128,7 +133,13 @@ fn layout_schema(form: Form) -> Schema {
     });
     let row = json_schema!({
         "type": "object", "required": ["name", "seats"],
-        "properties": {"name": name, "seats": {"type": "array", "items": seat}},
+        "properties": {
+            "name": name, "seats": {"type": "array", "items": seat},
+            "aisles": {
+                "type": "array", "items": number,
+                "description": "The seats that have an aisle before them, counted from 0 in this row. Aisles follow from the positions.",
+            },
+        },
     });
     let section = json_schema!({
         "type": "object", "required": ["name", "rows"],

@@ -4,9 +4,11 @@
 //! 1. Adjacent seats in one row that leave no single seat at either end of the run they are taken from.
 //! 2. Adjacent seats in one row.
 //! 3. For parties of four or more: two halves in neighbouring rows of a section, each of adjacent seats. If they differ in size, either
-//!    may be in front. They overlap at least partly when the rows are centred on each other.
+//!    may be in front. A seat of one half is directly behind a seat of the other.
 //! 4. If the party may be split: the largest part that fits by steps 1 and 2, then the rest in the same way. A part that would leave one
 //!    person alone is taken only if no other fits.
+//!
+//! Seats on both sides of an aisle are not adjacent, and rows on both sides of a gangway are not neighbours.
 //!
 //! The cost of seats is the sum of their distances from the focal point. An obstructed view costs more than any distance.
 //!
@@ -18,7 +20,10 @@ use core::cmp::Reverse;
 
 use super::free_seats::{FreeSeats, runs_of};
 use super::seating_index::{RowSpan, SeatingIndex};
-use crate::plan::{LevelIndex, SeatIndex, SectionIndex};
+use crate::plan::{LevelIndex, Point, SeatIndex, SectionIndex};
+
+/// The greatest distance between neighbouring rows, in widths of a seat.
+const DEPTH_SEATS_MAX: i128 = 4;
 
 /// A query for the best available seats.
 #[derive(Clone, Copy, Debug)]
@@ -164,36 +169,35 @@ fn accessible_block(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery
 fn two_rows(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>) -> Option<[Block; 2]> {
     let (large, small) = (query.quantity.div_ceil(2), query.quantity / 2);
     let mut best: Option<SplitBlocks> = None;
-    for number in board.rows_for(seating, small) {
-        let behind = number + 1;
-        let Some(next) = seating.rows.get(behind).filter(|next| next.section == seating.rows[number].section) else { continue };
-        if board.longest(behind) < small || !query.allows_row(&seating.rows[number]) || !query.allows_row(next) {
-            continue;
-        }
-        let floor = seating.rows[number].cheapest.saturating_add(next.cheapest).saturating_mul(u64::from(small));
-        if best.as_ref().is_some_and(|kept| floor > kept.cost) {
-            continue;
-        }
-        for (front_size, back_size) in [(large, small), (small, large)] {
-            pair(seating, board, query, number, (front_size, back_size), &mut best);
-            if large == small {
-                break;
+    for front in board.rows_for(seating, small).filter(|&front| query.allows_row(&seating.rows[front])) {
+        for back in seating.spans_behind(&seating.rows[front]) {
+            if board.longest(back) < small || !query.allows_row(&seating.rows[back]) {
+                continue;
+            }
+            let floor = seating.rows[front].cheapest.saturating_add(seating.rows[back].cheapest).saturating_mul(u64::from(small));
+            if best.as_ref().is_some_and(|kept| floor > kept.cost) {
+                continue;
+            }
+            pair(seating, board, query, [(front, large), (back, small)], &mut best);
+            if large != small {
+                pair(seating, board, query, [(front, small), (back, large)], &mut best);
             }
         }
     }
     best.map(|halves| [halves.front, halves.back])
 }
 
-fn pair(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, front: usize, sizes: (u32, u32), best: &mut Option<SplitBlocks>) {
-    let (front_row, back_row) = (&seating.rows[front], &seating.rows[front + 1]);
-    if board.longest(front) < sizes.0 || board.longest(front + 1) < sizes.1 {
+/// Improves `best` with two halves, each given by its row and its size.
+fn pair(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, halves: [(usize, u32); 2], best: &mut Option<SplitBlocks>) {
+    if halves.iter().any(|&(row, size)| board.longest(row) < size) {
         return;
     }
+    let [(front_row, front_size), (back_row, back_size)] = halves.map(|(row, size)| (&seating.rows[row], size));
     let mut backs = Vec::new();
-    windows(seating, board, query, back_row, sizes.1, |block, _| backs.push(block));
+    windows(seating, board, query, back_row, back_size, |block, _| backs.push(block));
     backs.sort_unstable();
-    windows(seating, board, query, front_row, sizes.0, |block, _| {
-        if let Some(back) = backs.iter().find(|back| is_aligned(front_row, block, back_row, **back)) {
+    windows(seating, board, query, front_row, front_size, |block, _| {
+        if let Some(back) = backs.iter().find(|back| is_aligned(seating, front_row, block, back_row, **back)) {
             let order = (block.first, Reverse(block.size), back.first);
             let candidate = SplitBlocks { cost: block.cost + back.cost, order, front: block, back: *back };
             if best.as_ref().is_none_or(|kept| candidate < *kept) {
@@ -203,8 +207,30 @@ fn pair(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, front:
     });
 }
 
-/// Whether a seat of one block is directly behind a seat of the other when the rows are centred on each other.
-fn is_aligned(front_row: &RowSpan, front: Block, back_row: &RowSpan, back: Block) -> bool {
+/// Whether a seat of one block is directly behind a seat of the other. Each block has at least two seats.
+fn is_aligned(seating: &SeatingIndex, front_row: &RowSpan, front: Block, back_row: &RowSpan, back: Block) -> bool {
+    let ends = |block: Block| [seating.point(block.first), seating.point(block.first + block.size - 1)];
+    let [from, to] = ends(front);
+    if from == to {
+        return is_aligned_by_number(front_row, front, back_row, back);
+    }
+    // The ends of the back block, along the front block and across it. All lengths are multiplied by the length of the front block.
+    let offset = |at: Point| (i128::from(at.x) - i128::from(from.x), i128::from(at.y) - i128::from(from.y));
+    let (x, y) = offset(to);
+    let [one, other] = ends(back).map(offset).map(|at| (at.0 * x + at.1 * y, (at.1 * x - at.0 * y).abs()));
+    let length = x * x + y * y;
+    let seat = length / i128::from(front.size - 1);
+    // Staggered rows are half a seat apart. A whole seat is diagonal.
+    let slack = seat * 3 / 4;
+    if one.0.max(other.0) < -slack || one.0.min(other.0) > length + slack {
+        return false;
+    }
+    let depth_max = i128::from(seating.whole_rows[front_row.whole_row as usize].depth_max) * i128::from(from.distance(to));
+    one.1.min(other.1) <= depth_max.min(seat * DEPTH_SEATS_MAX)
+}
+
+/// The same for seats without positions. Their rows count as centred on each other.
+fn is_aligned_by_number(front_row: &RowSpan, front: Block, back_row: &RowSpan, back: Block) -> bool {
     // Counted in half seats from the middle of the row, so that rows of even and odd length can be compared.
     let edges = |row: &RowSpan, block: Block| {
         let begin = i64::from(2 * (block.first - row.first)) - i64::from(row.len);

@@ -2,9 +2,9 @@
 //! alternatives to seats that are taken.
 //!
 //! The orphan rule applies if the event's terms enable it. It looks at each run of free ordinary seats before the choice. Taken seats,
-//! accessible and companion seats, and the ends of the row bound a run. Let a run have `n` seats, of which the choice takes `k`. A choice
-//! that leaves a single seat in the run is refused, unless `n = k + 1`: then every choice leaves one. With `n >= k + 2`, taking `k` seats
-//! at an end of the run leaves none.
+//! accessible and companion seats, aisles and the ends of the row bound a run. Let a run have `n` seats, of which the choice takes `k`.
+//! A choice that leaves a single seat in the run is refused, unless `n = k + 1`: then every choice leaves one. With `n >= k + 2`, taking
+//! `k` seats at an end of the run leaves none.
 //!
 //! The companion rule always applies. A companion seat can be sold without an accessible seat next to it only if each free accessible seat
 //! next to it keeps another free companion seat next to it.
@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use super::free_seats::{FreeSeats, runs_of};
 use super::seating_index::{RowSpan, SeatingIndex};
-use crate::plan::SeatIndex;
+use crate::plan::{Point, SeatIndex};
 
 /// Most alternatives that are offered.
 pub(crate) const ALTERNATIVES_MAX: usize = 3;
@@ -82,10 +82,9 @@ pub(crate) fn without_companion(seating: &SeatingIndex, board: &FreeSeats, chose
 pub(crate) fn alternatives(seating: &SeatingIndex, board: &FreeSeats, wanted: &[SeatIndex]) -> Vec<Vec<SeatIndex>> {
     let size = wanted.len() as u32;
     let middle = wanted[wanted.len() / 2];
-    let home = seating.row(middle);
-    let span = &seating.rows[home];
-    // Twice the distance from the middle of the row to the middle of the request, in seats.
-    let aim = i64::from(2 * (middle.0 - span.first)) - i64::from(span.len);
+    let span = &seating.rows[seating.row(middle)];
+    let home = span.whole_row as usize;
+    let aim = Aim { at: seating.point(middle.0), from_middle: i64::from(2 * (middle.0 - span.first)) - i64::from(span.len) };
     let rows = &seating.sections[usize::from(span.section.0)];
     let (low, high) = (rows.start as usize, rows.end as usize);
     let near = (0..ALTERNATIVE_ROWS).flat_map(|step| {
@@ -93,16 +92,25 @@ pub(crate) fn alternatives(seating: &SeatingIndex, board: &FreeSeats, wanted: &[
         let back = home.checked_add(step).filter(|&row| row < high && step > 0);
         front.into_iter().chain(back)
     });
-    near.filter(|&row| board.longest(row) >= size)
-        .filter_map(|row| nearest_block(seating, board, &seating.rows[row], size, aim))
-        .take(ALTERNATIVES_MAX)
-        .map(|first| (first..first + size).map(SeatIndex).collect())
-        .collect()
+    let nearest = |row: usize| {
+        let spans = seating.whole_rows[row].spans.clone().filter(|&span| board.longest(span) >= size);
+        spans.filter_map(|span| nearest_block(seating, board, &seating.rows[span], size, aim)).min()
+    };
+    near.filter_map(nearest).take(ALTERNATIVES_MAX).map(|(_, _, first)| (first..first + size).map(SeatIndex).collect()).collect()
 }
 
-fn nearest_block(seating: &SeatingIndex, board: &FreeSeats, row: &RowSpan, size: u32, aim: i64) -> Option<u32> {
+/// The middle seat of a request.
+#[derive(Clone, Copy)]
+struct Aim {
+    at: Point,
+    /// Twice its distance from the middle of its row, in seats. It decides if the seats have no positions.
+    from_middle: i64,
+}
+
+/// The block's distance from the aim by position and by number, and its first seat.
+fn nearest_block(seating: &SeatingIndex, board: &FreeSeats, row: &RowSpan, size: u32, aim: Aim) -> Option<(u128, u64, u32)> {
     let bits = |word: usize| board.words(row)[word - row.word as usize] & seating.ordinary[word];
-    let mut best: Option<(u64, u32)> = None;
+    let mut best = None;
     runs_of(row, bits, |begin, end| {
         if end - begin < size {
             return;
@@ -113,13 +121,14 @@ fn nearest_block(seating: &SeatingIndex, board: &FreeSeats, row: &RowSpan, size:
                 continue;
             }
             let middle = i64::from(2 * (start + size / 2)) - i64::from(row.len);
-            let candidate = (middle.abs_diff(aim), row.first + start);
+            let first = row.first + start;
+            let candidate = (seating.point(first + size / 2).distance_squared(aim.at), middle.abs_diff(aim.from_middle), first);
             if best.is_none_or(|kept| candidate < kept) {
                 best = Some(candidate);
             }
         }
     });
-    best.map(|(_, first)| first)
+    best
 }
 
 /// Calls `look(row, seats)` with the chosen seats of each row.

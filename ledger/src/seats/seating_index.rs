@@ -1,22 +1,33 @@
 //! A seating plan's index, which is built once and shared by all events on the plan. It has what the rules need to know about each seat:
 //! the position of its bit, its level, its kind and its cost.
+//!
+//! Aisles cut a row of the plan into several [`RowSpan`]s. The rules treat each as a row of its own, so none of them reaches across an
+//! aisle, and a hold spends no time on aisles. Only the rules that look at other rows need the [`WholeRow`].
 
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::ops::Range;
 
-use crate::plan::{AreaIndex, LevelIndex, Plan, Point, SeatIndex, SeatKind, SectionIndex};
+use crate::plan::{AreaIndex, LevelIndex, Plan, Point, Row, SeatIndex, SeatKind, Section, SectionIndex, median};
 
 /// Added to the cost of a seat with an obstructed view, so that every other seat is preferred.
 const RESTRICTED_COST: u64 = 1 << 40;
 
-/// A plan's index. It is immutable and takes about 25 bytes per seat.
+/// The greatest distance between neighbouring rows, in percent of the usual one in their section. A greater one is a gangway.
+const DEPTH_PERCENT_MAX: u64 = 175;
+
+/// A plan's index. It is immutable and takes about 33 bytes per seat.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct SeatingIndex {
-    /// Every row, in plan order.
+    /// Every row, or part of a row between aisles, in plan order.
     pub(crate) rows: Vec<RowSpan>,
-    /// For each section, its rows as a range of `rows`.
-    pub(crate) sections: Vec<core::ops::Range<u32>>,
+    /// Every row of the plan.
+    pub(crate) whole_rows: Vec<WholeRow>,
+    /// For each section, its rows as a range of `whole_rows`.
+    pub(crate) sections: Vec<Range<u32>>,
+    /// The position of each seat.
+    points: Vec<Point>,
     /// Row and level of each seat. They are stored together because they are read together.
     seats: Vec<(u32, LevelIndex)>,
     area_level: Vec<LevelIndex>,
@@ -40,10 +51,21 @@ pub(crate) struct SeatingIndex {
     levels: usize,
 }
 
-/// The seats of a row, and the words that contain their bits.
+/// A row of the plan, across its aisles.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct WholeRow {
+    /// Its parts, as a range of `rows`.
+    pub(crate) spans: Range<usize>,
+    /// The greatest distance at which seats of the next row are directly behind it.
+    pub(crate) depth_max: u64,
+}
+
+/// The seats of a row from one aisle or end to the next, and the words that contain their bits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RowSpan {
     pub(crate) section: SectionIndex,
+    /// Its index in `whole_rows`.
+    pub(crate) whole_row: u32,
     /// Number of its first seat.
     pub(crate) first: u32,
     /// Number of seats.
@@ -66,12 +88,18 @@ impl SeatingIndex {
     pub(crate) fn new(plan: &Plan) -> Result<Self, String> {
         let seat_total: usize = plan.sections.iter().flat_map(|section| &section.rows).map(|row| row.seats.len()).sum();
         let mut seating = Self::empty(plan, seat_total)?;
+        let mut aisles = plan.aisles().into_iter();
         for (number, section) in plan.sections.iter().enumerate() {
-            let begin = seating.rows.len() as u32;
-            for row in &section.rows {
-                seating.add_row(plan, SectionIndex(number as u16), &row.seats)?;
+            let (begin, depth_max) = (seating.whole_rows.len() as u32, row_depth(section) * DEPTH_PERCENT_MAX / 100);
+            for (row, aisles) in section.rows.iter().zip(&mut aisles) {
+                let (first_span, mut from) = (seating.rows.len(), 0);
+                for to in aisles.into_iter().map(|place| place as usize).chain([row.seats.len()]) {
+                    seating.add_row(plan, SectionIndex(number as u16), &row.seats[from..to])?;
+                    from = to;
+                }
+                seating.whole_rows.push(WholeRow { spans: first_span..seating.rows.len(), depth_max });
             }
-            seating.sections.push(begin..seating.rows.len() as u32);
+            seating.sections.push(begin..seating.whole_rows.len() as u32);
         }
         seating.rank_rows();
         Ok(seating)
@@ -127,7 +155,18 @@ impl SeatingIndex {
         self.rows[self.row(seat)].section
     }
 
-    /// The number of the seat's row, counted over all sections.
+    /// The position of the seat with this number. The seat must exist in the plan.
+    pub(crate) fn point(&self, seat: u32) -> Point {
+        self.points[seat as usize]
+    }
+
+    /// The parts of the next row in the same section, as a range of `rows`. Empty behind the last row.
+    pub(crate) fn spans_behind(&self, row: &RowSpan) -> Range<usize> {
+        let next = row.whole_row + 1;
+        if self.sections[usize::from(row.section.0)].contains(&next) { self.whole_rows[next as usize].spans.clone() } else { 0..0 }
+    }
+
+    /// The index in `rows` of the seat's row.
     pub(crate) fn row(&self, seat: SeatIndex) -> usize {
         self.seats[seat.0 as usize].0 as usize
     }
@@ -147,11 +186,13 @@ impl SeatingIndex {
             return Err(String::from("too many places"));
         }
         let mut areas_by_cost: Vec<AreaIndex> = (0..plan.areas.len()).map(|number| AreaIndex(number as u16)).collect();
-        areas_by_cost.sort_by_key(|area| (distance(plan.areas[usize::from(area.0)].at, plan.focal), *area));
+        areas_by_cost.sort_by_key(|area| (plan.areas[usize::from(area.0)].at.distance(plan.focal), *area));
         let mut cost_before = Vec::with_capacity(seat_total + 1);
         cost_before.push(0);
         Ok(Self {
             rows: Vec::new(),
+            whole_rows: Vec::new(),
+            points: Vec::with_capacity(seat_total),
             sections: Vec::with_capacity(plan.sections.len()),
             seats: Vec::with_capacity(seat_total),
             area_level: plan.areas.iter().map(|area| area.level).collect(),
@@ -183,7 +224,7 @@ impl SeatingIndex {
             }
             let bit = 1_u64 << (place % 64);
             let at = word + place / 64;
-            let mut cost = distance(seat.at, plan.focal);
+            let mut cost = seat.at.distance(plan.focal);
             match seat.kind {
                 SeatKind::Standard => self.ordinary[at] |= bit,
                 SeatKind::Restricted => {
@@ -197,6 +238,7 @@ impl SeatingIndex {
                 cheapest = cheapest.min(cost);
             }
             self.seats.push((number, seat.level));
+            self.points.push(seat.at);
             let before = self.cost_before[self.cost_before.len() - 1];
             self.cost_before.push(before + cost);
         }
@@ -204,7 +246,8 @@ impl SeatingIndex {
             self.accessible_rows.push(number);
         }
         let level = seats.first().map(|seat| seat.level).filter(|&level| seats.iter().all(|seat| seat.level == level));
-        let span = RowSpan { section, first, len: seats.len() as u32, word: word as u32, words: words as u32, cheapest, level };
+        let whole_row = self.whole_rows.len() as u32;
+        let span = RowSpan { section, whole_row, first, len: seats.len() as u32, word: word as u32, words: words as u32, cheapest, level };
         self.rows.push(span);
         Ok(())
     }
@@ -220,10 +263,11 @@ impl SeatingIndex {
     }
 }
 
-/// Distance in whole units, rounded down. It is below 2^34 for any two points.
-fn distance(from: Point, to: Point) -> u64 {
-    let x = u128::from(from.x.abs_diff(to.x));
-    let y = u128::from(from.y.abs_diff(to.y));
-    let square = x * x + y * y;
-    u64::try_from(square).map_or_else(|_| square.isqrt() as u64, u64::isqrt)
+/// The usual distance between the rows of a section: from the middle seat of a row to the nearest seat of the next.
+fn row_depth(section: &Section) -> u64 {
+    let depth = |rows: &[Row]| {
+        let middle = rows[0].seats.get(rows[0].seats.len() / 2)?.at;
+        rows[1].seats.iter().map(|seat| seat.at).min_by_key(|at| at.distance_squared(middle)).map(|at| at.distance(middle))
+    };
+    median(section.rows.windows(2).filter_map(depth).collect()).unwrap_or(0)
 }

@@ -3,6 +3,7 @@
 //! `S A=10 B=..acr | T/1 A=4 | Floor*50/1` means: section S has row A with ten seats and row B with five (`.` standard, `a` accessible,
 //! `c` companion, `r` restricted view). Section T is at price level 1. Area Floor has 50 places at level 1.
 //!
+//! `_` is an aisle as wide as a seat, and a row `-` is a gangway as deep as a row.
 //! The rows are centred, one behind the other, a metre apart. The focal point is in front of the first row.
 
 use boxoffice_ledger::command::{Audited, BlobChunk, MoneyCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand};
@@ -55,9 +56,9 @@ pub fn plan(text: &str) -> Plan {
             plan.areas.push(Area { name: name.into(), capacity: capacity.parse().unwrap(), level, at });
             continue;
         }
-        let rows = words.map(|row| {
+        let rows = words.filter_map(|row| {
             depth += 1;
-            self::row(row, level, 100 * (depth - 1))
+            (row != "-").then(|| self::row(row, level, 100 * (depth - 1)))
         });
         plan.sections.push(Section { name: name.into(), rows: rows.collect() });
     }
@@ -68,8 +69,8 @@ fn row(text: &str, level: LevelIndex, y: i32) -> Row {
     let (name, seats) = text.split_once('=').unwrap();
     let seats = seats.parse().map_or_else(|_| seats.to_string(), |count| ".".repeat(count));
     let width = seats.len() as i32;
-    let seat = |(place, kind): (usize, char)| Seat {
-        name: (place + 1).to_string(),
+    let seat = |(number, (place, kind)): (usize, (usize, char))| Seat {
+        name: (number + 1).to_string(),
         level,
         at: Point { x: 50 * (2 * place as i32 + 1 - width), y },
         kind: match kind {
@@ -80,7 +81,7 @@ fn row(text: &str, level: LevelIndex, y: i32) -> Row {
             other => panic!("no such kind of seat: {other}"),
         },
     };
-    Row { name: name.into(), seats: seats.chars().enumerate().map(seat).collect() }
+    Row { name: name.into(), seats: seats.chars().enumerate().filter(|&(_, kind)| kind != '_').enumerate().map(seat).collect() }
 }
 
 /// The commands that store a plan and create an event on it.

@@ -12,9 +12,10 @@ use proptest::prelude::*;
 use crate::house::{self, event};
 use crate::script::{hold_id, user_id};
 
-/// A row: its section, the number of its first seat, its seats, and which of them are free.
+/// A row up to an aisle: its section, its depth there, the number of its first seat, its seats, and which of them are free.
 struct Row<'a> {
     section: usize,
+    depth: usize,
     first: u32,
     seats: &'a [Seat],
     free: Vec<bool>,
@@ -24,11 +25,13 @@ fn rows<'a>(plan: &'a Plan, sale: &EventSale) -> Vec<Row<'a>> {
     let mut first = 0;
     let mut rows = Vec::new();
     for (section, part) in plan.sections.iter().enumerate() {
-        for row in &part.rows {
-            let numbers = first..first + row.seats.len() as u32;
-            let free = numbers.map(|seat| sale.seat_state(SeatIndex(seat)) == Some(SeatState::Available)).collect();
-            rows.push(Row { section, first, seats: &row.seats, free });
-            first += row.seats.len() as u32;
+        for (depth, row) in part.rows.iter().enumerate() {
+            for seats in row.seats.chunk_by(|left, right| right.at.x - left.at.x == 100) {
+                let numbers = first..first + seats.len() as u32;
+                let free = numbers.map(|seat| sale.seat_state(SeatIndex(seat)) == Some(SeatState::Available)).collect();
+                rows.push(Row { section, depth, first, seats, free });
+                first += seats.len() as u32;
+            }
         }
     }
     rows
@@ -85,12 +88,13 @@ fn best(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
 fn halves(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
     let (large, small) = (size.div_ceil(2), size / 2);
     let mut found: Vec<(u64, Vec<u32>)> = Vec::new();
-    for pair in rows.windows(2).filter(|pair| pair[0].section == pair[1].section) {
+    let pairs = rows.iter().flat_map(|front| rows.iter().map(move |back| [front, back]));
+    for pair in pairs.filter(|[front, back]| front.section == back.section && front.depth + 1 == back.depth) {
         for (front, back) in [(large, small), (small, large)] {
             for a in pair[0].fits(front) {
                 for b in pair[1].fits(back) {
-                    let middle = |row: &Row<'_>, place: usize| 2 * place as i64 - row.seats.len() as i64;
-                    let overlap = middle(&pair[0], a) < middle(&pair[1], b + back) && middle(&pair[1], b) < middle(&pair[0], a + front);
+                    let is_behind = |seat: &Seat| pair[0].seats[a..a + front].iter().any(|other| (other.at.x - seat.at.x).abs() < 100);
+                    let overlap = pair[1].seats[b..b + back].iter().any(is_behind);
                     if !overlap {
                         continue;
                     }
@@ -142,8 +146,13 @@ fn orphans(rows: &[Row<'_>], chosen: &[u32]) -> Vec<u32> {
 }
 
 fn houses() -> impl Strategy<Value = String> {
-    let row = prop::collection::vec(prop::sample::select(vec!['.', '.', '.', '.', 'r', 'a', 'c']), 1..13)
-        .prop_map(|seats| seats.into_iter().collect::<String>());
+    let seats = prop::collection::vec(prop::sample::select(vec!['.', '.', '.', '.', 'r', 'a', 'c']), 1..13);
+    let row = (seats, 1_usize..16).prop_map(|(mut seats, aisle)| {
+        if seats.len() > 2 && aisle < seats.len() {
+            seats.insert(aisle, '_');
+        }
+        seats.into_iter().collect::<String>()
+    });
     let section = prop::collection::vec(row, 1..5);
     prop::collection::vec(section, 1..3).prop_map(|sections| {
         let text = |(number, rows): (usize, Vec<String>)| {
