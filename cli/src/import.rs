@@ -14,7 +14,7 @@ use boxoffice_node::new_id;
 /// What can be imported.
 #[derive(Subcommand)]
 pub enum ImportCommand {
-    /// Import a seating plan (pretix layout or seats.io chart) for a venue.
+    /// Import a seating plan (layout, pretix plan or seats.io chart) for a venue.
     #[command(after_help = "Example:\n  boxoffice import plan --venue ven_... --fix renumber stadium.json")]
     Plan(PlanArgs),
     /// Import the World Cup's fixtures as events and its stadiums as venues.

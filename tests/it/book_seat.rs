@@ -82,3 +82,17 @@ async fn a_higher_total_than_expected_is_not_charged() {
     let refused = buyer(1).post(&format!("/event/{event}/hold"), &body).await.problem(409, "price_changed");
     assert!(refused.to_string().contains("1000"), "it says the price now: {refused}");
 }
+
+#[tokio::test]
+async fn a_layout_shows_its_aisles_and_uploads_again_to_the_same_hash() {
+    let staff = coordinator();
+    let path = format!("/venue/{}/plan", shop::build_venue(&staff, 2).await);
+    let seats = json!([["4", 0, 250, 0], ["1", 0, 0, 0, "accessible"], ["3", 0, 200, 0], ["2", 0, 50, 0, "companion"]]);
+    let drawn = json!({"sections": [{"name": "S", "rows": [{"name": "A", "seats": seats}]}], "areas": [{"name": "Bar", "capacity": 9}]});
+    let hash = staff.post(&path, &drawn).await.expect(201)["layout"].clone();
+    for form in ["", "/compact"] {
+        let layout = staff.get(&format!("/layout/{}{form}", hash.as_str().expect("a hash"))).await.expect(200);
+        assert_eq!(layout["sections"][0]["rows"][0]["aisles"], json!([2]));
+        assert_eq!(staff.post(&path, &layout).await.expect(201)["layout"], hash);
+    }
+}

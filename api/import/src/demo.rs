@@ -1,6 +1,6 @@
 //! The real plans and fixtures in `demo/`, embedded in the binary. Sources and licences: `demo/README.md`.
 
-/// A stadium in the pretix layout. Its 738 seats have duplicate labels, so it needs the fix `renumber`.
+/// A stadium in the pretix layout. Its 738 seats are in blocks that repeat the same row labels.
 pub const PRETIX_STADIUM: &[u8] = include_bytes!("../../../demo/seating/seatmap-canvas-stadium.json");
 /// A seats.io chart with 32 seats and two general-admission areas.
 pub const SEATSIO_CHART: &[u8] = include_bytes!("../../../demo/seating/seatsio-sampleChart.json");

@@ -4,14 +4,18 @@
 use std::collections::btree_map::{BTreeMap, Entry};
 
 use boxoffice_ledger::plan::{
-    Area, LEVELS_MAX, Level, LevelIndex, Plan, PlanProblem, Point, Row, SEATS_MAX, SECTIONS_MAX, Seat, SeatKind, Section,
+    AREA_CAPACITY_MAX, Area, LEVELS_MAX, Level, LevelIndex, Plan, PlanProblem, Point, Row, SEATS_MAX, SECTIONS_MAX, Seat, SeatKind, Section,
 };
 
+use super::arrange;
 use super::json::{COORDINATE_MAX, Located};
 use super::problem::{Code, Problems};
 
 /// Most rows in a section, and most seats in a row.
 const ROW_MAX: usize = 2_000;
+
+/// The level of a seat or area without a category, until [`Draft::check_levels`] has run.
+pub(super) const NO_LEVEL: LevelIndex = LevelIndex(u16::MAX);
 
 /// Default colors for levels.
 const PALETTE: [u32; 6] = [0x2E7D32, 0x1565C0, 0xC62828, 0x6A1B9A, 0xEF6C00, 0x00838F];
@@ -35,6 +39,8 @@ pub(super) struct RowDraft {
     pub name: Option<String>,
     pub pointer: String,
     pub seats: Vec<SeatDraft>,
+    /// The rows that were appended to this one: the position of the first seat of each, and its pointer.
+    appended: Vec<(usize, String)>,
 }
 
 /// A seat. Its pointer consists of the row's pointer and the position in the row.
@@ -56,9 +62,36 @@ pub(super) struct AreaDraft {
 }
 
 impl RowDraft {
-    pub fn seat_pointer(&self, position: usize) -> String {
-        format!("{}/seats/{position}", self.pointer)
+    pub fn new(name: Option<String>, pointer: String) -> Self {
+        Self { name, pointer, seats: Vec::new(), appended: Vec::new() }
     }
+
+    /// Takes over the seats of another part of the same row.
+    pub fn append(&mut self, part: RowDraft) {
+        self.appended.push((self.seats.len(), part.pointer));
+        self.seats.extend(part.seats);
+    }
+
+    pub fn seat_pointer(&self, position: usize) -> String {
+        match self.appended[..self.appended.partition_point(|(first, _)| *first <= position)].last() {
+            Some((first, pointer)) => format!("{pointer}/seats/{}", position - first),
+            None => format!("{}/seats/{position}", self.pointer),
+        }
+    }
+}
+
+/// The only level of a plan that defines none.
+pub(super) fn default_level() -> Level {
+    Level { name: "Admission".to_owned(), color: PALETTE[1] }
+}
+
+/// The capacity of an area. A missing or invalid one is a problem and reads as 1.
+pub(super) fn capacity(at: &Located<'_>, problems: &mut Problems) -> u32 {
+    let people = at.whole_number().filter(|people| (1..=u64::from(AREA_CAPACITY_MAX)).contains(people));
+    if people.is_none() {
+        problems.add(Code::BadCapacity, || (at.pointer(), format!("The capacity must be an integer from 1 to {AREA_CAPACITY_MAX}.")));
+    }
+    people.unwrap_or(1) as u32
 }
 
 /// The coordinates of a part, in hundredths of the drawing's unit. Adds a problem if a sum of coordinates is outside the drawing.
@@ -101,6 +134,26 @@ fn check_unique<'a>(seen: &mut BTreeMap<&'a str, String>, label: &'a str, pointe
 impl Draft {
     pub fn seat_count(&self) -> usize {
         self.sections.iter().flat_map(|section| &section.rows).map(|row| row.seats.len()).sum()
+    }
+
+    /// Gives a plan in which nothing has a category one level. If only some seats or areas lack one, their price cannot be guessed, and
+    /// each is a problem.
+    pub fn check_levels(&mut self, problems: &mut Problems, notices: &mut Problems) {
+        let seats = self.sections.iter_mut().flat_map(|section| &mut section.rows).flat_map(|row| &mut row.seats);
+        let levels: Vec<_> = seats.map(|seat| &mut seat.level).chain(self.areas.iter_mut().map(|area| &mut area.level)).collect();
+        if !levels.is_empty() && levels.iter().all(|level| **level == NO_LEVEL) {
+            levels.into_iter().for_each(|level| *level = LevelIndex(0));
+            self.levels = vec![default_level()];
+            return add_notice(notices, "", "No seat or area has a category. The plan gets one price level.");
+        }
+        for row in self.sections.iter().flat_map(|section| &section.rows) {
+            for (position, _) in row.seats.iter().enumerate().filter(|(_, seat)| seat.level == NO_LEVEL) {
+                problems.add(Code::MissingCategory, || (row.seat_pointer(position), "The seat has no category.".to_owned()));
+            }
+        }
+        for area in self.areas.iter().filter(|area| area.level == NO_LEVEL) {
+            problems.add(Code::MissingCategory, || (area.pointer.clone(), "The area has no category.".to_owned()));
+        }
     }
 
     /// Removes rows and sections without seats, with a notice for each.
@@ -190,7 +243,8 @@ impl Draft {
             level: area.level,
             at: area.at,
         });
-        let plan = Plan { name: self.name, levels: self.levels, sections: sections.collect(), areas: areas.collect(), focal };
+        let mut plan = Plan { name: self.name, levels: self.levels, sections: sections.collect(), areas: areas.collect(), focal };
+        plan.sections.iter_mut().for_each(|section| arrange::arrange(section, focal));
         for problem in plan.validate().err().into_iter().flatten() {
             let code = if matches!(problem, PlanProblem::DuplicateLabel { .. }) { Code::DuplicateLabel } else { Code::Unsupported };
             problems.add(code, || (String::new(), format!("Invalid plan: {problem}.")));

@@ -138,6 +138,11 @@ impl<'a> Located<'a> {
         Located { value: self.value.get(name).unwrap_or(&NULL), step: Step::Field(name), parent: Some(self) }
     }
 
+    /// An item. Null if the item is missing or this is not an array.
+    pub fn item(&'a self, index: usize) -> Located<'a> {
+        Located { value: self.value.get(index).unwrap_or(&NULL), step: Step::Item(index), parent: Some(self) }
+    }
+
     /// The items of an array. Null has none, and any other type is a problem.
     pub fn items(&'a self, problems: &mut Problems) -> impl Iterator<Item = Located<'a>> + use<'a> {
         let items = match self.value {
@@ -200,12 +205,17 @@ impl<'a> Located<'a> {
 
     /// A label: a text or a whole number, trimmed. "?" counts as missing.
     pub fn label(&self, problems: &mut Problems) -> Option<String> {
+        self.label_within(LABEL_BYTES_MAX, problems)
+    }
+
+    /// A label with another limit than [`LABEL_BYTES_MAX`].
+    pub fn label_within(&self, bytes_max: usize, problems: &mut Problems) -> Option<String> {
         let label = match self.value {
             Value::Number(number) if number.is_u64() => number.to_string(),
             _ => self.text(problems)?.to_owned(),
         };
-        if label.len() > LABEL_BYTES_MAX || label.chars().any(char::is_control) {
-            let detail = || format!("A label must have at most {LABEL_BYTES_MAX} bytes and no control characters.");
+        if label.len() > bytes_max || label.chars().any(char::is_control) {
+            let detail = || format!("A label must have at most {bytes_max} bytes and no control characters.");
             problems.add(Code::BadLabel, || (self.pointer(), detail()));
         }
         Some(label).filter(|label| label != "?")

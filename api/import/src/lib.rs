@@ -1,19 +1,21 @@
-//! Imports foreign seating plans and fixtures, with pure functions from bytes to a plan or to the list of all problems.
+//! Imports seating plans and fixtures, with pure functions from bytes to a plan or to the list of all problems.
 //!
 //! ```text
-//!  bytes --json--> bounded values --pretix|seatsio--> Draft --[renumber]--> check --> Plan + notices
-//!                                                                             \--> every problem, and the fix for them
+//!  bytes --json--> bounded values --layout|pretix|seatsio--> Draft --join rows, [renumber]--> check --arrange--> Plan + notices
+//!                                                                                               \--> every problem, and the fix for them
 //! ```
 //! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, `worldcup` reads fixtures, `listings` reads archives and
 //! calendars, and `demo` embeds real files.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
+mod arrange;
 pub mod bowl;
 pub mod demo;
 mod draft;
 pub mod hall;
 mod json;
+mod layout;
 pub mod listings;
 mod order;
 mod pretix;
@@ -40,11 +42,13 @@ pub const UPLOAD_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// A format that can be imported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
+    /// Our own layout, as the API returns it.
+    Layout,
     /// The pretix seating-plan layout.
     Pretix,
     /// A seats.io chart.
     Seatsio,
-    /// Not a drawing, but a request to generate one, by its shape: `{"bowl": {"name": "...", "capacity": 82500}}` or `{"hall": ...}`.
+    /// Not a drawing, but a request to generate one, by its shape: `{"bowl": {"capacity": 82500}}`, `hall` or `standing`.
     Order(&'static str),
 }
 
@@ -87,7 +91,9 @@ pub enum ImportError {
     #[error("the upload is malformed: {0}")]
     Malformed(String),
     /// The upload is JSON, but in none of the formats.
-    #[error("the upload is not a pretix seating plan, a seats.io chart, or a size such as {{\"bowl\": {{\"capacity\": 82500}}}}")]
+    #[error(
+        "the upload is not a layout, a pretix seating plan, a seats.io chart, or a size such as {{\"standing\": {{\"capacity\": 500}}}}"
+    )]
     UnknownFormat,
     /// All problems of the upload. `fix()` returns the fix that solves all of them, if there is one.
     #[error("the seating plan is invalid: {0}")]
@@ -100,8 +106,10 @@ pub fn detect(value: &Value) -> Option<Format> {
         Some(Format::Seatsio)
     } else if value.get("zones").is_some_and(Value::is_array) {
         Some(Format::Pretix)
+    } else if ["sections", "areas"].into_iter().any(|list| value.get(list).is_some_and(Value::is_array)) {
+        Some(Format::Layout)
     } else {
-        ["bowl", "hall"].into_iter().find(|&shape| value.get(shape).is_some_and(Value::is_object)).map(Format::Order)
+        ["bowl", "hall", "standing"].into_iter().find(|&shape| value.get(shape).is_some_and(Value::is_object)).map(Format::Order)
     }
 }
 
@@ -114,18 +122,21 @@ pub fn read_plan(bytes: &[u8], fix: Fix) -> Result<Imported, ImportError> {
         return Err(ImportError::TooLarge);
     }
     let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
-    let fields = [pretix::FIELDS, seatsio::FIELDS, order::FIELDS].concat();
+    let fields = [layout::FIELDS, pretix::FIELDS, seatsio::FIELDS, order::FIELDS].concat();
     let value = json::parse(bytes, &fields).map_err(|error| ImportError::Malformed(error.to_string()))?;
     let format = detect(&value).ok_or(ImportError::UnknownFormat)?;
     let (mut problems, mut warnings) = (Problems::default(), Problems::default());
     let root = Located::root(&value);
     let mut draft: Draft = match format {
+        Format::Layout => layout::read(root, &mut problems),
         Format::Pretix => pretix::read(root, &mut problems, &mut warnings),
         Format::Seatsio => seatsio::read(root, &mut problems, &mut warnings),
         Format::Order(shape) => return order::read(&root, shape, problems),
     };
+    draft.check_levels(&mut problems, &mut warnings);
     draft.drop_empty(&mut warnings);
-    if fix == Fix::Renumber {
+    draft.sections.iter_mut().for_each(arrange::join_rows);
+    if fix == Fix::Renumber || (format != Format::Layout && renumber::has_only_repeated_blocks(&draft)) {
         renumber::renumber(&mut draft, &mut warnings);
     }
     draft.check(&mut problems);

@@ -1,15 +1,17 @@
-//! Generates a plan by its capacity: `{"bowl": {"name": "...", "capacity": 82500}}` for a stadium, `hall` for a concert hall or theatre.
+//! Generates a plan by its capacity: `{"bowl": {"name": "...", "capacity": 82500}}` for a stadium, `hall` for a concert hall or theatre,
+//! `standing` for a club without seats.
 
 use std::ops::RangeInclusive;
 
-use boxoffice_ledger::plan::Plan;
+use boxoffice_ledger::plan::{Area, Plan};
 
+use super::draft;
 use super::json::Located;
 use super::problem::{Code, Problems};
 use super::{ImportError, Imported, bowl, hall};
 
 /// The fields that are read.
-pub(super) const FIELDS: &[&str] = &["bowl", "hall", "capacity", "name"];
+pub(super) const FIELDS: &[&str] = &["bowl", "hall", "standing", "capacity", "name"];
 
 /// This shape cannot have the requested number of seats.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -27,6 +29,9 @@ pub struct CapacityOutOfRange {
 /// If the capacity is missing, or out of range for the shape.
 pub(super) fn read(root: &Located<'_>, shape: &'static str, mut problems: Problems) -> Result<Imported, ImportError> {
     let order = root.field(shape);
+    if shape == "standing" {
+        return standing(&order, problems);
+    }
     let name = order.field("name").label(&mut problems).unwrap_or_else(|| "Seats".to_owned());
     let capacity = order.field("capacity");
     let asked = capacity.whole_number().and_then(|capacity| u32::try_from(capacity).ok()).unwrap_or(0);
@@ -38,6 +43,13 @@ pub(super) fn read(root: &Located<'_>, shape: &'static str, mut problems: Proble
             Err(ImportError::Invalid(problems))
         }
     }
+}
+
+fn standing(order: &Located<'_>, mut problems: Problems) -> Result<Imported, ImportError> {
+    let name = order.field("name").label(&mut problems).unwrap_or_else(|| "Standing".to_owned());
+    let area = Area { name: name.clone(), capacity: draft::capacity(&order.field("capacity"), &mut problems), ..Area::default() };
+    let plan = Plan { name, levels: vec![draft::default_level()], areas: vec![area], ..Plan::default() };
+    if problems.total() == 0 { Ok(Imported { plan, warnings: Problems::default() }) } else { Err(ImportError::Invalid(problems)) }
 }
 
 fn draw(shape: &str, name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use boxoffice_ledger::plan::{Level, LevelIndex, Point, SeatKind};
 
-use super::draft::{self, Draft, RowDraft, SeatDraft, SectionDraft, add_notice};
+use super::draft::{self, Draft, NO_LEVEL, RowDraft, SeatDraft, SectionDraft, add_notice};
 use super::json::Located;
 use super::problem::{Code, Problems};
 
@@ -99,17 +99,14 @@ fn read_categories(
 
 fn read_row(row: &Located<'_>, origin: (f64, f64), categories: &BTreeMap<String, LevelIndex>, problems: &mut Problems) -> RowDraft {
     let origin = position(row, origin, problems);
-    let mut read = RowDraft { name: row.field("row_number").label(problems), pointer: row.pointer(), seats: Vec::new() };
+    let mut read = RowDraft::new(row.field("row_number").label(problems), row.pointer());
     let seats = row.field("seats");
     for seat in seats.items(problems) {
         seat.expect_object(problems);
         let (x, y) = position(&seat, origin, problems);
         let category = seat.field("category");
         let level = match category.label(problems) {
-            None => {
-                problems.add(Code::MissingCategory, || (seat.pointer(), "The seat has no category.".to_owned()));
-                LevelIndex(0)
-            }
+            None => NO_LEVEL,
             Some(name) => categories.get(&name).copied().unwrap_or_else(|| {
                 problems.add(Code::UnknownCategory, || (category.pointer(), format!("The category {name:?} is not defined.")));
                 LevelIndex(0)

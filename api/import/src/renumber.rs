@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::arrange::length;
 use super::draft::{Draft, RowDraft, SectionDraft};
 use super::problem::{Code, Problems};
 
@@ -51,6 +52,31 @@ impl Names {
             }
         }
     }
+}
+
+/// Whether labels repeat only because a section has several blocks that stand apart, each with its own row A. That is a way to draw a
+/// stadium and no mistake, so it is renumbered without being asked for. No label of a row or seat changes.
+pub(super) fn has_only_repeated_blocks(draft: &Draft) -> bool {
+    let mut has_blocks = false;
+    for rows in draft.sections.iter().map(|section| &section.rows) {
+        let middle = |row: &RowDraft| row.seats.get(row.seats.len() / 2).map(|seat| seat.at).unwrap_or_default();
+        let step = |to: usize| Some(length(&[middle(&rows[to - 1]), middle(rows.get(to)?)]));
+        let mut labels = BTreeSet::new();
+        for (position, row) in rows.iter().enumerate() {
+            if labels.insert(&row.name) {
+                continue;
+            }
+            if labels.len() < 2 || !step(position + 1).is_some_and(|within| step(position) > Some(2.0 * within)) {
+                return false;
+            }
+            (labels, has_blocks) = (BTreeSet::from([&row.name]), true);
+        }
+    }
+    let mut problems = Problems::default();
+    if has_blocks {
+        draft.check(&mut problems);
+    }
+    has_blocks && problems.counts.keys().all(|code| matches!(code, Code::DuplicateRow | Code::DuplicateSeatId))
 }
 
 /// Gives every part of the draft a unique label.

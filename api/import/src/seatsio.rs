@@ -1,13 +1,13 @@
 //! Charts of seats.io. Rows and general-admission areas are at the top level or in sections, and they refer to categories by key.
 //!
-//! The position of a section is its `topLeft`. Its category applies to everything in it that has none. A table whose seats are sold
-//! separately is read as a row. What a plan cannot represent (booths, tables or areas sold as a whole) is a problem. It is never dropped.
+//! The position of a section is its `topLeft`. Its category applies to everything in it that has none. A table is read as a row.
+//! A plan sells only single seats and places. A notice names everything that the chart sells in another way.
 
 use std::collections::BTreeMap;
 
-use boxoffice_ledger::plan::{AREA_CAPACITY_MAX, Level, LevelIndex, Point, SeatKind};
+use boxoffice_ledger::plan::{Level, LevelIndex, Point, SeatKind};
 
-use super::draft::{self, AreaDraft, Draft, RowDraft, SeatDraft, SectionDraft, add_notice};
+use super::draft::{self, AreaDraft, Draft, NO_LEVEL, RowDraft, SeatDraft, SectionDraft, add_notice};
 use super::json::Located;
 use super::problem::{Code, Problems};
 
@@ -74,6 +74,7 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
         return draft;
     }
     read_main(&chart, &categories, &mut draft, problems);
+    note_ways_of_selling(&chart, problems, notices);
     let sections = chart.field("sections");
     for section in sections.items(problems) {
         if !section.expect_object(problems) {
@@ -89,6 +90,7 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
         read_rows(&inner, around, &categories, &mut rows, problems);
         read.rows.extend(rows.into_iter().map(|(_, row)| row));
         read_areas(&inner, around, &categories, &mut draft.areas, problems);
+        note_ways_of_selling(&inner, problems, notices);
         draft.sections.push(read);
     }
     draft.focal = focal(&root, &chart, problems, notices);
@@ -143,31 +145,23 @@ fn read_rows(
         let list = chart.field(list);
         for row in list.items(problems) {
             if row.expect_object(problems) {
-                refuse(&row.field("bookAsAWhole"), "Booking a table as a whole", problems);
                 rows.push((row.field("sectionLabel").label(problems), read_row(&row, around, categories, problems)));
             }
         }
     }
-    let booths = chart.field("booths");
-    if booths.has_items() {
-        problems.add(Code::Unsupported, || (booths.pointer(), "Booths are not supported.".to_owned()));
-    }
 }
 
 fn read_row(row: &Located<'_>, around: Inherited, categories: &Categories, problems: &mut Problems) -> RowDraft {
-    let mut read = RowDraft { name: row.field("label").label(problems), pointer: row.pointer(), seats: Vec::new() };
+    let mut read = RowDraft::new(row.field("label").label(problems), row.pointer());
     let seats = row.field("seats");
     for seat in seats.items(problems) {
         seat.expect_object(problems);
         let (x, y) = read_xy(&seat, problems);
         let category = category(&seat, categories, around.category, problems);
-        if category.is_none() && seat.field("categoryKey").is_null() {
-            problems.add(Code::MissingCategory, || (seat.pointer(), "Neither the seat nor its section has a category.".to_owned()));
-        }
         read.seats.push(SeatDraft {
             name: seat.field("label").label(problems),
             id: None,
-            level: category.map_or(LevelIndex(0), |category| category.level),
+            level: category.map_or(NO_LEVEL, |category| category.level),
             at: draft::point(&seat, around.origin.0 + x, around.origin.1 + y, problems),
             kind: kind(&seat, category.is_some_and(|category| category.accessible), problems),
         });
@@ -195,24 +189,14 @@ fn read_areas(chart: &Located<'_>, around: Inherited, categories: &Categories, a
         if !area.expect_object(problems) {
             continue;
         }
-        refuse(&area.field("bookAsAWhole"), "Booking an area as a whole", problems);
-        refuse(&area.field("variableOccupancy"), "Variable occupancy", problems);
         let category = category(&area, categories, around.category, problems);
-        if category.is_none() && area.field("categoryKey").is_null() {
-            problems.add(Code::MissingCategory, || (area.pointer(), "The area has no category.".to_owned()));
-        }
-        let capacity = area.field("capacity");
-        let people = capacity.whole_number().filter(|people| (1..=u64::from(AREA_CAPACITY_MAX)).contains(people));
-        if people.is_none() {
-            problems
-                .add(Code::BadCapacity, || (capacity.pointer(), format!("The capacity must be an integer from 1 to {AREA_CAPACITY_MAX}.")));
-        }
+        let capacity = draft::capacity(&area.field("capacity"), problems);
         let (x, y) = middle(&area, problems);
         areas.push(AreaDraft {
             name: area.field("label").label(problems),
             pointer: area.pointer(),
-            capacity: people.unwrap_or(1) as u32,
-            level: category.map_or(LevelIndex(0), |category| category.level),
+            capacity,
+            level: category.map_or(NO_LEVEL, |category| category.level),
             at: draft::point(&area, around.origin.0 + x, around.origin.1 + y, problems),
         });
     }
@@ -240,12 +224,26 @@ fn category(part: &Located<'_>, categories: &Categories, around: Option<Category
     if found.is_none() {
         problems.add(Code::UnknownCategory, || (at.pointer(), format!("The category key {key:?} is not defined.")));
     }
-    found
+    found.or(Some(Category { level: LevelIndex(0), accessible: false }))
 }
 
-fn refuse(flag: &Located<'_>, what: &str, problems: &mut Problems) {
-    if flag.flag(problems) {
-        problems.add(Code::Unsupported, || (flag.pointer(), format!("{what} is not supported.")));
+/// Adds a notice for everything that the chart does not sell as single seats or places.
+fn note_ways_of_selling(chart: &Located<'_>, problems: &mut Problems, notices: &mut Problems) {
+    for list in ["tables", "generalAdmissionAreas"] {
+        let list = chart.field(list);
+        // A list of the wrong type was reported when it was read.
+        for part in list.items(&mut Problems::default()) {
+            for (flag, what) in [("bookAsAWhole", "Booking as a whole"), ("variableOccupancy", "Variable occupancy")] {
+                let flag = part.field(flag);
+                if flag.flag(problems) {
+                    add_notice(notices, flag.pointer(), format!("{what} is not supported. Each place is sold by itself."));
+                }
+            }
+        }
+    }
+    let booths = chart.field("booths");
+    if booths.has_items() {
+        add_notice(notices, booths.pointer(), "Booths are not supported and were left out.");
     }
 }
 

@@ -1,6 +1,8 @@
 //! Tests of the plan importers with real charts and hostile input.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod halls;
+
+use std::collections::BTreeSet;
 
 use boxoffice_ledger::plan::{Plan, Point, Seat, SeatKind};
 use serde_json::{Value, json};
@@ -50,23 +52,8 @@ fn assert_sound(plan: &Plan) {
 }
 
 #[test]
-fn the_stadium_with_duplicate_seats_is_refused_with_the_list_and_the_fix() {
-    let problems = refused(read_plan(PRETIX_STADIUM, Fix::None));
-    assert_eq!(problems.counts, BTreeMap::from([(Code::DuplicateSeatId, 738 - 318), (Code::DuplicateRow, 60)]));
-    assert_eq!((problems.listed.len(), problems.omitted()), (100, 380));
-    assert_eq!(problems.fix(), Some(Fix::Renumber));
-    let value: Value = serde_json::from_slice(PRETIX_STADIUM).unwrap();
-    for problem in &problems.listed {
-        assert!(value.pointer(&problem.pointer).is_some(), "{problem:?}");
-    }
-    let seat = problems.listed.iter().find(|problem| problem.code == Code::DuplicateSeatId).unwrap();
-    assert_eq!(seat.pointer, "/zones/0/rows/6/seats/0");
-    assert_eq!(seat.detail, "\"Groundfloor-A-1\" is already used at /zones/0/rows/0/seats/0.");
-}
-
-#[test]
-fn the_renumbered_stadium_is_accepted_and_the_changes_are_reported() {
-    let imported = read_plan(PRETIX_STADIUM, Fix::Renumber).unwrap();
+fn the_blocks_of_the_stadium_become_sections_and_the_changes_are_reported() {
+    let imported = read_plan(PRETIX_STADIUM, Fix::None).unwrap();
     let plan = &imported.plan;
     assert_sound(plan);
     assert_eq!(seats(plan).count(), 738);
@@ -244,12 +231,14 @@ fn every_problem_has_a_pointer_and_a_code() {
 }
 
 #[test]
-fn what_a_plan_cannot_express_is_refused() {
+fn what_a_plan_cannot_express_gets_a_warning() {
     let mut value = chart(json!([seat("1")]));
     value["subChart"]["booths"] = json!([{"label": "B1"}]);
     value["subChart"]["tables"] = json!([{"label": "T1", "bookAsAWhole": true, "seats": []}]);
     value["subChart"]["generalAdmissionAreas"][0]["variableOccupancy"] = json!(true);
-    assert_eq!(refused(read(&value, Fix::None)).counts, BTreeMap::from([(Code::Unsupported, 3)]));
+    let warnings = read(&value, Fix::None).unwrap().warnings;
+    let expected = ["/subChart/tables/0/bookAsAWhole", "/subChart/generalAdmissionAreas/0/variableOccupancy", "/subChart/booths"];
+    assert_eq!(listed(&warnings)[..3], expected.map(|pointer| (pointer, "assumed")));
 }
 
 #[test]

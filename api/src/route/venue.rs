@@ -31,8 +31,11 @@ pub fn routes(routes: &mut Routes) {
     let plan: SchemaOf = |_| {
         json!({
             "type": "object",
-            "description": "A pretix seating plan, a seats.io chart, or the size of a plan to generate, such as `{\"bowl\": \
-                            {\"capacity\": 82500}}`. Errors are listed with JSON pointers.",
+            "description": "A layout, a pretix seating plan, a seats.io chart, or the size of a plan to generate: `{\"standing\": \
+                            {\"capacity\": 500}}`, and likewise `hall` or `bowl`. A layout has the form that `GET /layout/{hash}` \
+                            returns, but needs only `sections` or `areas`. Its seats are `[name, level, x, y]`, optionally with the \
+                            kind `accessible`, `companion` or `restricted`. In every format, the positions decide the order of the \
+                            seats and the aisles: leave out one seat to draw an aisle. Errors are listed with JSON pointers.",
         })
     };
     routes.get("/venue", PUBLIC, NO_SCOPE, list).summary("listVenues", "List venues").response(200, "A page of venues.").read().paged();
