@@ -108,6 +108,8 @@ pub enum Class {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BodyKind {
     Json,
+    /// JSON, or a CSV file in any encoding.
+    JsonOrCsv,
     /// The fields of an HTML form.
     Form,
     /// An image. Its format is detected from its content.

@@ -83,9 +83,13 @@ fn describe(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, route: 
 /// Whether the route's request body is required, and its schemas by media type.
 fn request_body(schemas: &mut Schemas, route: &Route) -> Option<(bool, Value)> {
     Some(match route.body_kind {
-        BodyKind::Json => {
+        BodyKind::Json | BodyKind::JsonOrCsv => {
             let schema = (route.operation.body.as_ref()?.schema)(schemas);
-            (schemas.requires_something(&schema), json!({"application/json": {"schema": schema, "example": route.operation.example}}))
+            let mut content = json!({"application/json": {"schema": schema, "example": route.operation.example}});
+            if route.body_kind == BodyKind::JsonOrCsv {
+                content["text/csv"] = json!({});
+            }
+            (schemas.requires_something(&schema), content)
         }
         BodyKind::Form => (true, json!({"application/x-www-form-urlencoded": {}})),
         BodyKind::Image => (true, json!({"image/jpeg": {}, "image/png": {}, "image/webp": {}})),

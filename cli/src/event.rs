@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use boxoffice_api::client::{IMPORT_BATCH, ImportTerms};
-use boxoffice_import::listings::{self, Listing, SkipCode};
+use boxoffice_import::listings::{self, DateOrder, Listing, ListingError, Options, SkipCode};
 use boxoffice_import::worldcup::Shift;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -26,8 +26,9 @@ const TELL: Duration = Duration::from_secs(2);
 /// Works with events.
 #[derive(Subcommand)]
 pub enum EventCommand {
-    /// Import listings: the New York Philharmonic's archive, or conferences in the format of conference-data.
-    #[command(after_help = "Examples:\n  boxoffice event import --move-dates nyphil-2024-25.json\n  \
+    /// Import listings: a CSV file, conference-data, the New York Philharmonic's archive, or World Cup matches.
+    #[command(after_help = "Examples:\n  boxoffice event import --currency EUR season.csv\n  \
+                      boxoffice event import --move-dates nyphil-2024-25.json\n  \
                       boxoffice event import -o json conferences.json")]
     Import(ImportArgs),
     /// List events, the most popular first.
@@ -66,12 +67,21 @@ pub enum EventCommand {
 pub struct ImportArgs {
     #[command(flatten)]
     connection: Connection,
-    /// The price of every seat, in minor units.
+    /// The price of every seat, in minor units, if a file has no prices.
     #[arg(long, default_value_t = 5_000)]
     price: u64,
-    /// The currency of the price (ISO 4217).
+    /// The currency (ISO 4217), if a file has none.
     #[arg(long, default_value = "USD")]
     currency: String,
+    /// The number of places of each new venue, if a CSV file has none.
+    #[arg(long)]
+    capacity: Option<u32>,
+    /// The time zone (IANA) of venues, if a CSV file has none and their country does not decide it.
+    #[arg(long)]
+    time_zone: Option<String>,
+    /// Whether the day (dmy) or the month (mdy) is first in dates such as 01/05/2027. Otherwise they are refused.
+    #[arg(long, value_parser = |text: &str| text.parse::<DateOrder>().map_err(|_| "must be dmy or mdy"))]
+    date_order: Option<DateOrder>,
     /// Maximum number of tickets per user; 0 = no limit.
     #[arg(long, default_value_t = 8)]
     per_user: u32,
@@ -109,24 +119,7 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let terms = ImportTerms { price: args.price, currency: &args.currency, per_user: args.per_user };
     let mut report = Report::default();
-    let mut wanted = Vec::new();
-    for path in &args.files {
-        let name = path.display().to_string();
-        let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
-        let mut found = listings::read(&bytes).with_context(|| format!("cannot read {name}"))?;
-        report.read += found.listings.len() + found.skipped.len();
-        for skip in &found.skipped {
-            report.skip(&name, &skip.pointer, skip.code.into_str(), &skip.detail);
-        }
-        let ahead = shift_or_drop_past(&mut found.listings, args.move_dates);
-        for listing in ahead.over {
-            report.skip(&name, &listing.key, SkipCode::Over.into_str(), &listing.name);
-        }
-        if ahead.shift.weeks > 0 {
-            eprintln!("{name}: dates moved by {} weeks, same weekday and local time", ahead.shift.weeks);
-        }
-        wanted.extend(found.listings.into_iter().map(|listing| (name.clone(), listing)));
-    }
+    let wanted = read_files(&args, &mut report)?;
     let begun = Instant::now();
     let mut told = begun;
     let mut done = 0;
@@ -145,7 +138,53 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
         Output::Table => report.print(),
         output @ (Output::Json | Output::Jsonl) => output.print_json(&report.json()),
     }
+    anyhow::ensure!(report.unusable.is_empty(), "no event could be read from {}", report.unusable.join(", "));
+    anyhow::ensure!(wanted.is_empty() || report.created + report.existing > 0, "the cluster refused every event");
     Ok(ExitCode::SUCCESS)
+}
+
+/// The events to send, each with the name of its file. All files are read first, so that one in an unknown format changes nothing.
+fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(String, Listing)>> {
+    let mut options = Options {
+        price: Some(args.price),
+        currency: Some(args.currency.clone()),
+        capacity: args.capacity,
+        time_zone: args.time_zone.clone(),
+        date_order: args.date_order,
+        stadiums: None,
+    };
+    let mut files = Vec::new();
+    for path in &args.files {
+        let name = path.display().to_string();
+        let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
+        if args.files.len() > 1 && options.stadiums.is_none() && listings::read(&bytes, &options) == Err(ListingError::OnlyStadiums) {
+            options.stadiums = Some(bytes);
+        } else {
+            files.push((name, bytes));
+        }
+    }
+    let mut wanted = Vec::new();
+    for (name, bytes) in files {
+        let mut found = listings::read(&bytes, &options).with_context(|| format!("cannot read {name}"))?;
+        report.read += found.total;
+        report.unusable.extend(found.listings.is_empty().then(|| name.clone()));
+        found.warnings.iter().for_each(|warning| eprintln!("{name}: {warning}"));
+        for skip in &found.skipped {
+            report.skip(&name, &skip.pointer, skip.code.into_str(), &skip.detail);
+        }
+        let ahead = shift_or_drop_past(&mut found.listings, args.move_dates);
+        if found.listings.is_empty() && !ahead.over.is_empty() {
+            eprintln!("{name}: all events are in the past; --move-dates moves them into the future");
+        }
+        for listing in ahead.over {
+            report.skip(&name, &listing.pointer, SkipCode::Over.into_str(), &listing.name);
+        }
+        if ahead.shift.weeks > 0 {
+            eprintln!("{name}: dates moved by {} weeks, same weekday and local time", ahead.shift.weeks);
+        }
+        wanted.extend(found.listings.into_iter().map(|listing| (name.clone(), listing)));
+    }
+    Ok(wanted)
 }
 
 /// How far the dates of a file were moved, and the events that are over.
@@ -161,7 +200,10 @@ fn shift_or_drop_past(listings: &mut Vec<Listing>, move_dates: bool) -> MovedDat
     let mut ahead = MovedDates { shift: Shift::default(), over: Vec::new() };
     if move_dates {
         ahead.shift = earliest.map_or_else(Shift::default, |earliest| Shift::into_future(earliest, now_us));
-        listings.iter_mut().for_each(|listing| listing.starts_at_us = ahead.shift.apply(listing.starts_at_us));
+        for listing in listings {
+            listing.starts_at_us = ahead.shift.apply(listing.starts_at_us);
+            listing.ends_at_us = listing.ends_at_us.map(|end| ahead.shift.apply(end));
+        }
     } else {
         let (over, next) = std::mem::take(listings).into_iter().partition(|listing| listing.starts_at_us <= now_us);
         (ahead.over, *listings) = (over, next);
@@ -178,6 +220,8 @@ struct Report {
     venues: [u64; 2],
     performers: [u64; 2],
     skipped: Vec<Value>,
+    /// The files from which no event could be read.
+    unusable: Vec<String>,
 }
 
 impl Report {
@@ -196,7 +240,7 @@ impl Report {
         for ((file, listing), line) in batch.iter().zip(response["data"].as_array().into_iter().flatten()) {
             for error in line["errors"].as_array().into_iter().flatten() {
                 let text = |name: &str| error[name].as_str().unwrap_or_default().to_owned();
-                self.skip(file, &format!("{}#{}", listing.key, text("pointer")), &text("code"), &text("detail"));
+                self.skip(file, &format!("{}#{}", listing.pointer, text("pointer")), &text("code"), &text("detail"));
             }
         }
     }

@@ -30,6 +30,8 @@ async fn listings_are_imported_once_and_found_everywhere() {
     assert_eq!((&again["created"], &again["existing"]), (&json!(0), &json!(2)), "nothing is made twice: {again}");
     assert_eq!(again["venues"], json!({"created": 0, "reused": 2}));
 
+    a_file_without_events_fails(&cluster, &token, &file);
+
     for node in 1..=3 {
         finds_listings(&Client::at(&cluster.url(node))).await;
     }
@@ -66,6 +68,16 @@ fn import(cluster: &Cluster, node: u64, token: &str, file: &Path) -> Value {
     serde_json::from_slice(&output.stdout).expect("one JSON object")
 }
 
+fn a_file_without_events_fails(cluster: &Cluster, token: &str, file: &Path) {
+    for (content, message) in [(r#"[{"@type": "MusicEvent"}]"#, "supported formats"), (r#"[{"startDate": "soon"}]"#, "no event")] {
+        fs::write(file, content).expect("the file can be written");
+        let mut command = Command::new(binary::boxoffice());
+        command.args(["event", "import", "--endpoint", &cluster.url(1)]).arg(file).env("BOXOFFICE_TOKEN", token);
+        let output = command.output().expect("the command runs");
+        assert!(!output.status.success() && String::from_utf8_lossy(&output.stderr).contains(message), "{output:?}");
+    }
+}
+
 /// The names in a search result, in order.
 async fn names(client: &Client, query: &str) -> Vec<String> {
     let page = client.get(&format!("/event/search?{query}")).await.expect(200);
@@ -98,6 +110,9 @@ async fn finds_listings(client: &Client) {
     ] {
         until_found(client, query, expected).await;
     }
+    let found = client.get("/event/search?q=compiler").await.expect(200);
+    let event = client.get(&format!("/event/{}", shop::id(&found["data"][0]))).await.expect(200);
+    assert!(event["ends_at"].as_str().is_some_and(|end| end.starts_with("2031-06-15T")), "it lasts two days: {event}");
     let page = client.get("/event/search?q=conference&facets=city,month,venue&limit=1").await;
     assert!(page.header("boxoffice-revision").is_some_and(|revision| revision.starts_with("0:")), "it says what it reflects");
     assert!(page.header("boxoffice-age-ms").is_some());

@@ -1,21 +1,78 @@
-//! Reads listings of events from archives and calendars. Events that cannot be used are listed with the reason.
+//! Reads listings of events from spreadsheets, archives and calendars. Events that cannot be used are listed with the reason.
 //!
 //! Each listing has a key that is the same in every edition of its source, so that an import can be repeated. No I/O and no clock.
 
+mod cells;
 mod conferences;
+mod encoding;
+mod matches;
 mod orchestra;
 mod places;
+mod table;
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
-use serde_json::Value;
-use strum::IntoStaticStr;
+use serde_json::{Value, json};
+use strum::{EnumString, IntoStaticStr};
 
-use super::{ImportError, UPLOAD_BYTES_MAX};
+use super::UPLOAD_BYTES_MAX;
 use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX};
+
+/// The formats that [`read`] knows, for messages.
+const FORMATS: &str = "The supported formats are: CSV with a header line (name, start, venue, city, country, capacity, price, currency); \
+                       and JSON from conference-data, from the New York Philharmonic's archive, or with openfootball's World Cup matches";
+
+/// The end of an event for which only the last day is known.
+const END_OF_DAY: Time = Time::constant(23, 59, 0, 0);
+
+/// What a file may leave open.
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// Price of every place, in minor units, if the file has no prices.
+    pub price: Option<u64>,
+    /// ISO 4217 code, if the file has none.
+    pub currency: Option<String>,
+    /// Number of places of a new venue, if a CSV file has none.
+    pub capacity: Option<u32>,
+    /// IANA name, if a CSV file has neither a time zone nor a country that decides it.
+    pub time_zone: Option<String>,
+    /// Without it, a date such as 01/05/2027 is refused.
+    pub date_order: Option<DateOrder>,
+    /// The file with the stadiums of openfootball's matches. Without it, those of the 2026 World Cup are known.
+    pub stadiums: Option<Vec<u8>>,
+}
+
+/// The order of day and month in dates with slashes or dashes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString)]
+#[strum(serialize_all = "snake_case")]
+pub enum DateOrder {
+    /// The day is first.
+    Dmy,
+    /// The month is first.
+    Mdy,
+}
+
+/// The reason for refusing a whole file.
+#[derive(Clone, Debug, thiserror::Error, PartialEq, Eq)]
+pub enum ListingError {
+    #[error("the file is larger than {UPLOAD_BYTES_MAX} bytes")]
+    TooLarge,
+    #[error("the file is not valid JSON: {0}. {FORMATS}")]
+    Malformed(String),
+    #[error("the format of the file is unknown. {FORMATS}")]
+    UnknownFormat,
+    #[error("JSON-LD cannot be imported. {FORMATS}")]
+    JsonLd,
+    /// The file belongs into [`Options::stadiums`].
+    #[error("the file lists stadiums, but no events. Import it together with the file of the matches")]
+    OnlyStadiums,
+    /// A CSV file whose header or quotes are wrong.
+    #[error("line {line}: {detail}")]
+    Table { line: u64, detail: String },
+}
 
 /// The venue of an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -55,6 +112,14 @@ pub struct Listing {
     pub artists: Vec<Artist>,
     /// Start of the event, in microseconds since the Unix epoch.
     pub starts_at_us: u64,
+    /// Its end, if the source has one.
+    pub ends_at_us: Option<u64>,
+    /// Price of every place in minor units, if the source has one.
+    pub price: Option<u64>,
+    /// ISO 4217 code, if the source has one.
+    pub currency: Option<String>,
+    /// Where it is in its file: a JSON pointer, or "line 3".
+    pub pointer: String,
 }
 
 /// The reason for leaving out a listing.
@@ -73,6 +138,8 @@ pub enum SkipCode {
     Private,
     /// The same event was already listed.
     Duplicate,
+    /// A cell of a CSV file is empty, or cannot be read.
+    Invalid,
     /// It is in the past.
     Over,
 }
@@ -80,7 +147,7 @@ pub enum SkipCode {
 /// A listing that was left out.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Skip {
-    /// JSON pointer into the file.
+    /// JSON pointer into the file, or "line 3, column 2 (Date)".
     pub pointer: String,
     pub code: SkipCode,
     pub detail: String,
@@ -91,26 +158,66 @@ pub struct Skip {
 pub struct Listings {
     /// In the order of the file.
     pub listings: Vec<Listing>,
-    /// The listings that were left out.
+    /// The listings that were left out. A line of a CSV file has an entry for each of its errors.
     pub skipped: Vec<Skip>,
+    /// Number of events in the file, usable or not.
+    pub total: usize,
+    /// What else was left out, such as unknown columns.
+    pub warnings: Vec<String>,
 }
 
-/// Reads a file: the archive of the New York Philharmonic (`{"programs": [...]}`) or a list of conferences (`[{"startDate": ...}]`).
+/// Reads a file in any known format, which is detected from its content.
 ///
 /// # Errors
-/// If the file is too large, is not JSON, or is neither of the two.
-pub fn read(bytes: &[u8]) -> Result<Listings, ImportError> {
+/// If the file as a whole cannot be read. Errors of single events are in [`Listings::skipped`].
+pub fn read(bytes: &[u8], options: &Options) -> Result<Listings, ListingError> {
     if bytes.len() > UPLOAD_BYTES_MAX {
-        return Err(ImportError::TooLarge);
+        return Err(ListingError::TooLarge);
     }
-    let value: Value = serde_json::from_slice(bytes).map_err(|error| ImportError::Malformed(error.to_string()))?;
+    let text = encoding::decode(bytes);
+    if !text.trim_start().starts_with(['{', '[']) {
+        return table::read(&text, options);
+    }
+    let value: Value = serde_json::from_str(&text).map_err(|error| ListingError::Malformed(error.to_string()))?;
+    let items = value.as_array().map_or(std::slice::from_ref(&value), Vec::as_slice);
     let mut found = Listings::default();
-    match &value {
-        Value::Object(root) if root.get("programs").is_some_and(Value::is_array) => orchestra::read(&value, &mut found),
-        Value::Array(_) => conferences::read(&value, &mut found),
-        _ => return Err(ImportError::Malformed("expected an archive with \"programs\", or a list of conferences".into())),
+    if items.iter().any(|item| ["@context", "@type", "@graph"].iter().any(|name| item.get(name).is_some())) {
+        return Err(ListingError::JsonLd);
+    } else if value["programs"].is_array() {
+        orchestra::read(&value, &mut found);
+    } else if value["matches"].is_array() {
+        matches::read(text.as_bytes(), options, &mut found)?;
+    } else if value["stadiums"].is_array() {
+        return Err(ListingError::OnlyStadiums);
+    } else if value.is_array() && items.iter().any(|item| item["startDate"].is_string() && item.get("location").is_none()) {
+        conferences::read(&value, &mut found);
+    } else {
+        return Err(ListingError::UnknownFormat);
     }
+    found.total = found.listings.len() + found.skipped.len();
     Ok(found)
+}
+
+impl Listing {
+    /// The event in the form of `POST /event/import`. `price` and `currency` apply if the source has none.
+    pub fn to_json(&self, price: Option<u64>, currency: Option<&str>, per_user_limit: Option<u32>) -> Value {
+        let time = |us: u64| i64::try_from(us).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok()).map(|at| at.to_string());
+        let ListingVenue { name, city, country, time_zone, capacity } = &self.place;
+        let performers: Vec<Value> = self.artists.iter().map(|artist| json!({"name": artist.name, "genre": artist.genre})).collect();
+        json!({
+            "key": self.key,
+            "name": self.name,
+            "description": self.description,
+            "category": self.category,
+            "venue": {"name": name, "city": city, "country": country, "time_zone": time_zone, "capacity": capacity},
+            "performers": performers,
+            "starts_at": time(self.starts_at_us),
+            "ends_at": self.ends_at_us.and_then(time),
+            "currency": self.currency.as_deref().or(currency),
+            "price": self.price.or(price),
+            "per_user_limit": per_user_limit,
+        })
+    }
 }
 
 impl Listings {
@@ -141,7 +248,7 @@ impl Listings {
                 artists.push(artist);
             }
         }
-        self.listings.push(Listing { artists, ..listing });
+        self.listings.push(Listing { artists, pointer, ..listing });
     }
 }
 

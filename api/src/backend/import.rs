@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -35,6 +35,8 @@ pub struct ImportItem {
     /// Name and genre of each performer. Performers are found by name, or created.
     pub performers: Vec<(String, String)>,
     pub starts_at: Timestamp,
+    /// `None` if the source has no end.
+    pub duration: Option<Millis>,
     pub currency: Currency,
     /// Price of every place, in minor units.
     pub price: u64,

@@ -1,9 +1,12 @@
 //! Import of many events in one request.
 
+mod file;
+
 use axum::extract::State;
+use axum::http::{HeaderMap, header};
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX};
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, EVENT_DURATION_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX};
+use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -11,12 +14,13 @@ use serde_json::json;
 use super::event_edit::{PER_USER, PER_USER_MAX};
 use crate::backend::{Caller, Context, ImportItem, ImportOutcome, ImportPlace, ImportTally, Problem};
 use crate::check::Check;
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
 use crate::error::HttpProblem;
-use crate::extract::Json;
+use crate::extract::{Json, Query, RawBody};
 use crate::json::Text;
-use crate::response::{JsonResponse, JsonResult};
+use crate::response::{HttpResult, JsonResponse, JsonResult};
 use crate::state::App;
+use file::{FileQuery, SkipOut, Upload};
 
 /// Most events in one request.
 const EVENTS_MAX: usize = 500;
@@ -31,10 +35,16 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/import", COORDINATOR, EVENTS, import)
         .body_max(IMPORT_BYTES_MAX)
+        .body_kind(BodyKind::JsonOrCsv)
         .summary("importEvents", "Import events")
         .description(
             "Creates events that do not exist yet, with their venues and performers. `key` is the id of an event at its source and \
-             identifies it permanently. Existing events are not changed. Each event has its own result.",
+             identifies it permanently. Existing events are not changed. Each event has its own result.\n\n\
+             The body can also be a file with at most 500 events: CSV, or JSON from conference-data, the New York Philharmonic's \
+             archive or openfootball. The query supplies what the file lacks. CSV needs the columns `name`, `start` (in the venue's \
+             local time), `venue`, `city`, `country` or `time_zone`, `capacity`, `price` (such as 25.00 or 25,00) and `currency`. It \
+             may have `end`, `description`, `category`, `performers` and `key`. Entries that cannot be read are in `skipped`. If none \
+             can be read, the response is 422.",
         )
         .request(json!({"events": [{
             "key": "season-2031:14934", "name": "An Evening of Quartets", "starts_at": "2031-05-01T19:30:00+02:00",
@@ -45,13 +55,27 @@ pub fn routes(routes: &mut Routes) {
         .written();
 }
 
-async fn import(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<ImportBody>) -> JsonResult<ImportOut<'static>> {
+async fn import(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    headers: HeaderMap,
+    Query(query): Query<FileQuery>,
+    RawBody(bytes): RawBody,
+    json: HttpResult<Json<ImportBody>>,
+) -> JsonResult<ImportOut<'static>> {
+    let options = query.options()?;
+    let is_csv = headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().to_ascii_lowercase().starts_with(b"text/"));
+    let mut body = match json {
+        Ok(Json(body)) => Upload { events: body.events, ..Upload::default() },
+        Err(problem) => file::read(bytes, options, (!is_csv).then_some(problem)).await?,
+    };
     if body.events.is_empty() || body.events.len() > EVENTS_MAX {
         return Err(HttpProblem::field("/events", "out_of_range", format!("must contain 1 to {EVENTS_MAX} events")));
     }
     let keys: Vec<String> = body.events.iter().map(|event| event.key.trim().to_owned()).collect();
     let (mut items, mut wrong) = (Vec::new(), Vec::new());
-    for (number, event) in body.events.into_iter().enumerate() {
+    for (number, event) in std::mem::take(&mut body.events).into_iter().enumerate() {
         let repeated = keys[..number].contains(&keys[number]);
         match item(event, repeated, app.now()) {
             Ok(item) => items.push(item),
@@ -64,7 +88,7 @@ async fn import(State(app): State<App>, cx: Context, caller: Caller, Json(body):
         done.value.outcomes.insert(number, ImportOutcome::Refused(problems));
     }
     let report = &done.value;
-    Ok(JsonResponse::written(&done, ImportOut::new(&keys, &report.outcomes, report.venues, report.performers)))
+    Ok(JsonResponse::written(&done, ImportOut::new(&keys, &body, &report.outcomes, report.venues, report.performers)))
 }
 
 /// Checks one event of the request. The pointers in problems are relative to the event.
@@ -90,6 +114,7 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
     let description = check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_CHARS_MAX);
     let category = check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_CHARS_MAX);
     let (place, starts_at) = (place(&mut check, &body.venue), check.future("/starts_at", &body.starts_at, now));
+    let duration = body.ends_at.as_deref().map(|text| duration(&mut check, starts_at, text));
     check.found()?;
     Ok(ImportItem {
         key,
@@ -99,11 +124,22 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         place,
         performers: named,
         starts_at,
+        duration,
         // An invalid currency was refused above.
         currency: currency.ok_or_else(Vec::new)?,
         price: body.price,
         per_user_limit: body.per_user_limit.unwrap_or(PER_USER),
     })
+}
+
+fn duration(check: &mut Check, starts_at: Timestamp, ends_at: &str) -> Millis {
+    let ends_at = check.timestamp("/ends_at", ends_at);
+    let duration = ends_at.since(starts_at);
+    // A time that is not valid reads as 0, and already has its problem.
+    if starts_at.min(ends_at) > Timestamp(0) && (duration == Millis(0) || duration > EVENT_DURATION_MAX) {
+        check.add_problem("/ends_at", "out_of_range", "must be after the start, by at most 366 days");
+    }
+    duration
 }
 
 fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
@@ -151,6 +187,8 @@ struct ImportEventBody {
     performers: Option<Vec<ImportPerformerBody>>,
     /// RFC 3339 with an offset from UTC.
     starts_at: String,
+    /// When the event ends, in the same form.
+    ends_at: Option<String>,
     /// ISO 4217 code.
     currency: String,
     /// Price of every place, in minor units.
@@ -196,12 +234,19 @@ struct ImportOut<'a> {
     venues: ImportTally,
     performers: ImportTally,
     data: Vec<ImportEventOut<'a>>,
+    /// The entries of a file that could not be read, at most 1,000. They are not in `data`.
+    skipped: &'a [SkipOut],
+    /// What else was left out of a file, such as unknown columns.
+    warnings: &'a [String],
 }
 
 /// The result for one event.
 #[derive(Serialize, JsonSchema)]
 struct ImportEventOut<'a> {
     key: &'a str,
+    /// Where the event is in a file: a JSON pointer, or "line 3".
+    #[serde(skip_serializing_if = "Option::is_none")]
+    source: Option<&'a str>,
     #[schemars(extend("enum" = ["created", "existing", "refused"]))]
     status: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -220,7 +265,7 @@ struct ImportProblemOut<'a> {
 
 impl<'a> ImportOut<'a> {
     /// The results for these keys.
-    fn new(keys: &'a [String], outcomes: &'a [ImportOutcome], venues: ImportTally, performers: ImportTally) -> Self {
+    fn new(keys: &'a [String], upload: &'a Upload, outcomes: &'a [ImportOutcome], venues: ImportTally, performers: ImportTally) -> Self {
         let count = |test: fn(&ImportOutcome) -> bool| outcomes.iter().filter(|outcome| test(outcome)).count();
         Self {
             object: "import",
@@ -229,17 +274,19 @@ impl<'a> ImportOut<'a> {
             refused: count(|outcome| matches!(outcome, ImportOutcome::Refused(_))),
             venues,
             performers,
-            data: keys.iter().zip(outcomes).map(|(key, outcome)| event(key, outcome)).collect(),
+            data: keys.iter().zip(outcomes).enumerate().map(|(at, (key, outcome))| event(key, upload.sources.get(at), outcome)).collect(),
+            skipped: &upload.skipped,
+            warnings: &upload.warnings,
         }
     }
 }
 
-fn event<'a>(key: &'a str, outcome: &'a ImportOutcome) -> ImportEventOut<'a> {
+fn event<'a>(key: &'a str, source: Option<&'a String>, outcome: &'a ImportOutcome) -> ImportEventOut<'a> {
     let problem = |problem: &'a Problem| ImportProblemOut { pointer: &problem.pointer, code: problem.code, detail: &problem.detail };
     let (status, id, errors) = match outcome {
         ImportOutcome::Created(id) => ("created", Some(Text(*id)), Vec::new()),
         ImportOutcome::Existing(id) => ("existing", Some(Text(*id)), Vec::new()),
         ImportOutcome::Refused(problems) => ("refused", None, problems.iter().map(problem).collect()),
     };
-    ImportEventOut { key, status, id, errors }
+    ImportEventOut { key, source: source.map(String::as_str), status, id, errors }
 }

@@ -1,7 +1,7 @@
 //! Hundreds of thousands of synthetic events, derived from the real listings: their words, venues and performers, in other cities and on
 //! other days. The same number gives the same event in every run.
 
-use boxoffice_import::listings::{self, Artist, Listing, ListingVenue};
+use boxoffice_import::listings::{self, Artist, Listing, ListingVenue, Options};
 use boxoffice_import::{demo, worldcup};
 
 /// The cities of synthetic events.
@@ -78,8 +78,8 @@ impl Numbers {
 /// # Errors
 /// When an embedded file cannot be read.
 pub fn real() -> anyhow::Result<Vec<Listing>> {
-    let mut all = listings::read(demo::ORCHESTRA)?.listings;
-    all.extend(listings::read(demo::CONFERENCES)?.listings);
+    let mut all = listings::read(demo::ORCHESTRA, &Options::default())?.listings;
+    all.extend(listings::read(demo::CONFERENCES, &Options::default())?.listings);
     let cup = worldcup::read(demo::WORLDCUP_MATCHES, demo::WORLDCUP_STADIUMS)?;
     for (number, fixture) in cup.fixtures.iter().enumerate() {
         let stadium = &cup.stadiums[fixture.stadium];
@@ -98,6 +98,7 @@ pub fn real() -> anyhow::Result<Vec<Listing>> {
             },
             artists: vec![team(&fixture.home), team(&fixture.away)],
             starts_at_us: fixture.starts_at_us,
+            ..Listing::default()
         });
     }
     Ok(all)
@@ -127,6 +128,7 @@ pub fn synthetic(real: &[Listing], count: usize, from_us: u64) -> impl Iterator<
             },
             artists,
             starts_at_us: from_us + numbers.below(HOURS as usize) as u64 * HOUR_US,
+            ..Listing::default()
         }
     })
 }

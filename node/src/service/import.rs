@@ -298,7 +298,7 @@ fn event(
         first_start: None,
         news: 0,
         known_start: None,
-        duration: None,
+        duration: item.duration,
         images: Vec::new(),
         organiser: None,
         palette: None,

@@ -1,12 +1,12 @@
 //! Conferences from `tech-conferences/conference-data`, which has a name, days and a city for each. There is neither a venue nor a time of
-//! day, so the venue is "to be announced" and the start is at nine.
+//! day, so the venue is "to be announced" and the start is at nine. One of several days ends with its last day.
 
 use std::collections::BTreeMap;
 
 use jiff::civil::{Date, Time};
 use serde_json::Value;
 
-use super::{Listing, ListingVenue, Listings, SkipCode, local_to_us, places, slug, text};
+use super::{END_OF_DAY, Listing, ListingVenue, Listings, SkipCode, local_to_us, places, slug, text};
 
 /// Start on the first day, in local time.
 const OPENS: Time = Time::constant(9, 0, 0, 0);
@@ -34,7 +34,10 @@ fn conference(item: &Value) -> Result<Listing, (SkipCode, String)> {
     let city = city.ok_or_else(|| (SkipCode::UnknownPlace, format!("{name}: unknown time zone for {written}, {country}")))?;
     let starts_at_us = local_to_us(day, OPENS, city.time_zone).ok_or_else(|| (SkipCode::NoTime, format!("{name}: invalid date")))?;
     let mut description = format!("Conference in {written}, {country}, from {day}");
+    let mut ends_at_us = None;
     if let Some(last) = text(item, "endDate").filter(|last| *last != day.to_string()) {
+        let end = last.parse().ok().and_then(|last| local_to_us(last, END_OF_DAY, city.time_zone)).filter(|&end| end > starts_at_us);
+        ends_at_us = Some(end.ok_or_else(|| (SkipCode::NoTime, format!("{name}: endDate is not a date after startDate")))?);
         description.push_str(&format!(" to {last}"));
     }
     if item.get("online").and_then(Value::as_bool) == Some(true) {
@@ -57,5 +60,7 @@ fn conference(item: &Value) -> Result<Listing, (SkipCode, String)> {
         },
         artists: Vec::new(),
         starts_at_us,
+        ends_at_us,
+        ..Listing::default()
     })
 }

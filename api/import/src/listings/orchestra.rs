@@ -121,6 +121,7 @@ fn one_concert(program: &Value, works: &Works, concert: &Value) -> Result<Listin
         },
         artists,
         starts_at_us,
+        ..Listing::default()
     })
 }
 

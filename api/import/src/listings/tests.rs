@@ -7,6 +7,12 @@ use serde_json::json;
 use super::*;
 use crate::demo;
 
+mod tables;
+
+fn read(bytes: &[u8]) -> Result<Listings, ListingError> {
+    super::read(bytes, &Options::default())
+}
+
 fn codes(found: &Listings) -> BTreeMap<&'static str, usize> {
     let mut counts = BTreeMap::new();
     found.skipped.iter().for_each(|skip| *counts.entry(skip.code.into_str()).or_default() += 1);
@@ -48,6 +54,7 @@ fn conferences_are_read() {
     let first = &found.listings[0];
     assert_eq!((first.name.as_str(), first.key.as_str()), ("Fosdem", "conference:fosdem:2026-01-31:brussels"));
     assert_eq!(first.starts_at_us, 1_769_846_400_000_000, "nine in Brussels");
+    assert_eq!(first.ends_at_us, Some(1_770_073_140_000_000), "the end of its last day");
     assert!(found.listings.iter().any(|listing| listing.place.city == "Chișinău"));
     let austin = found.listings.iter().find(|listing| listing.name == "SpiceWorld").unwrap();
     assert_eq!((austin.place.city.as_str(), austin.place.time_zone.as_str()), ("Austin", "America/Chicago"));
@@ -87,4 +94,26 @@ fn invalid_entries_are_left_out_with_a_reason() {
     for bad in ["", "{", "{}", "5", "{\"programs\": 5}"] {
         assert!(read(bad.as_bytes()).is_err(), "{bad}");
     }
+}
+
+#[test]
+fn matches_are_read_without_the_file_of_their_stadiums() {
+    let found = read(demo::WORLDCUP_MATCHES).unwrap();
+    let last = &found.listings[103];
+    assert_eq!((found.total, last.name.as_str()), (104, "World Cup 2026 Final: Spain v Argentina"));
+    assert_eq!((last.place.name.as_str(), last.place.capacity), ("MetLife Stadium", 82_500));
+    assert_eq!(read(demo::WORLDCUP_STADIUMS), Err(ListingError::OnlyStadiums));
+}
+
+#[test]
+fn other_formats_are_refused_with_the_list_of_formats() {
+    let event =
+        json!({"@type": "MusicEvent", "name": "A", "startDate": "2031-05-01", "location": {"address": {"addressLocality": "Bonn"}}});
+    for linked in [json!([event]), json!({"@graph": [event]}), event] {
+        assert_eq!(read(linked.to_string().as_bytes()), Err(ListingError::JsonLd));
+    }
+    for unknown in ["", "[]", r#"[{"title": "A"}]"#, "BEGIN:VCALENDAR\r\nVERSION:2.0", "<events/>", "PK\u{3}\u{4}\0", "a,b\n1,2"] {
+        assert_eq!(read(unknown.as_bytes()), Err(ListingError::UnknownFormat), "{unknown}");
+    }
+    assert!([ListingError::JsonLd, ListingError::UnknownFormat].iter().all(|error| error.to_string().contains("CSV")));
 }

@@ -2,8 +2,11 @@
 
 use super::*;
 
-/// A pretix layout with one zone, and without categories. A row is its label and its seats, and a seat its number and its position.
-fn pretix(rows: &[(&str, Vec<(u32, f64, f64)>)]) -> Value {
+/// The number and the position of each seat in a row.
+type Seats = Vec<(u32, f64, f64)>;
+
+/// A pretix layout with one zone, and without categories. A row is its label and its seats.
+fn pretix(rows: &[(&str, Seats)]) -> Value {
     let seat = |&(number, x, y): &(u32, f64, f64)| json!({"seat_number": number, "position": {"x": x, "y": y}, "category": ""});
     let rows: Vec<Value> =
         rows.iter().map(|(name, seats)| json!({"row_number": name, "seats": Value::from_iter(seats.iter().map(seat))})).collect();
@@ -11,7 +14,7 @@ fn pretix(rows: &[(&str, Vec<(u32, f64, f64)>)]) -> Value {
 }
 
 /// Seats with these numbers, 25 apart, from `x` on.
-fn line(numbers: &[u32], x: f64, y: f64) -> Vec<(u32, f64, f64)> {
+fn line(numbers: &[u32], x: f64, y: f64) -> Seats {
     numbers.iter().enumerate().map(|(place, &number)| (number, x + 25.0 * place as f64, y)).collect()
 }
 
@@ -25,7 +28,7 @@ fn drawn(plan: &Plan) -> Vec<String> {
     .collect()
 }
 
-fn imported(rows: &[(&str, Vec<(u32, f64, f64)>)]) -> Vec<String> {
+fn imported(rows: &[(&str, Seats)]) -> Vec<String> {
     drawn(&read(&pretix(rows), Fix::None).unwrap().plan)
 }
 

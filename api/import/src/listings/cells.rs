@@ -1,0 +1,158 @@
+//! Reads dates, times and amounts as spreadsheets write them in different countries. A text with two meanings is refused.
+//!
+//! Each error completes a sentence that starts with the text of the cell.
+
+use boxoffice_ledger::money::Currency;
+use jiff::civil::{Date, Time};
+use jiff::tz::{Offset, TimeZone};
+
+use super::DateOrder;
+
+/// Signs that stand for one currency only.
+const SIGNS: [(&str, &str); 5] = [("€", "EUR"), ("£", "GBP"), ("zł", "PLN"), ("Kč", "CZK"), ("₹", "INR")];
+/// Signs that do not decide the currency.
+const SHARED_SIGNS: [&str; 7] = ["", "$", "¥", "￥", "kr", "Fr", "R$"];
+
+/// A time of day, with its offset from UTC if one was written.
+pub type Clock = (Time, Option<Offset>);
+
+/// A date, a time of day, or both.
+pub fn date_and_time(text: &str, order: Option<DateOrder>) -> Result<(Option<Date>, Option<Clock>), &'static str> {
+    if let Some(clock) = clock(text) {
+        return Ok((None, Some(clock)));
+    }
+    let (day, rest) = date(text, order)?;
+    let rest = rest.trim_start_matches(['.', ',', ' ', 'T']);
+    let clock = if rest.is_empty() { None } else { Some(clock(rest).ok_or("has no valid time of day, such as 19:30")?) };
+    Ok((Some(day), clock))
+}
+
+/// The date at the start of a text, and the rest of the text.
+fn date(text: &str, order: Option<DateOrder>) -> Result<(Date, &str), &'static str> {
+    const INVALID: &str = "is not a date or time, such as 2027-05-01 19:30 or 01.05.2027 19:30";
+    let (first, rest) = digits(text);
+    let mark = rest.chars().next().filter(|mark| "./-".contains(*mark)).ok_or(INVALID)?;
+    let (second, rest) = digits(rest[1..].trim_start());
+    let (third, rest) = digits(rest.strip_prefix(mark).ok_or(INVALID)?.trim_start());
+    let [Ok(one), Ok(two), Ok(three)] = [first, second, third].map(str::parse::<i16>) else { return Err(INVALID) };
+    let (year, month, day) = match (first.len(), third.len()) {
+        (4, 1..=2) => (one, two, three),
+        (1..=2, 2 | 4) => {
+            let year = if third.len() == 2 { 2000 + three } else { three };
+            match order {
+                _ if mark == '.' => (year, two, one),
+                Some(DateOrder::Dmy) => (year, two, one),
+                Some(DateOrder::Mdy) => (year, one, two),
+                // With a short year, even the place of the year is open.
+                None if third.len() == 4 && (one > 12 || one == two) => (year, two, one),
+                None if third.len() == 4 && two > 12 => (year, one, two),
+                None => return Err("is ambiguous: write it as 2027-05-01, or set the date order to dmy or mdy"),
+            }
+        }
+        _ => return Err(INVALID),
+    };
+    let date = i8::try_from(month).ok().zip(i8::try_from(day).ok()).and_then(|(month, day)| Date::new(year, month, day).ok());
+    Ok((date.ok_or("is not a day of the calendar")?, rest))
+}
+
+/// Parses "19:30", "19:30:00+02:00", "19.30", "19h30", "20 Uhr" and "7:30 PM".
+fn clock(text: &str) -> Option<Clock> {
+    let text = text.to_lowercase();
+    let (hour, rest) = digits(&text);
+    let (minute, rest) = rest.strip_prefix([':', '.', 'h']).map_or(("", rest), digits);
+    let (second, rest) = rest.strip_prefix(':').map_or(("0", rest), digits);
+    let rest = rest.strip_prefix(".000").unwrap_or(rest).trim();
+    // A bare number may be anything.
+    if !matches!(minute.len(), 0 | 2) || (minute.is_empty() && rest.is_empty() && !text.ends_with('h')) {
+        return None;
+    }
+    let hour: i8 = hour.parse().ok()?;
+    let (hour, offset) = match rest {
+        "" | "h" | "uhr" => (hour, None),
+        "am" | "a.m." if (1..=12).contains(&hour) => (hour % 12, None),
+        "pm" | "p.m." if (1..=12).contains(&hour) => (hour % 12 + 12, None),
+        "z" | "utc" => (hour, Some(Offset::UTC)),
+        // Only after seconds or a plus sign, because "19:30-22:00" is a start and an end.
+        _ if rest.starts_with('+') || second.len() == 2 => (hour, Some(offset(rest)?)),
+        _ => return None,
+    };
+    Some((Time::new(hour, if minute.is_empty() { 0 } else { minute.parse().ok()? }, second.parse().ok()?, 0).ok()?, offset))
+}
+
+/// Parses "+02:00" and "-0500".
+fn offset(text: &str) -> Option<Offset> {
+    let number = text.strip_prefix(['+', '-'])?.replace(':', "");
+    let number = i32::from(number.parse::<u16>().ok().filter(|&value| number.len() == 4 && value <= 1400 && value % 100 < 60)?);
+    Offset::from_seconds((number / 100 * 3600 + number % 100 * 60) * if text.starts_with('-') { -1 } else { 1 }).ok()
+}
+
+/// The moment of a local time, in microseconds since the Unix epoch.
+pub fn moment(day: Date, (time, offset): Clock, zone: &TimeZone) -> Result<u64, &'static str> {
+    let zone = offset.map_or_else(|| zone.clone(), TimeZone::fixed);
+    let at = zone.to_ambiguous_timestamp(day.to_datetime(time)).unambiguous();
+    let at = at.map_err(|_| "is skipped or repeated when the clocks change: add its offset from UTC, as in 02:30:00+02:00")?;
+    u64::try_from(at.as_microsecond()).map_err(|_| "is before 1970")
+}
+
+/// Separates the number in a price from its currency. The currency is `None` if there is no sign, or one that several share.
+pub fn split_price(text: &str) -> Result<(&str, Option<Currency>), &'static str> {
+    const INVALID: &str = "is not a price, such as 25.00 or 25,00";
+    let is_digit = |letter: char| letter.is_ascii_digit();
+    let (begin, end) = (text.find(is_digit).ok_or(INVALID)?, text.rfind(is_digit).ok_or(INVALID)? + 1);
+    // "25,-" and "25.--" are whole amounts.
+    let after = text[end..].strip_prefix([',', '.']).map_or(&text[end..], |rest| rest.trim_start_matches(['-', '–']));
+    let sign = format!("{}{}", text[..begin].trim(), after.trim());
+    // The dot of "kr." ends an abbreviation. That of "$.50" does not.
+    let name = sign.strip_suffix('.').filter(|name| name.ends_with(char::is_alphabetic)).unwrap_or(&sign);
+    if SHARED_SIGNS.contains(&name) {
+        return Ok((&text[begin..end], None));
+    }
+    Ok((&text[begin..end], Some(currency(name).ok_or(INVALID)?)))
+}
+
+/// A currency by its code or sign.
+pub fn currency(text: &str) -> Option<Currency> {
+    let code = SIGNS.iter().find(|(sign, _)| *sign == text).map_or(text, |(_, code)| code);
+    Currency::parse(&code.to_ascii_uppercase()).filter(|currency| currency.decimals().is_some())
+}
+
+/// A number in units of its last decimal place: 123450 for "1.234,50", "1,234.50", "1 234,5" and "1'234.50", with two decimals.
+///
+/// The last dot or comma is the decimal mark, unless exactly three digits follow and nothing else separates thousands in another way.
+/// With three decimals, both readings of "1,250" are possible, so it is refused. "1.250" is how those currencies are written.
+pub fn amount(text: &str, decimals: u32) -> Result<u64, &'static str> {
+    const INVALID: &str = "is not a number with a valid count of decimals";
+    let is_mark = |letter: char| ".,'’".contains(letter) || letter.is_whitespace();
+    let (whole, fraction) = match text.rfind(['.', ',']).map(|at| (&text[..at], &text[at..=at], &text[at + 1..])) {
+        Some((before, mark, _)) if before.contains(mark) => (text, ""),
+        Some((before, mark, after)) if after.len() == 3 && !before.contains(is_mark) => match (decimals, mark) {
+            (3, ".") => (before, after),
+            (3, _) => return Err("is ambiguous: write it with a dot as its decimal mark"),
+            _ => (text, ""),
+        },
+        Some((before, _, after)) => (before, after),
+        None => (text, ""),
+    };
+    let groups: Vec<&str> = whole.split(is_mark).collect();
+    let is_grouped = match groups[..] {
+        // Indian numbers have groups of two digits.
+        [first, ref middle @ .., last] => {
+            (1..=3).contains(&first.len())
+                && !first.starts_with('0')
+                && middle.iter().all(|group| matches!(group.len(), 2 | 3))
+                && last.len() == 3
+        }
+        _ => !whole.is_empty(),
+    };
+    let (fraction, places) = (fraction.trim_end_matches('0'), decimals as usize);
+    let all = format!("{}{fraction:0<places$}", groups.concat());
+    if !is_grouped || fraction.len() > places || !all.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Err(INVALID);
+    }
+    all.parse().map_err(|_| "is too large")
+}
+
+/// The digits at the start of a text, and the rest.
+fn digits(text: &str) -> (&str, &str) {
+    text.split_at(text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len()))
+}
