@@ -92,7 +92,7 @@ mod tests {
             PriceCause::Demand(inputs),
             PriceCause::TierExhausted { tier: 1, taken: 4 },
             PriceCause::TierReopened { tier: 0, taken: 3 },
-            PriceCause::Policy { policy, taken: 4, reason: "slow".into() },
+            PriceCause::Policy { policy, taken: 4, reason: "slow".into(), price: None },
         ];
         let changes = (1_u32..).zip(causes).map(|(number, cause)| {
             let change = PriceChange { version: number, at: Timestamp(900), from: 80, to: 90, cause };

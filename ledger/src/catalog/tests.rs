@@ -51,8 +51,7 @@ fn terms(line: &Line<'_>) -> SaleTerms {
         opens_by_hand: false,
         refunds: crate::command::RefundPolicy::default(),
         entry: EntryTerms::default(),
-        pricing: vec![],
-    }
+        pricing: vec![], ticket_types: Vec::new(), version: 0 }
 }
 
 fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
@@ -103,11 +102,10 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
                 duration: line.text("lasts").map(|_| Millis(line.number("lasts", 0))),
                 organiser: None,
                 palette: None,
-                min_age: line.text("age").map(|_| line.number("age", 0) as u8),
-            };
+                min_age: line.text("age").map(|_| line.number("age", 0) as u8), delivered_terms: 0, is_undated: false, tax_bps: None };
             CatalogCommand::PutEvent { request, event }
         }
-        "provisioned" => CatalogCommand::Provisioned { event: EventId(id) },
+        "provisioned" => CatalogCommand::Provisioned { event: EventId(id), terms: 0 },
         "told" => CatalogCommand::Told { event: EventId(id), news: line.number("news", 0) as u32 },
         "summary" => CatalogCommand::Summaries(vec![summary(id)]),
         "summaries" => CatalogCommand::Summaries((0..line.number("count", 0)).map(|id| summary(u128::from(id))).collect()),
@@ -263,7 +261,7 @@ fn buyers_can_refund_until_the_start_unless_the_terms_have_a_deadline() {
     (event.starts_at, event.first_start) = (Timestamp(500), None);
     let mut until = |who, deadline: Option<u64>| {
         (event.terms.refunds.who, event.terms.refunds.until) = (who, deadline.map(Timestamp));
-        event.refunds_until()
+        event.refunds_until(&event.terms.refunds)
     };
     assert_eq!(until(RefundWho::Buyer, None), Some(Timestamp(500)));
     assert_eq!(until(RefundWho::Buyer, Some(300)), Some(Timestamp(300)));

@@ -128,7 +128,7 @@ fn changes() -> Vec<PriceChange> {
     let change = |version, after, from, to, cause| PriceChange { version, at: seconds(after), from, to, cause };
     vec![
         change(1, 100, 5000, 5250, PriceCause::Demand(step)),
-        change(2, 110, 5250, 5300, PriceCause::Policy { policy: tiers, taken: 9, reason: String::new() }),
+        change(2, 110, 5250, 5300, PriceCause::Policy { policy: tiers, taken: 9, reason: String::new(), price: None }),
         change(3, 120, 5300, 5600, PriceCause::TierExhausted { tier: 1, taken: 12 }),
         change(4, 130, 5600, 5300, PriceCause::TierReopened { tier: 0, taken: 3 }),
     ]

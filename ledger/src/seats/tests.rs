@@ -68,8 +68,7 @@ fn terms() -> SaleTerms {
         opens_by_hand: false,
         refunds: RefundPolicy::default(),
         entry: EntryTerms::default(),
-        pricing: vec![],
-    }
+        pricing: vec![], ticket_types: Vec::new(), version: 0 }
 }
 
 fn hold(number: u128, seats: &[u32], areas: &[(u16, u32)]) -> SeatCommand {
@@ -263,8 +262,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         promo: None,
         currency,
         expires_at: Timestamp(1_790_000_000_000_000),
-        order: Some(order_id(1)),
-    };
+        order: Some(order_id(1)), tickets: None };
     let first = HoldInfo { state: HoldState::Active, areas: vec![], order: None, ..info.clone() };
     let confirmation = Confirmation { order: order_id(1), hold: hold_id(1), receipt: 300, tickets: 2, total: 5000, currency };
     vec![
@@ -287,14 +285,14 @@ fn ticket_scenario() -> Vec<SeatCommand> {
     let entry = EntryTerms {
         reentry: Reentry::Times(3),
         doors_before: Millis::from_mins(90),
-        doors_after: Millis(0),
+        doors_after: Some(Millis(0)),
         transfer: false,
         transfer_until: Some(Timestamp(7)),
     };
     let scan = |direction, named: Option<(TicketId, u32)>, offline_at| {
         let claim = named.map(|(ticket, epoch)| Claim { event, ticket, epoch });
         let doors = (Timestamp(0), Timestamp(1_790_000_000_000_000));
-        TicketAction::Scan(Scan { gate: "North 3".to_string(), nonce: 9, direction, claim, doors, offline_at, by: None })
+        TicketAction::Scan(Scan { gate: "North 3".to_string(), nonce: 9, direction, claim, doors, offline_at, by: None, day_began: Timestamp(0), is_by_hand: false })
     };
     let email = || "b@example.com".to_string();
     let actions = vec![

@@ -11,7 +11,7 @@ use crate::script::{Words, moment, repeated};
 pub fn action(words: &Words<'_>) -> PromoAction {
     let code = words.get("name").map_or_else(|| words.plain[1].into(), repeated);
     if words.plain[0] != "code" {
-        return PromoAction::Switch { code, active: words.plain[0] == "codeon" };
+        return PromoAction::Change { code, active: Some(words.plain[0] == "codeon"), terms: None };
     }
     let discount = match (words.number("percent"), words.number("fixed")) {
         (Some(bps), _) => Discount::Percent(bps as u32),

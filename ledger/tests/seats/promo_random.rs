@@ -40,7 +40,7 @@ fn action(kind: u8, number: usize, seats: &[u32], places: u32, flag: bool) -> Pr
     let code = String::from(CODES[number]);
     match kind {
         0 => PromoAction::Create { code, terms: terms_of(number), currency: None },
-        1 => PromoAction::Switch { code, active: flag || places > 1 },
+        1 => PromoAction::Change { code, active: Some(flag || places > 1), terms: None },
         _ => PromoAction::Allocate {
             name: NAMES[number % 2].into(),
             put_back: kind == 2 && flag,
@@ -221,7 +221,7 @@ proptest! {
         let areas = vec![(AreaIndex(b as u16), c)];
         let action = match kind {
             0..=2 => PromoAction::Create { code: text, terms, currency: None },
-            3 => PromoAction::Switch { code: text, active: flag },
+            3 => PromoAction::Change { code: text, active: Some(flag), terms: None },
             _ => PromoAction::Allocate { name: text, put_back: flag, seats, areas },
         };
         let command = SeatCommand::Promo { request: Request { id: RequestId(1), fingerprint: 1 }, event: event(), action };

@@ -13,13 +13,11 @@ use boxoffice_api::backend::{
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, Performer, RefundPolicy, Role, SaleTerms, Venue};
+use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, Performer, Role, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, Slot, UserId, VenueId};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::plan::encode_plan;
 use boxoffice_ledger::plan::{Area, Level, LevelIndex, Plan, Point};
-use boxoffice_ledger::tickets::EntryTerms;
-use boxoffice_ledger::time::Millis;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::catalog::owner_of_new;
@@ -29,11 +27,6 @@ pub use names::Names;
 
 /// Concurrent commands.
 const AT_ONCE: usize = 256;
-/// Lifetime of a hold for an imported event.
-const HOLD_TTL: Millis = Millis::from_mins(8);
-
-/// Holds that a user may let lapse within a day. The same as the default for events that are created individually.
-const LAPSES_MAX: u32 = 12;
 
 /// The result of storing an object.
 enum Put {
@@ -274,43 +267,12 @@ fn event(
     caller: Caller,
 ) -> Event {
     prices.fill(item.price);
-    Event {
-        id,
-        name: item.name,
-        description: item.description,
-        category: item.category,
-        venue,
-        performers,
-        starts_at: item.starts_at,
-        plan,
-        terms: SaleTerms {
-            currency: item.currency,
-            prices,
-            per_user_limit: item.per_user_limit,
-            hold_ttl: HOLD_TTL,
-            orphan_rule: false,
-            lapses_max: LAPSES_MAX,
-            opens_at: None,
-            opens_by_hand: false,
-            refunds: RefundPolicy::default(),
-            entry: EntryTerms::default(),
-            pricing: Vec::new(),
-        },
-        owner: caller.user,
-        status: EventStatus::Published,
-        provisioned: false,
-        version: 0,
-        previous_start: None,
-        sales_end: None,
-        first_start: None,
-        news: 0,
-        known_start: None,
-        duration: item.duration,
-        images: Vec::new(),
-        organiser: None,
-        palette: None,
-        min_age: None,
-    }
+    let terms = SaleTerms { per_user_limit: item.per_user_limit, ..SaleTerms::new(item.currency, prices) };
+    let blank = Event::new(id, caller.user, venue, plan, item.starts_at, terms);
+    let ImportItem { name, description, category, duration, .. } = item;
+    let mut event = Event { name, description, category, performers, status: EventStatus::Published, ..blank };
+    event.set_duration(duration);
+    event
 }
 
 /// A seating plan with a single area.

@@ -169,7 +169,7 @@ fn event(venue: VenueId, price: u64) -> NewEvent {
             opens_by_hand: false,
             refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
             // An event is over as soon as it starts.
-            entry: EntryTerms { doors_after: Millis(0), ..EntryTerms::default() },
+            entry: EntryTerms { doors_after: Some(Millis(0)), ..EntryTerms::default() },
             pricing: Vec::new(),
         },
         status: EventStatus::Published,

@@ -19,8 +19,7 @@ fn promo_scenario() -> Vec<SeatCommand> {
         per_user_max: Some(2),
         budget: Some(90_000),
         from: Some(Timestamp(1)),
-        until: Some(Timestamp(1_790_000_000_000_000)),
-    };
+        until: Some(Timestamp(1_790_000_000_000_000)), tickets_max: None };
     let fixed = PromoTerms { discount: Discount::Fixed(300), ..PromoTerms::default() };
     let opens = PromoTerms { allocation: Some("Fans".to_string()), ..PromoTerms::default() };
     let aside = |put_back, seats: &[u32]| PromoAction::Allocate {
@@ -49,7 +48,7 @@ fn promo_scenario() -> Vec<SeatCommand> {
         promo(303, create("FANS-10", full)),
         promo(304, create("FIVE", fixed)),
         promo(305, create("KEY", opens)),
-        promo(306, PromoAction::Switch { code: "KEY".to_string(), active: false }),
+        promo(306, PromoAction::Change { code: "KEY".to_string(), active: Some(false), terms: None }),
         with(hold(1, &[0, 1], &[(0, 1)]), "FANS-10"),
         pay(1),
         SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 4500, reference: String::new() },
@@ -76,7 +75,7 @@ fn a_damaged_snapshot_of_codes_is_refused() {
 #[test]
 fn damage_to_codes_in_memory_is_noticed() {
     let wound = |hurt: fn(&mut EventSale)| damage(promo_lived(), hurt);
-    let applied = Some(Arc::new(Applied { code: "NONE".into(), discount: 300, allocation: None }));
+    let applied = Some(Arc::new(Applied { code: "NONE".into(), discount: 300, allocation: None, tickets: 0 }));
     wound(|sale| sale.promos.tallies[0].used += 1);
     wound(|sale| sale.promos.tallies[1].reserved += 1);
     wound(|sale| assert!(sale.promos.users.remove(&(0, USER)).is_some()));
