@@ -7,7 +7,8 @@ import { hasText, t } from "./texts.js";
 /** A problem document (RFC 9457). Its other members depend on the code. @typedef {{code?: string, detail?: string} & Record<string, any>} Problem */
 /**
  * @typedef {object} Options
- * @property {unknown} [body]
+ * @property {unknown} [body] a Blob is sent as it is, anything else as JSON
+ * @property {number} [version] of the object that is changed
  * @property {string} [key] the idempotency key
  * @property {string} [pass] proves that the user entered from a queue
  * @property {() => void} [onRetry]
@@ -124,11 +125,11 @@ export class Api {
   }
 
   /** Downloads a file, such as a ticket's PDF. @param {string} path @returns {Promise<Blob>} */
-  async file(path) {
+  async file(path, accept = "*/*", timeoutMs = 15_000) {
     for (let renewed = false; ; renewed = true) {
       /** @type {Record<string, string>} */
-      const headers = this.token ? { Authorization: `Bearer ${this.token}` } : {};
-      const response = await this.fetch(path, { headers, credentials: "same-origin", signal: AbortSignal.timeout(15_000) }).catch(() => null);
+      const headers = { Accept: accept, ...(this.token && { Authorization: `Bearer ${this.token}` }) };
+      const response = await this.fetch(path, { headers, credentials: "same-origin", signal: AbortSignal.timeout(timeoutMs) }).catch(() => null);
       if (!response) throw new ApiError(t("error-network"));
       if (response.ok) return response.blob();
       if (response.status === 401 && !renewed && this.renew && (await this.renew())) continue;
@@ -204,7 +205,9 @@ export class Api {
   async once(method, path, options) {
     /** @type {Record<string, string>} */
     const headers = { Accept: "application/json" };
-    if (options.body !== undefined) headers["Content-Type"] = "application/json";
+    const file = options.body instanceof Blob ? options.body : null;
+    if (options.body !== undefined) headers["Content-Type"] = file?.type || "application/json";
+    if (options.version) headers["If-Match"] = `"${options.version}"`;
     if (options.key) headers["Idempotency-Key"] = options.key;
     if (options.pass) headers["Boxoffice-Pass"] = options.pass;
     if (this.token) headers.Authorization = `Bearer ${this.token}`;
@@ -213,9 +216,9 @@ export class Api {
       const response = await this.fetch(path, {
         method,
         headers,
-        body: options.body === undefined ? undefined : JSON.stringify(options.body),
+        body: options.body === undefined ? undefined : (file ?? JSON.stringify(options.body)),
         credentials: "same-origin",
-        signal: AbortSignal.timeout(15_000),
+        signal: AbortSignal.timeout(file ? 120_000 : 15_000),
       });
       // A response from a cache has the date of its first delivery.
       if (method !== "GET" || response.headers.get("cache-control")?.includes("no-store")) this.readClock(response.headers.get("date"), sent);

@@ -8,7 +8,7 @@ const ROUTES = Object.entries({
   search: /^\/search$/,
   event: /^\/e\/(?<id>\w+)$/,
   seats: /^\/e\/(?<id>\w+)\/seats$/,
-  queue: /^\/e\/(?<id>\w+)\/queue$/,
+  console: /^\/console(?:\/(?<path>.*))?$/,
   checkout: /^\/checkout\/(?<event>\w+)\/(?<hold>\w+)$/,
   tickets: /^\/tickets(?:\/(?<id>\w+))?$/,
   login: /^\/login$/,

@@ -2,7 +2,7 @@
 
 import { countdown } from "./format.js";
 import { loginUrl, navigate } from "./router.js";
-import { site, useGet, useNow, useUser } from "./shop.js";
+import { session, site, useGet, useNow, useUser } from "./shop.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
 import { html, useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
 
@@ -48,6 +48,7 @@ function Header({ name, text }) {
     <${SearchField} text=${text} isWanted=${name === "search" && !location.search} />
     <nav aria-label=${t("nav-main")}>
       <a class="to-search" href="/search">${t("nav-search")}</a>
+      ${session.isStaff && html`<a href="/console">${t("nav-console")}</a>`}
       <a href="/tickets" aria-current=${current("tickets")}>${t("nav-tickets")}</a>
       ${user && user.role !== "guest"
         ? html`<a href="/account" aria-current=${current("account")}>${t("nav-account")}</a>`

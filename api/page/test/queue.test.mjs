@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-process.env.TZ = "America/New_York";
+process.env.TZ = "Asia/Tokyo";
+const time_zone = "America/New_York";
 
 await import("./english.mjs");
-const { PROOFS, proposedEnd, stage, termsOf } = await import("../views/queue/terms.js");
+const { PROOFS, proposedEnd, stage, termsOf } = await import("../views/console/event/queue-terms.js");
 
 const BEACON = "drand quicknet";
 
@@ -23,25 +24,25 @@ test("the form becomes the terms of a queue", () => {
   for (const [name, value] of Object.entries({ closes_at: "2026-12-18T14:50", active_max: "5000", rate_max: "300", beacon: "on" })) form.set(name, value);
   for (const name of ["mail", "partner"]) form.append("identities", name);
   const terms = { closes_at: "2026-12-18T19:50:00.000Z", identities: ["mail", "partner"], active_max: 5000, rate_max: 300 };
-  assert.deepEqual(termsOf(form), { ...terms, beacon: BEACON });
+  assert.deepEqual(termsOf(form, time_zone), { ...terms, beacon: BEACON });
   form.delete("beacon");
-  const sent = JSON.parse(JSON.stringify(termsOf(form)));
+  const sent = JSON.parse(JSON.stringify(termsOf(form, time_zone)));
   assert.deepEqual(sent, terms, "without a beacon, there is no such field");
   assert.ok(Object.keys(sent).every((name) => name in schemas.QueueBody.properties));
 });
 
 test("early joining ends some minutes before the sale opens", () => {
   const now = Date.parse("2026-12-18T19:00:00Z");
-  assert.equal(proposedEnd({ on_sale_at: "2026-12-18T20:00:00Z" }, now), "2026-12-18T14:50", "in the browser's time zone");
-  assert.equal(proposedEnd({ on_sale_at: "2026-12-18T19:05:00Z" }, now), "2026-12-18T14:10");
-  assert.equal(proposedEnd({}, now), "2026-12-18T14:10");
+  assert.equal(proposedEnd({ on_sale_at: "2026-12-18T20:00:00Z", time_zone }, now), "2026-12-18T14:50", "in the venue's time zone");
+  assert.equal(proposedEnd({ on_sale_at: "2026-12-18T19:05:00Z", time_zone }, now), "2026-12-18T14:10");
+  assert.equal(proposedEnd({ time_zone }, now), "2026-12-18T14:10");
 });
 
 test("each state is explained", () => {
   const terms = { closes_at: "2026-12-18T19:50:00Z", beacon: BEACON };
   const titles = schemas.Queue.properties.state.enum.map((state) => stage({ state }, terms));
   assert.ok(titles.length > 5 && titles.every(([title, text]) => title.includes(" ") && text));
-  assert.match(stage({ state: "joining" }, terms)[1], /before Fri 18 Dec( 2026)?, 14:50 takes part/);
+  assert.match(stage({ state: "joining" }, terms, time_zone)[1], /before Fri 18 Dec( 2026)?, 14:50 takes part/);
   assert.match(stage({ state: "drawing" }, terms)[1], /\(drand quicknet\), which is published about a minute/);
   assert.deepEqual(stage({ state: "drawing", beacon_late: true }, terms), ["The draw is waiting", "It needs a public random number (drand quicknet), which is late. Nobody enters before the draw."]);
   assert.match(stage({ state: "drawing" }, { ...terms, beacon: undefined })[1], /^It takes some seconds/);

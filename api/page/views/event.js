@@ -38,7 +38,7 @@ export default function Event({ params }) {
         ${event.status === "postponed" && event.previous_start && !isOver(event, api.now()) &&
         html`<p class="notice">${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}</p>`}
         <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
-        ${session.isStaff && hasPrices && html`<p><a class="link" href="/e/${event.id}/queue">${t(event.sale?.queue ? "manage-queue" : "create-queue")}</a></p>`}
+        ${session.isStaff && html`<p><a class="link" href="/console/e/${event.id}">${t("manage-event")}</a></p>`}
       </section>
       <div class="event-about">
         ${event.description && html`<div class="description">${event.description.split(/\n\s*\n/).map((text) => html`<p>${text}</p>`)}</div>`}

@@ -19,7 +19,7 @@ export default function Login({ query, fragment }) {
   const send = async (/** @type {Record<string, string>} */ { name, email, password }) => {
     await (isNew ? session.register(name.trim(), email, password) : session.logIn(email, password));
     announce(t("logged-in-as", { email }));
-    navigate(ownPage(query.get("next")) ?? "/tickets", { replace: true });
+    navigate(ownPage(query.get("next")) ?? (session.isStaff ? "/console" : "/tickets"), { replace: true });
   };
   const other = `/login${location.search}${isNew ? "" : "#register"}`;
   return html`<${FormPage} title=${title} lead=${t("why-log-in")}>

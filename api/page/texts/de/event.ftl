@@ -13,8 +13,7 @@ next-over = Sieh nach, was als Nächstes kommt.
 next-cancelled = Wenn du Tickets gekauft hast, bekommst du dein Geld zurück. Du musst nichts tun.
 moved-from = Verlegt vom { $date }. Tickets bleiben gültig.
 no-such-event = Diese Veranstaltung finden wir nicht.
-manage-queue = Warteschlange verwalten
-create-queue = Warteschlange anlegen
+manage-event = Veranstaltung verwalten
 
 ## Facts
 

@@ -5,6 +5,7 @@ nav-main = Hauptmenü
 nav-search = Suche
 nav-tickets = Tickets
 nav-account = Konto
+nav-console = Konsole
 log-in = Anmelden
 log-out = Abmelden
 search-label = Veranstaltungen suchen

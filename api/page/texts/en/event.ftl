@@ -13,8 +13,7 @@ next-over = Find out what is on next.
 next-cancelled = If you bought tickets, you get your money back. You do not need to do anything.
 moved-from = Rescheduled from { $date }. Tickets stay valid.
 no-such-event = We can’t find this event.
-manage-queue = Manage the queue
-create-queue = Create a queue
+manage-event = Manage this event
 
 ## Facts
 

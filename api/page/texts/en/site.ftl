@@ -5,6 +5,7 @@ nav-main = Main
 nav-search = Search
 nav-tickets = Tickets
 nav-account = Account
+nav-console = Console
 log-in = Log in
 log-out = Log out
 search-label = Search events

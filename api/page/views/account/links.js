@@ -37,6 +37,7 @@ const LINKS = {
     send: async ({ name, email, password }, token) => {
       await api.post("/admin/claim", { token, name, email, password });
       await session.logIn(email, password);
+      navigate("/console", { replace: true });
     },
   },
 };

@@ -1,14 +1,11 @@
-queue-title = Queue
-staff-only = Only organisers can manage queues.
-
 ## Creating a queue
 
 creation = Create a queue
 creation-text = If far more people want tickets than there are seats, let them join a queue. A draw decides the order, and people enter as fast as seats are sold.
-creation-warning = From then on, only people who have entered can hold seats. You cannot remove the queue or change its terms, but you can let everyone enter.
+creation-warning = From then on, only people who have entered can hold seats. You cannot remove the queue, but you can change its pace or let everyone enter.
 creation-submit = Create queue
 terms-closes_at = Early joining ends
-terms-closes_at-text = In your time zone, some minutes before the sale opens. Everyone who joins by then has the same chance. People who join later are placed behind them.
+terms-closes_at-text = At the venue’s time, some minutes before the sale opens. Everyone who joins by then has the same chance. People who join later are placed behind them.
 terms-active_max = People who may choose seats at a time
 terms-active_max-text = Others wait until some of them have paid or left. For a stadium, 5,000 is usual.
 terms-rate_max = People who may enter per second

@@ -1,7 +1,8 @@
 // What organisers choose for the queue of an event, and what they read about it. Pure functions.
 
-import { shortDate } from "../../format.js";
-import { t } from "../../texts.js";
+import { shortDate } from "../../../format.js";
+import { t } from "../../../texts.js";
+import { instantOf, localOf, MINUTE } from "../values.js";
 
 /** The public random number that the nodes can fetch by themselves. */
 const BEACON = "drand quicknet";
@@ -9,23 +10,21 @@ const BEACON = "drand quicknet";
 /** How people can prove that they are one person, and whether the form proposes it. */
 export const PROOFS = { account: true, mail: true, work: false, partner: false };
 
-const MINUTE = 60_000;
-
 /**
  * A proposal for the end of early joining: ten minutes before the sale opens, or in ten minutes if that is over.
- * @param {{on_sale_at?: string}} event
+ * @param {{on_sale_at?: string, time_zone: string}} event
  * @param {number} now milliseconds since the epoch, by the server's clock
- * @returns {string} in the format of date inputs, which use the browser's time zone
+ * @returns {string} in the format of date inputs, in the venue's time zone
  */
-export function proposedEnd({ on_sale_at }, now) {
+export function proposedEnd({ on_sale_at, time_zone: zone }, now) {
   const before = Date.parse(on_sale_at ?? "") - 10 * MINUTE;
   const end = before > now ? before : now + 10 * MINUTE;
-  return new Date(end - new Date(end).getTimezoneOffset() * MINUTE).toISOString().slice(0, 16);
+  return localOf(end, zone);
 }
 
-/** The body of the request that creates a queue. @param {FormData} form */
-export const termsOf = (form) => ({
-  closes_at: new Date(String(form.get("closes_at"))).toISOString(),
+/** The body of the request that creates a queue. @param {FormData} form @param {string} zone */
+export const termsOf = (form, zone) => ({
+  closes_at: instantOf(String(form.get("closes_at")), zone),
   identities: form.getAll("identities"),
   active_max: Number(form.get("active_max")),
   rate_max: Number(form.get("rate_max")),
@@ -36,8 +35,9 @@ export const termsOf = (form) => ({
  * What happens in a queue now: a title and a text.
  * @param {{state: string, beacon_late?: boolean}} queue
  * @param {{closes_at: string, beacon?: string}} terms
+ * @param {string} [zone]
  */
-export function stage({ state, beacon_late: isLate }, { closes_at: end, beacon = "" }) {
+export function stage({ state, beacon_late: isLate }, { closes_at: end, beacon = "" }, zone) {
   const name = state === "drawing" && beacon ? (isLate ? "late" : "beacon") : state;
-  return [t(`stage-${name}`), t(`stage-${name}-text`, { end: shortDate(end), beacon })];
+  return [t(`stage-${name}`), t(`stage-${name}-text`, { end: shortDate(end, zone), beacon })];
 }

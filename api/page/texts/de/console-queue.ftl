@@ -1,14 +1,11 @@
-queue-title = Warteschlange
-staff-only = Nur Veranstalter können Warteschlangen verwalten.
-
 ## Creating a queue
 
 creation = Warteschlange anlegen
 creation-text = Wenn weit mehr Menschen Tickets wollen, als es Plätze gibt, hilft eine Warteschlange. Das Los bestimmt die Reihenfolge, und es kommen so viele hinein, wie Plätze verkauft werden.
-creation-warning = Danach kann nur reservieren, wer an der Reihe war. Du kannst die Warteschlange weder entfernen noch ändern, aber alle hineinlassen.
+creation-warning = Danach kann nur reservieren, wer an der Reihe war. Du kannst die Warteschlange nicht entfernen, aber ihr Tempo ändern oder alle hineinlassen.
 creation-submit = Warteschlange anlegen
 terms-closes_at = Ende der frühen Anmeldung
-terms-closes_at-text = In deiner Zeitzone, einige Minuten vor dem Verkaufsstart. Wer bis dahin kommt, hat dieselbe Chance. Wer später kommt, steht dahinter.
+terms-closes_at-text = In der Ortszeit, einige Minuten vor dem Verkaufsstart. Wer bis dahin kommt, hat dieselbe Chance. Wer später kommt, steht dahinter.
 terms-active_max = Personen, die gleichzeitig Plätze wählen dürfen
 terms-active_max-text = Die anderen warten, bis jemand bezahlt hat oder gegangen ist. Für ein Stadion sind 5.000 üblich.
 terms-rate_max = Personen, die pro Sekunde hineindürfen

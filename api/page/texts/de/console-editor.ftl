@@ -1,0 +1,189 @@
+# Ids start with "c-", which keeps them apart from those of the shop.
+
+## The event and its venue
+
+c-event-name = Name der Veranstaltung
+c-start = Beginn
+c-end = Ende
+c-zone-text = In der Ortszeit ({ $zone }).
+c-where = Wo sie stattfindet
+c-new-venue = Eine neue Spielstätte
+c-venue-name = Name der Spielstätte
+c-currency = Währung
+c-publish = Veröffentlichen
+c-publish-and-sell = Veröffentlichen und verkaufen
+c-draft-empty = Wird beim Tippen gespeichert.
+c-draft-kept = Bleibt auf diesem Gerät, bis alles ausgefüllt ist.
+c-draft-saved = Entwurf gespeichert. Im Shop ist er noch nicht zu sehen.
+c-delete-draft = Entwurf löschen
+c-delete-draft-text = „{ $name }“ wird endgültig gelöscht. Die Spielstätte bleibt.
+c-buyers-view = So sieht es im Shop aus
+c-your-event = Deine Veranstaltung
+c-duplicate = Duplizieren
+c-duplicate-text = Jeder Termin wird eine Veranstaltung mit demselben Plan und denselben Preisen und Bedingungen. Codes und Sperren werden nicht kopiert.
+c-add-date = Termin hinzufügen
+c-remove-date = Letzten entfernen
+c-publish-copies = Sofort veröffentlichen
+c-create-copies = { $count ->
+    [one] 1 Veranstaltung
+   *[other] { $count } Veranstaltungen
+} erstellen
+
+## The plan
+
+c-plan = Saalplan
+c-plan-kept = Gespeicherter Plan
+c-plan-venue = Plan der Spielstätte
+c-plan-standing = Stehplätze
+c-plan-rows = Reihen
+c-plan-hall = Saal
+c-plan-bowl = Stadion
+c-plan-file = Datei
+c-capacity = Anzahl der Plätze
+c-capacity-text = Das kannst du später ändern, auch während des Verkaufs.
+c-generated-text = Wir zeichnen einen typischen Plan dieser Größe.
+c-generate = Plan zeichnen
+c-use-plan = Diesen Plan verwenden
+c-plan-places = { $places } Plätze
+c-drop-plan = Ziehe einen Plan aus pretix, seats.io oder boxoffice hierher.
+c-plan-refused = Diese Datei ist so nicht verwendbar. Korrigiere Folgendes, und lade sie erneut hoch.
+c-renumber = Diese Plätze neu nummerieren
+c-stalls = Parkett
+c-standard = Standard
+c-rows-text = Eine Zeile kann viele Reihen beschreiben: Tippe 1-10 oder A-K. Plätze derselben Preisstufe kosten gleich viel.
+c-column-section = Bereich
+c-column-row = Reihe
+c-column-first = Erster Platz
+c-column-last = Letzter Platz
+c-column-gaps = Gang nach
+c-column-level = Preisstufe
+c-cell = { $column }, Zeile { $line }
+c-add-line = Zeile hinzufügen
+c-remove-line = Zeile { $line } entfernen
+c-drawing-text = { $places } Plätze. Ein Klick macht einen Rollstuhlplatz (Quadrat), ein zweiter einen Begleitplatz (Umriss).
+c-invalid-plan = Lade einen Plan hoch, oder wähle eine andere Art von Saalplan.
+c-invalid-numbers = Gib Platznummern ein, etwa 4, 12.
+c-invalid-long-row = Nimm höchstens { $most } Plätze.
+c-invalid-many-rows = Nimm höchstens { $most } Reihen pro Zeile.
+c-invalid-same-seat = Reihe { $row } hat diese Plätze schon. Ändere Reihe oder Plätze.
+
+## Picture and description
+
+c-fold-about = Bild und Text
+c-about-text = Ohne Bild zeichnen wir ein Plakat.
+c-about-picture = Mit deinem Bild.
+c-drop-picture = Ziehe ein Bild hierher.
+c-remove-picture = Bild entfernen
+c-category = Kategorie
+c-colours = Farben
+c-palette-vermilion = Zinnober
+c-palette-petrol = Petrol
+c-palette-indigo = Indigo
+c-palette-forest = Waldgrün
+c-palette-black = Schwarz
+c-palette-wine = Weinrot
+c-palette-cobalt = Kobalt
+c-palette-rose = Rosa
+c-description = Beschreibung
+c-performers = Mitwirkende
+c-performers-text = Ein Name pro Zeile.
+c-age = Mindestalter
+c-organiser = Veranstalter
+c-organiser-email = E-Mail für Fragen
+
+## Ticket types and tax
+
+c-fold-types = Ticketarten
+c-no-types = Alle zahlen den Normalpreis.
+c-child = Kind
+c-companion = Begleitperson
+c-add-child = Kind, 50 %
+c-add-companion = Begleitperson, kostenlos
+c-add-other = Andere Art hinzufügen
+c-type-unit = Zahlt
+c-unit-percent = Einen Anteil des Preises
+c-unit-amount = Einen festen Betrag
+c-type-value = Wie viel
+c-type-most = Max. pro Kauf
+c-type-note = Hinweis für den Einlass
+c-type-note-example = Studierendenausweis prüfen
+c-type-accompanied = Nur zusammen mit einem anderen Ticket
+c-type-active = Im Shop wählbar
+c-fold-tax = Steuer
+c-no-tax = Es wird keine Steuer ausgewiesen.
+c-tax-included = Die Preise enthalten { $percent } % Steuer.
+c-tax-rate = Steuersatz
+c-tax-text = Deine Preise enthalten sie. Belege und Berichte weisen sie aus.
+
+## Sale, refunds and entry
+
+c-fold-sale = Verkauf
+c-opening = Der Verkauf beginnt
+c-opening-now = Mit der Veröffentlichung
+c-opening-at = Zu einer festen Zeit
+c-opening-hand = Wenn ich ihn öffne
+c-opening-now-text = Beginnt mit der Veröffentlichung.
+c-opening-at-text = Beginnt { $date }.
+c-opening-hand-text = Du öffnest ihn selbst.
+c-sale-ends = Endet zum Beginn.
+c-sale-ends-at = Endet { $date }.
+c-sale-limit = { $limit ->
+    [0] Kein Limit
+    [one] 1 Ticket
+   *[other] Bis zu { $limit } Tickets
+} pro Person.
+c-opens = Beginnt am
+c-ends = Der Online-Verkauf endet
+c-ends-text = Wenn leer, zum Beginn der Veranstaltung.
+c-limit = Tickets pro Person
+c-empty-unlimited = Ein leeres Feld bedeutet kein Limit.
+c-minutes = Minuten zum Bezahlen
+c-orphans = Es dürfen keine einzelnen Plätze zwischen anderen frei bleiben
+c-fold-refunds = Erstattungen
+c-who = Wer erstatten kann
+c-who-hint = Nach dem ersten Verkauf kannst du diese Bedingungen nur noch verbessern.
+c-who-staff = Nur das Team
+c-who-buyer = Käufer selbst
+c-who-nobody = Keine Erstattungen
+c-who-staff-text = Käufer bitten dich um eine Erstattung.
+c-who-buyer-text = Käufer können ihre Tickets selbst zurückgeben.
+c-who-nobody-text = Keine Erstattungen, außer du sagst ab.
+c-refund-hours = Frist, in Stunden vor Beginn
+c-keep-share = Du behältst
+c-keep-fixed = Und pro Ticket
+c-fold-entry = Einlass
+c-doors-text = Einlass ab { $minutes } Minuten vor Beginn.
+c-doors-before = Einlass ab, Minuten vor Beginn
+c-doors-after = Einlass bis, Minuten nach Beginn
+c-doors-after-text = Wenn leer, bis zum Ende, mindestens 12 Stunden.
+c-reentry = Wiedereinlass
+c-reentry-none = Ein Ticket gilt einmal
+c-reentry-out_then_in = Man kann hinaus und wieder hinein
+c-reentry-daily = Ein Ticket gilt an jedem Tag, wie bei einem Festival
+c-reentry-times = Ein Ticket gilt mehrmals
+c-times = Wie oft
+c-transfer = Tickets können weitergegeben werden
+
+## Dynamic prices
+
+c-fold-pricing = Dynamische Preise
+c-prices-fixed = Die Preise bleiben, wie sie sind.
+c-prices-move = Die Preise ändern sich im Verkauf. Der Shop zeigt ihre Spanne.
+c-policy-fixed = Fest
+c-policy-tiers = In Stufen
+c-policy-demand = Nach Nachfrage
+c-policy-tiers-text = Der Verkauf beginnt mit deinem Preis. Er ändert sich, sobald genug Tickets verkauft sind.
+c-policy-demand-text = Der Preis steigt, solange schneller verkauft wird, als bis zum Beginn nötig wäre, und fällt, solange es langsamer geht.
+c-step-after = Sobald so viele verkauft sind
+c-step-price = Wird der Preis
+c-add-step = Stufe hinzufügen
+c-remove-step = Letzte entfernen
+c-floor = Niedrigster Preis
+c-ceiling = Höchster Preis
+c-invalid-step = Gib mehr als { $before } ein.
+c-invalid-floor = Gib mehr als 0 und höchstens deinen Preis ein.
+c-invalid-ceiling = Gib mindestens deinen Preis ein.
+c-chart-later = Hier erscheint ein Diagramm, sobald der Entwurf vollständig ist.
+c-price-chart = Der Preis bis zum Beginn, bei schnellem und bei langsamem Verkauf
+c-sells-fast = Nach halber Zeit ausverkauft
+c-sells-slowly = Nur die Hälfte verkauft

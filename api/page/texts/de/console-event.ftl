@@ -1,0 +1,307 @@
+# Ids start with "c-", which keeps them apart from those of the shop.
+
+## Tabs
+
+c-tab-overview = Übersicht
+c-tab-seats = Plätze
+c-tab-orders = Bestellungen
+c-tab-sell = Kasse
+c-tab-codes = Codes
+c-tab-queue = Warteschlange
+c-tab-door = Einlass
+c-tab-settings = Einstellungen
+c-in-shop = Im Shop ansehen
+c-not-yours = Veranstaltung nicht gefunden
+c-not-yours-text = Es gibt sie nicht, oder jemand anderes verwaltet sie. Prüfe den Link, oder bitte einen Admin um Zugang.
+
+## Overview
+
+c-gross = Brutto
+c-refunded = Erstattet
+c-net = Einnahmen
+c-tax = Davon Steuer
+c-sold-note = von { $capacity }{ $held ->
+    [0] {""}
+    [one] , 1 reserviert
+   *[other] , { $held } reserviert
+}{ $waiting ->
+    [0] {""}
+    [one] , 1 wartet
+   *[other] , { $waiting } warten
+}
+c-after-discounts = nach { $amount } Rabatt
+c-charged-back = und { $amount } durch Anfechtungen verloren
+c-disputed = { $amount } angefochten
+c-with-tax = enthält { $amount } Steuer ({ $percent } %)
+c-refund-progress = { $done } von { $orders } Bestellungen sind erstattet. { $pending } laufen noch, { $failed } sind fehlgeschlagen.
+c-no-sales = Noch keine Bestellungen. Teile diesen Link:
+c-open-order = Öffnen ({ $number })
+c-daily = Einnahmen pro Tag
+c-by-level = Preisstufe
+c-by-type = Ticketart
+c-by-payment = Zahlung
+c-by-seller = Kasse
+c-by-day = Tag
+c-payment-online = Online
+c-payment-cash = Bar
+c-payment-terminal = Terminal
+c-payment-free = Freikarte
+
+## Seats
+
+c-tool = Was Ziehen bewirkt
+c-tool-move = Plan bewegen
+c-tool-rectangle = Bereich auswählen
+c-by-number = Nach Reihe und Nummer auswählen
+c-seats-example = Etwa 1-4, 9. Wenn leer, die ganze Reihe.
+c-no-such-seats = Diese Plätze gibt es nicht, oder sie sind vergeben. Wähle andere.
+c-select = Auswählen
+c-selected = { $count ->
+    [0] Keine Plätze
+    [one] 1 Platz
+   *[other] { $count } Plätze
+} ausgewählt
+c-select-text = Ziehe über Plätze, oder klicke sie an. Dann kannst du sie sperren oder für einen Code zurücklegen. Gesperrte Plätze sind die kleinsten Punkte.
+c-clear = Auswahl aufheben
+c-block = { $count ->
+    [one] 1 Platz
+   *[other] { $count } Plätze
+} sperren
+c-unblock = { $count ->
+    [one] 1 Platz
+   *[other] { $count } Plätze
+} freigeben
+c-allocate = { $count ->
+    [one] 1 Platz
+   *[other] { $count } Plätze
+} zurücklegen
+c-release = { $count } aus „{ $name }“ wieder verkaufen
+c-allocation-name = Für wen
+c-allocation-text = Etwa „Presse“. Erstelle dann unter Codes einen Code, der sie freischaltet.
+c-areas = Stehplätze
+c-areas-text = Neue Plätze gehen zuerst an die Warteliste.
+c-area = Bereich
+c-available = Frei
+c-resize = Kapazität ändern
+c-resize-text = Insgesamt, mit den verkauften.
+c-set-aside = Zurücklegen
+c-waiting = Warteliste
+c-waiting-text = { $waiting ->
+    [0] Fans können sich eintragen, wenn alles ausverkauft ist.
+    [one] 1 Person steht auf der Liste.
+   *[other] { $waiting } Personen stehen auf der Liste.
+}
+c-nobody-waits = Niemand wartet.
+c-offered = Angeboten bis { $date }
+c-position = Nummer { $position }
+
+## Orders
+
+c-find-order = Bestellung finden
+c-find-order-text = Name, E-Mail, Nummer oder Platz
+c-all-orders = Alle Bestellungen
+c-export-orders = Bestellungen als CSV
+c-export-tickets = Tickets als CSV
+c-orders-found = { $count ->
+    [one] 1 Bestellung
+   *[other] { $count } Bestellungen
+}
+c-no-match = Keine Bestellung passt. Versuche einen Teil des Namens oder der Adresse.
+c-no-orders = Noch keine Bestellungen.
+c-no-name = Ohne Namen
+c-number = Nr.
+c-total = Summe
+c-amount = Betrag
+c-order = Bestellung #{ $receipt }
+c-order-confirmed = Bezahlt
+c-order-part_refunded = Teilweise erstattet
+c-order-refunded = Erstattet
+c-order-cancelled = Storniert
+c-order-charged_back = Zurückgebucht
+c-order-awaiting_payment = Zahlung ausstehend
+c-order-failed = Zahlung fehlgeschlagen
+c-resend = E-Mail erneut senden
+c-mailed-to = Die Tickets gehen an { $email }.
+c-print = Tickets drucken
+c-nothing-to-print = Diese Tickets wurden erstattet oder weitergegeben, daher gibt es nichts zu drucken.
+c-holder = Gehört
+c-ticket-issued = Gültig
+c-ticket-offered = Zur Weitergabe angeboten
+c-ticket-checked_in = Eingelassen
+c-ticket-checked_out = Hinausgegangen
+c-ticket-void = Ungültig
+c-ticket-transferred = Weitergegeben
+c-ticket-past = Nicht genutzt
+c-last-scan = Letzter Scan
+c-scanned = { $date }, { $gate }
+c-scanned-by-hand = { $date }, { $gate }, nach Name
+c-undo-scan = Scan zurücknehmen
+c-tick-text = Oder hake die Tickets an, die du erstatten willst.
+c-refund-all = Alle Tickets erstatten
+c-refund-some = { $count ->
+    [one] 1 Ticket
+   *[other] { $count } Tickets
+} erstatten
+c-refund-amount = { $amount } erstatten
+c-refund-text = { $amount } gehen auf dem Zahlungsweg zurück. { $count ->
+    [one] Das Ticket wird
+   *[other] Die { $count } Tickets werden
+} ungültig.
+c-refund-by-hand = Das wurde an der Kasse verkauft, daher musst du { $amount } selbst zurückgeben. { $count ->
+    [one] Das Ticket wird
+   *[other] Die { $count } Tickets werden
+} ungültig.
+c-keep-off-sale = Die Plätze nicht wieder verkaufen
+c-owed = Eine Erstattung ist fehlgeschlagen, { $amount } stehen noch aus. Versuche es erneut, oder zahle auf anderem Weg.
+c-refund-again = Erneut erstatten
+c-paid-elsewhere = Ich habe anders gezahlt
+c-movements = Zahlungen und Erstattungen
+c-provider-id = Beim Anbieter
+c-attempt-created = Zahlung begonnen
+c-attempt-unknown = Zahlung wird geprüft
+c-attempt-authorized = Zahlung genehmigt
+c-attempt-captured = Zahlung eingegangen
+c-attempt-failed = Zahlung abgelehnt
+c-attempt-requires_action = Warten auf die Bank
+c-attempt-voided = Zahlung zurückgenommen
+c-attempt-capture_failed = Zahlung nicht eingezogen
+c-refund-requested = Erstattung läuft
+c-refund-done = Erstattung erfolgt
+c-refund-failed = Erstattung fehlgeschlagen
+c-dispute-inquiry = Die Bank fragt nach
+c-dispute-closed = Nachfrage der Bank erledigt
+c-dispute-open = Angefochten
+c-dispute-lost = Anfechtung verloren
+c-dispute-won = Anfechtung gewonnen
+
+## Box office
+
+c-sell-tickets = Tickets verkaufen
+c-best-seats = Beste Plätze
+c-or-on-map = Oder im Plan wählen
+c-area-offer = { $price }, { $count } frei
+c-choose-first = Wähle mindestens ein Ticket.
+c-continue = Weiter{ $count ->
+    [0] {""}
+    [one] {" "}mit 1 Ticket
+   *[other] {" "}mit { $count } Tickets
+}
+c-to-pay = { $total } zu zahlen
+c-held-for = Noch { $time } reserviert
+c-check-types = Die Summe ist nicht aktuell. Prüfe die Ticketarten, und versuche es erneut.
+c-email-text = Mit einer Adresse senden wir die Tickets auch per E-Mail.
+c-take-cash = { $total } bar kassieren
+c-take-terminal = { $total } per Terminal buchen
+c-take-free = Kostenlos ausgeben
+c-release-hold = Plätze freigeben
+c-sold-for = Verkauft für { $total }
+c-next-sale = Nächster Verkauf
+
+## Codes
+
+c-codes-text = Ein Code gibt Rabatt, schaltet zurückgelegte Plätze frei, oder beides.
+c-create-code = Code erstellen
+c-code = Code
+c-code-text = Buchstaben und Ziffern, ohne Leerzeichen. Leere Limits unten bedeuten kein Limit.
+c-discount = Rabatt
+c-or-amount = Oder ein Betrag
+c-unlocks = Schaltet die Plätze frei für
+c-gives = Gibt
+c-code-gives-nothing = Gib einen Rabatt ein, oder wähle Plätze zum Freischalten.
+c-code-tickets_max = Max. Tickets
+c-code-uses_max = Max. Bestellungen
+c-code-per_user_max = Max. Bestellungen pro Person
+c-code-budget = Max. Rabatt insgesamt
+c-code-from = Gültig ab
+c-code-until = Gültig bis
+c-code-active = Aktiv
+c-code-off = Ausgeschaltet
+c-until = Bis { $date }
+c-allocations = Zurückgelegt
+c-allocations-text = Diese Plätze gibt es nur mit einem Code.
+c-allocate-on-map = Plätze zurücklegen
+c-put-on-sale = Wieder verkaufen
+
+## Queue and door
+
+c-pace = Tempo
+c-pace-text = Du kannst es jederzeit ändern. Niemand verliert seinen Platz.
+c-admitted = Eingelassen
+c-inside = Jetzt drinnen
+c-gates = Eingänge
+c-gates-text = Jeder Eingang bekommt einen QR-Code, der ein Handy zum Scanner macht.
+c-doors-times = Tickets gelten von { $open } bis { $close }.
+c-gate = Eingang
+c-gate-name = Name eines neuen Eingangs
+c-gate-example = Haupteingang
+c-add-gate = Eingang hinzufügen
+c-in = Hinein
+c-out = Hinaus
+c-refused = Abgewiesen
+c-connect = Handy verbinden
+c-reopen-gate = Wieder öffnen
+c-close-gate = Eingang schließen
+c-close-gate-text = Alle Handys an „{ $gate }“ hören auf zu funktionieren. Lass sie vorher ihre Offline-Scans hochladen.
+c-gate-closed = geschlossen
+c-access-text = Diesen Code mit der Handykamera scannen, ein Konto ist nicht nötig. Wer ihn hat, kann einlassen und Namen sehen, bis du den Eingang schließt.
+c-access-code = QR-Code für das Handy am Einlass
+c-access-link = Oder sende diesen Link
+c-needs-https = Handys erlauben die Kamera nur auf Seiten mit HTTPS. Öffne die Konsole unter deiner öffentlichen HTTPS-Adresse, um einen Code dafür zu bekommen.
+c-conflicts = Konflikte
+c-conflicts-text = Diese Scans wurden offline angenommen. Online wären sie abgewiesen worden.
+c-show-order = Bestellung zeigen
+c-conflict-bad_code = Kein gültiger Code
+c-conflict-wrong_event = Für eine andere Veranstaltung
+c-conflict-unknown_ticket = Unbekanntes Ticket
+c-conflict-void = Erstattet oder storniert
+c-conflict-transferred = Alter Code eines weitergegebenen Tickets
+c-conflict-outside_doors = Außerhalb der Einlasszeit
+c-conflict-already_used = Schon benutzt
+c-conflict-no_reentry = Kein Wiedereinlass
+c-conflict-not_inside = War nicht drinnen
+c-conflict-gate_removed = Der Eingang war geschlossen
+
+## Settings
+
+c-sale-published = Fans sehen die Veranstaltung, können aber noch nicht kaufen.
+c-sale-scheduled = Der Verkauf beginnt von selbst zur eingestellten Zeit.
+c-sale-on_sale = Der Verkauf läuft. Wenn du ihn pausierst oder beendest, verkauft die Kasse weiter.
+c-sale-paused = Der Verkauf ist pausiert. Wer reserviert hat, kann noch bezahlen.
+c-sale-closed = Der Online-Verkauf ist beendet. Die Kasse verkauft weiter.
+c-sale-cancelled = Diese Veranstaltung ist abgesagt. Die Übersicht zeigt den Stand der Erstattungen.
+c-move-open = Verkauf jetzt öffnen
+c-move-pause = Verkauf pausieren
+c-move-resume = Verkauf fortsetzen
+c-move-close = Verkauf beenden
+c-move-reopen = Verkauf wieder öffnen
+c-correct = Korrigieren
+c-correct-text = Verkaufte und reservierte Tickets behalten ihren Preis.
+c-correct-price = Preis korrigieren
+c-reason-public = Er ist im Preisverlauf öffentlich zu lesen.
+c-needs-pause = Das ist mehr als der zugesagte Höchstpreis, daher muss der Verkauf kurz pausieren.
+c-pause-and-correct = Pausieren, korrigieren und fortsetzen
+c-details = Angaben und Bedingungen
+c-details-text = Änderungen gelten sofort. Plan und Währung stehen fest.
+c-start-text = In der Ortszeit ({ $zone }). Zum Verlegen nutze „Verschieben“ unten.
+c-save-changes = Änderungen speichern
+c-discard = Verwerfen
+c-call-off = Verschieben oder absagen
+c-call-off-text = Du siehst, wer betroffen ist, bevor etwas passiert.
+c-postpone = Verschieben
+c-set-date = Neuen Termin festlegen
+c-postpone-text = Die Tickets bleiben gültig, und alle bekommen eine E-Mail.
+c-new-start = Neuer Beginn
+c-new-start-text = In der Ortszeit ({ $zone }). Lass das Feld leer, wenn der Termin noch offen ist.
+c-cancel-event = Veranstaltung absagen
+c-cancel-text = Alle Tickets werden ungültig. Das lässt sich nicht rückgängig machen.
+c-type-name = Tippe zur Bestätigung „{ $name }“
+c-affected = Das betrifft { $orders ->
+    [one] 1 Bestellung
+   *[other] { $orders } Bestellungen
+} mit { $tickets ->
+    [one] 1 Ticket
+   *[other] { $tickets } Tickets
+} im Wert von { $amount }.
+c-back-online = { $amount } wurden online bezahlt und werden automatisch erstattet.
+c-back-cash = { $amount } wurden bar bezahlt. Dein Team muss sie zurückgeben.
+c-back-terminal = { $amount } wurden per Terminal bezahlt. Dein Team muss sie dort erstatten.

@@ -1,0 +1,167 @@
+# Ids start with "c-", which keeps them apart from those of the shop.
+
+## Header and words that many pages use
+
+c-nav-events = Veranstaltungen
+c-nav-venues = Spielstätten
+c-nav-team = Team
+c-nav-cluster = Cluster
+c-shop = Shop
+c-log-in = Melde dich an, um Veranstaltungen zu verwalten.
+c-staff-only = Dieses Konto kann keine Veranstaltungen verwalten. Bitte einen Admin, dich ins Team aufzunehmen, oder melde dich mit einem anderen an.
+c-cannot-log-in = Anmeldung geht nicht? Cluster prüfen
+c-actions = Aktionen
+c-save = Speichern
+c-saved = Gespeichert.
+c-change = Ändern
+c-remove = Entfernen
+c-optional = optional
+c-date = Datum
+c-no-date = Noch ohne Termin
+c-event = Veranstaltung
+c-venue = Spielstätte
+c-state = Status
+c-sold = Verkauft
+c-places = Plätze
+c-price = Preis
+c-prices = Preise
+c-ticket = Ticket
+c-type = Ticketart
+c-full-price = Normalpreis
+c-reason = Grund
+c-doors = Einlass
+c-of = { $part } von { $whole }
+c-percent = { $percent } %
+c-choose-file = Datei wählen
+c-uploading = Wird hochgeladen …
+c-state-draft = Entwurf
+c-state-published = Noch nicht im Verkauf
+c-state-scheduled = Verkauf geplant
+c-state-on_sale = Im Verkauf
+c-state-sold_out = Ausverkauft
+c-state-paused = Pausiert
+c-state-closed = Verkauf beendet
+c-state-cancelled = Abgesagt
+c-state-over = Vorbei
+
+## Errors. Each says what to do.
+
+c-invalid-missing = Fülle das aus.
+c-invalid-amount = Gib einen Betrag wie { $example } ein, ohne Tausenderpunkte.
+c-invalid-whole = Gib eine ganze Zahl ein, nur mit Ziffern.
+c-invalid-percent = Gib einen Prozentsatz von 0 bis 100 ein.
+c-invalid-time = Gib Datum und Uhrzeit ein.
+c-invalid-skipped = Diese Zeit gibt es vor Ort nicht. Prüfe das Jahr, und ob dann die Uhr umgestellt wird.
+c-invalid-in_the_past = Wähle eine Zeit in der Zukunft.
+c-invalid-duplicate = Das kommt doppelt vor. Ändere oder entferne eines.
+c-invalid-no_account = Zu dieser Adresse gibt es kein Konto. Bitte die Person, zuerst eines zu erstellen.
+c-invalid-guest = Mit dieser Adresse wurde nur als Gast gekauft. Bitte die Person, ein Konto zu erstellen.
+c-invalid-unconfirmed = Diese Adresse ist noch nicht bestätigt. Bitte die Person, den Link in unserer E-Mail zu öffnen.
+c-error-version_mismatch = Jemand hat das inzwischen geändert. Lade die Seite neu, um die Änderung zu sehen.
+c-error-payload_too_large = Das ist zu groß. Wähle eine kleinere Datei.
+c-error-seat_unavailable = Einige dieser Plätze sind nicht mehr frei. Wähle andere.
+c-error-hold_expired = Die Zeit ist um. Gib die Plätze frei und wähle sie noch einmal.
+
+## Events
+
+c-first-event = Erstelle deine erste Veranstaltung
+c-first-event-text = Es braucht nur Name, Termin, Spielstätte und Preis. Niemand sieht sie, bevor du sie veröffentlichst.
+c-new-event = Neue Veranstaltung
+c-revenue = Umsatz
+c-when-upcoming = Kommende
+c-when-past = Vergangene
+c-none-upcoming = Keine kommenden Veranstaltungen. Erstelle eine, oder dupliziere eine vergangene.
+c-none-past = Veranstaltungen erscheinen hier, wenn ihr Einlass beendet ist.
+c-attention = Zu erledigen
+c-incident-refund_failed = { $count ->
+    [one] 1 Erstattung ist fehlgeschlagen. Das Geld steht noch aus.
+   *[other] { $count } Erstattungen sind fehlgeschlagen. Das Geld steht noch aus.
+}
+c-incident-disputed = { $count ->
+    [one] 1 Zahlung wird
+   *[other] { $count } Zahlungen werden
+} angefochten. Antworte bei deinem Zahlungsanbieter.
+c-import = Liste importieren
+c-import-text = Speichere deine Tabelle als CSV mit diesen Spalten. Die Veranstaltungen gehen sofort in den Verkauf, ohne nummerierte Plätze. Ein zweiter Import erzeugt nichts doppelt.
+c-date-order = Ein Datum wie 01/05/2031 bedeutet
+c-order-none = Meine Datei hat keine solchen Daten
+c-order-dmy = 1. Mai
+c-order-mdy = 5. Januar
+c-drop-csv = Ziehe eine CSV-Datei hierher.
+c-imported = { $created ->
+    [one] 1 Veranstaltung
+   *[other] { $created } Veranstaltungen
+} erstellt. { $existing } gab es schon.
+
+## Venues
+
+c-add-venue = Spielstätte hinzufügen
+c-city = Stadt
+c-address = Adresse
+c-time-zone = Zeitzone
+c-no-venues = Noch keine Spielstätten. Du kannst auch beim Erstellen einer Veranstaltung eine anlegen.
+c-foreign-venue = Jemand anderes hat diese Spielstätte angelegt, daher kannst du sie nicht ändern. Du kannst eine Korrektur vorschlagen.
+c-proposal = Was dort stehen sollte
+c-propose = Korrektur senden
+c-proposed = Gesendet.
+
+## Team
+
+c-admins-only = Nur Admins können das Team sehen und ändern. Bitte einen, jemanden aufzunehmen.
+c-you = Du
+c-role = Rolle
+c-role-coordinator = Koordination
+c-role-coordinator-text = erstellt Veranstaltungen, verkauft und erstattet
+c-role-gate = Einlass
+c-role-gate-text = scannt nur Tickets
+c-role-operator = Betrieb
+c-role-operator-text = verwaltet alle Veranstaltungen und den Cluster
+c-role-admin = Admin
+c-role-admin-text = verwaltet auch das Team
+c-role-customer = Kein Zugang
+c-role-customer-text = verlässt das Team
+c-add-colleague = Jemanden aufnehmen
+c-add-colleague-text = Die Person erstellt zuerst ein Konto unter { $url } und bestätigt ihre Adresse. Am Einlass braucht niemand ein Konto.
+c-give-access = Zugang geben
+c-colleague-added = { $email } hat ab der nächsten Anmeldung Zugang.
+c-shared = Alle in der Koordination verwalten alle Veranstaltungen und Spielstätten.
+c-not-shared = In der Koordination sieht man deine Veranstaltungen nicht, nur die eigenen.
+c-not-shared-text = Wenn ihr alle für ein Haus arbeitet, schreibe „single_organiser = true“ an den Anfang der Konfigurationsdatei jedes Knotens, und starte die Knoten nacheinander neu. Zum Ausprobieren: „boxoffice dev --single-organiser“.
+
+## Cluster
+
+c-verdict-bookings_work = Buchungen funktionieren
+c-verdict-no_quorum = Kein Quorum: Fans können stöbern, aber nicht buchen
+c-verdict-partial_quorum = Einige Veranstaltungen oder Konten sind nicht erreichbar
+c-verdict-disks_full = Die Platten sind voll: Schaffe Platz, um wieder zu verkaufen
+c-verdict-restoring = Zahlungen werden nach einer Wiederherstellung geprüft
+c-verdict-no_payment_provider = Kein Zahlungsanbieter: Online gibt es nur kostenlose Tickets
+c-nodes-down = { $down ->
+    [0] Alle Knoten antworten.
+    [one] 1 von { $all } Knoten antwortet nicht. Starte ihn, oder prüfe sein Netzwerk.
+   *[other] { $down } von { $all } Knoten antworten nicht. Starte sie, oder prüfe das Netzwerk.
+} Das ist die Sicht von Knoten { $node }.
+c-node = Knoten { $node }
+c-nodes = Knoten
+c-groups = Gruppen
+c-version = Version
+c-ready = Bereit
+c-unreachable = Antwortet nicht
+c-no-quorum = kein Quorum
+c-group-catalog = Katalog
+c-group-events = Veranstaltungen
+c-group-users = Konten
+c-replica-leader = Leader
+c-replica-follower = Follower
+c-replica-learner = Learner
+c-replica-candidate = Kandidat
+c-replica-stopped = Gestoppt
+c-lag = { $lag } zurück
+c-last-backup = Letzte Sicherung: { $date }.
+c-no-backup-yet = Es gibt noch keine Sicherung.
+c-no-backups = Sicherungen sind nicht eingerichtet.
+c-with-token = Mit einem Token öffnen
+c-with-token-text = Solange die meisten Knoten ausgefallen sind, kann sich niemand anmelden. Führe diesen Befehl auf einem Knoten aus, und füge die Ausgabe ein.
+c-token = Token
+c-show-cluster = Cluster anzeigen
+c-bad-token = Dieses Token ist abgelaufen oder hat nicht die Rolle „operator“. Erzeuge mit dem Befehl oben ein neues.

@@ -1,0 +1,189 @@
+# Ids start with "c-", which keeps them apart from those of the shop.
+
+## The event and its venue
+
+c-event-name = Name of the event
+c-start = Start
+c-end = End
+c-zone-text = At the venue’s time ({ $zone }).
+c-where = Where it takes place
+c-new-venue = A new venue
+c-venue-name = Name of the venue
+c-currency = Currency
+c-publish = Publish
+c-publish-and-sell = Publish and start selling
+c-draft-empty = Saves itself as you type.
+c-draft-kept = Kept on this device until it is complete.
+c-draft-saved = Draft saved. Buyers cannot see it yet.
+c-delete-draft = Delete draft
+c-delete-draft-text = “{ $name }” is deleted for good. Its venue stays.
+c-buyers-view = What buyers see
+c-your-event = Your event
+c-duplicate = Duplicate
+c-duplicate-text = Each date becomes an event with the same plan, prices and terms. Codes and blocked seats are not copied.
+c-add-date = Add a date
+c-remove-date = Remove the last
+c-publish-copies = Publish them at once
+c-create-copies = Create { $count ->
+    [one] 1 event
+   *[other] { $count } events
+}
+
+## The plan
+
+c-plan = Seating
+c-plan-kept = Saved plan
+c-plan-venue = The venue’s plan
+c-plan-standing = Standing
+c-plan-rows = Rows
+c-plan-hall = Hall
+c-plan-bowl = Stadium
+c-plan-file = File
+c-capacity = Number of places
+c-capacity-text = You can change this later, also during the sale.
+c-generated-text = We draw a typical plan of this size.
+c-generate = Draw the plan
+c-use-plan = Use this plan
+c-plan-places = { $places } places
+c-drop-plan = Drop a plan from pretix, seats.io or boxoffice here.
+c-plan-refused = This file cannot be used as it is. Correct the following, and upload it again.
+c-renumber = Renumber these seats for me
+c-stalls = Stalls
+c-standard = Standard
+c-rows-text = One line can describe many rows: type 1-10 or A-K. Seats with the same price level cost the same.
+c-column-section = Section
+c-column-row = Row
+c-column-first = First seat
+c-column-last = Last seat
+c-column-gaps = Aisle after
+c-column-level = Price level
+c-cell = { $column }, line { $line }
+c-add-line = Add a line
+c-remove-line = Remove line { $line }
+c-drawing-text = { $places } seats. Click a seat once for a wheelchair space (square), and twice for a companion seat (outline).
+c-invalid-plan = Upload a plan, or choose another kind of seating.
+c-invalid-numbers = Enter seat numbers, such as 4, 12.
+c-invalid-long-row = Use at most { $most } seats.
+c-invalid-many-rows = Use at most { $most } rows per line.
+c-invalid-same-seat = Row { $row } has these seats already. Change the row or the seats.
+
+## Picture and description
+
+c-fold-about = Picture and text
+c-about-text = Without a picture, we draw a poster.
+c-about-picture = With your picture.
+c-drop-picture = Drop a picture here.
+c-remove-picture = Remove the picture
+c-category = Category
+c-colours = Colours
+c-palette-vermilion = Vermilion
+c-palette-petrol = Petrol
+c-palette-indigo = Indigo
+c-palette-forest = Forest
+c-palette-black = Black
+c-palette-wine = Wine
+c-palette-cobalt = Cobalt
+c-palette-rose = Rose
+c-description = Description
+c-performers = Performers
+c-performers-text = One per line.
+c-age = Minimum age
+c-organiser = Organiser
+c-organiser-email = E-mail for buyers’ questions
+
+## Ticket types and tax
+
+c-fold-types = Ticket types
+c-no-types = Everyone pays the full price.
+c-child = Child
+c-companion = Companion
+c-add-child = Add Child, 50%
+c-add-companion = Add Companion, free
+c-add-other = Add another type
+c-type-unit = Pays
+c-unit-percent = A share of the price
+c-unit-amount = A fixed amount
+c-type-value = How much
+c-type-most = Most per order
+c-type-note = Note for the gate
+c-type-note-example = Check student card
+c-type-accompanied = Only together with another ticket
+c-type-active = Buyers can choose it
+c-fold-tax = Tax
+c-no-tax = No tax is shown.
+c-tax-included = Prices include { $percent }% tax.
+c-tax-rate = Tax rate
+c-tax-text = Your prices include it. Receipts and reports show it.
+
+## Sale, refunds and entry
+
+c-fold-sale = Sale
+c-opening = The sale opens
+c-opening-now = When I publish
+c-opening-at = At a set time
+c-opening-hand = When I open it
+c-opening-now-text = Opens when you publish.
+c-opening-at-text = Opens { $date }.
+c-opening-hand-text = You open it yourself.
+c-sale-ends = Ends at the start.
+c-sale-ends-at = Ends { $date }.
+c-sale-limit = { $limit ->
+    [0] No limit
+    [one] 1 ticket
+   *[other] Up to { $limit } tickets
+} per person.
+c-opens = Opens at
+c-ends = The online sale ends
+c-ends-text = If empty, at the start of the event.
+c-limit = Tickets per person
+c-empty-unlimited = An empty field means no limit.
+c-minutes = Minutes to pay
+c-orphans = Buyers must not leave single seats between others
+c-fold-refunds = Refunds
+c-who = Who can refund
+c-who-hint = After the first sale, you can only make these terms better for buyers.
+c-who-staff = Only staff
+c-who-buyer = Buyers themselves
+c-who-nobody = No refunds
+c-who-staff-text = Buyers ask you for a refund.
+c-who-buyer-text = Buyers can return their tickets themselves.
+c-who-nobody-text = No refunds, unless you cancel the event.
+c-refund-hours = Deadline, in hours before the start
+c-keep-share = You keep
+c-keep-fixed = And per ticket
+c-fold-entry = Entry
+c-doors-text = Doors open { $minutes } minutes before the start.
+c-doors-before = Doors open, minutes before the start
+c-doors-after = Doors close, minutes after the start
+c-doors-after-text = If empty, at the end, but at least 12 hours.
+c-reentry = Coming back in
+c-reentry-none = A ticket admits once
+c-reentry-out_then_in = People can leave and come back
+c-reentry-daily = A ticket admits on every day, as at a festival
+c-reentry-times = A ticket admits several times
+c-times = How many times
+c-transfer = Buyers can pass tickets on to friends
+
+## Dynamic prices
+
+c-fold-pricing = Dynamic prices
+c-prices-fixed = Prices stay as they are.
+c-prices-move = Prices change during the sale. Buyers see their range.
+c-policy-fixed = Fixed
+c-policy-tiers = In steps
+c-policy-demand = By demand
+c-policy-tiers-text = The sale begins at your price, which changes once enough tickets are sold.
+c-policy-demand-text = The price rises while tickets sell faster than needed to sell out by the start, and falls while they sell more slowly.
+c-step-after = Once this many are sold
+c-step-price = The price becomes
+c-add-step = Add a step
+c-remove-step = Remove the last
+c-floor = Lowest price
+c-ceiling = Highest price
+c-invalid-step = Enter more than { $before }.
+c-invalid-floor = Enter more than 0, and at most your price.
+c-invalid-ceiling = Enter at least your price.
+c-chart-later = A chart appears here when the draft is complete.
+c-price-chart = The price until the start, if tickets sell fast and if they sell slowly
+c-sells-fast = Sold out in half the time
+c-sells-slowly = Only half is sold

@@ -1,0 +1,307 @@
+# Ids start with "c-", which keeps them apart from those of the shop.
+
+## Tabs
+
+c-tab-overview = Overview
+c-tab-seats = Seats
+c-tab-orders = Orders
+c-tab-sell = Box office
+c-tab-codes = Codes
+c-tab-queue = Queue
+c-tab-door = Door
+c-tab-settings = Settings
+c-in-shop = See it in the shop
+c-not-yours = Event not found
+c-not-yours-text = It does not exist, or someone else manages it. Check the link, or ask an admin for access.
+
+## Overview
+
+c-gross = Gross
+c-refunded = Refunded
+c-net = Net
+c-tax = Of which tax
+c-sold-note = of { $capacity }{ $held ->
+    [0] {""}
+    [one] , 1 on hold
+   *[other] , { $held } on hold
+}{ $waiting ->
+    [0] {""}
+    [one] , 1 waiting
+   *[other] , { $waiting } waiting
+}
+c-after-discounts = after { $amount } of discounts
+c-charged-back = and { $amount } lost in disputes
+c-disputed = { $amount } disputed
+c-with-tax = includes { $amount } tax ({ $percent }%)
+c-refund-progress = { $done } of { $orders } orders are refunded. { $pending } are under way, and { $failed } failed.
+c-no-sales = No orders yet. Share this link:
+c-open-order = Open ({ $number })
+c-daily = Takings per day
+c-by-level = Price level
+c-by-type = Ticket type
+c-by-payment = Payment
+c-by-seller = Seller
+c-by-day = Day
+c-payment-online = Online
+c-payment-cash = Cash
+c-payment-terminal = Terminal
+c-payment-free = Free
+
+## Seats
+
+c-tool = What dragging does
+c-tool-move = Move the map
+c-tool-rectangle = Select an area
+c-by-number = Select by row and number
+c-seats-example = Such as 1-4, 9. If empty, the whole row.
+c-no-such-seats = These seats do not exist, or are taken. Choose others.
+c-select = Select
+c-selected = { $count ->
+    [0] No seats
+    [one] 1 seat
+   *[other] { $count } seats
+} selected
+c-select-text = Drag over seats, or click them. Then block them, or set them aside for a code. Blocked seats are the smallest dots.
+c-clear = Clear the selection
+c-block = Block { $count ->
+    [one] 1 seat
+   *[other] { $count } seats
+}
+c-unblock = Unblock { $count ->
+    [one] 1 seat
+   *[other] { $count } seats
+}
+c-allocate = Set { $count ->
+    [one] 1 seat
+   *[other] { $count } seats
+} aside
+c-release = Put { $count } from “{ $name }” back on sale
+c-allocation-name = For whom
+c-allocation-text = Such as “Press”. Then create a code that unlocks them, under Codes.
+c-areas = Standing
+c-areas-text = Places that you add go to the waiting list first.
+c-area = Area
+c-available = Free
+c-resize = Change capacity
+c-resize-text = In total, including those that are sold.
+c-set-aside = Set aside
+c-waiting = Waiting list
+c-waiting-text = { $waiting ->
+    [0] Fans can join when the event is sold out.
+    [one] 1 person is on the list.
+   *[other] { $waiting } people are on the list.
+}
+c-nobody-waits = Nobody is waiting.
+c-offered = Offered until { $date }
+c-position = Number { $position }
+
+## Orders
+
+c-find-order = Find an order
+c-find-order-text = Name, e-mail, number or seat
+c-all-orders = All orders
+c-export-orders = Orders as CSV
+c-export-tickets = Tickets as CSV
+c-orders-found = { $count ->
+    [one] 1 order
+   *[other] { $count } orders
+}
+c-no-match = No order matches. Try a part of the name or address.
+c-no-orders = No orders yet.
+c-no-name = No name
+c-number = No.
+c-total = Total
+c-amount = Amount
+c-order = Order #{ $receipt }
+c-order-confirmed = Paid
+c-order-part_refunded = Partly refunded
+c-order-refunded = Refunded
+c-order-cancelled = Cancelled
+c-order-charged_back = Charged back
+c-order-awaiting_payment = Awaiting payment
+c-order-failed = Payment failed
+c-resend = Send the e-mail again
+c-mailed-to = The tickets go to { $email }.
+c-print = Print tickets
+c-nothing-to-print = These tickets were refunded or passed on, so there is nothing to print.
+c-holder = Holder
+c-ticket-issued = Valid
+c-ticket-offered = Offered to a friend
+c-ticket-checked_in = Inside
+c-ticket-checked_out = Left
+c-ticket-void = No longer valid
+c-ticket-transferred = Passed on
+c-ticket-past = Not used
+c-last-scan = Last scan
+c-scanned = { $date }, { $gate }
+c-scanned-by-hand = { $date }, { $gate }, by name
+c-undo-scan = Undo scan
+c-tick-text = Or tick the tickets that you want to refund.
+c-refund-all = Refund all tickets
+c-refund-some = Refund { $count ->
+    [one] 1 ticket
+   *[other] { $count } tickets
+}
+c-refund-amount = Refund { $amount }
+c-refund-text = The buyer gets { $amount } back the way they paid. { $count ->
+    [one] The ticket no longer admits.
+   *[other] The { $count } tickets no longer admit.
+}
+c-refund-by-hand = This was sold at the box office, so you must hand back { $amount } yourself. { $count ->
+    [one] The ticket no longer admits.
+   *[other] The { $count } tickets no longer admit.
+}
+c-keep-off-sale = Do not put the seats back on sale
+c-owed = A refund failed, and the buyer is still owed { $amount }. Try again, or pay it in another way.
+c-refund-again = Refund again
+c-paid-elsewhere = I paid it in another way
+c-movements = Payments and refunds
+c-provider-id = At the provider
+c-attempt-created = Payment started
+c-attempt-unknown = Payment being checked
+c-attempt-authorized = Payment approved
+c-attempt-captured = Payment received
+c-attempt-failed = Payment declined
+c-attempt-requires_action = Waiting for the bank
+c-attempt-voided = Payment withdrawn
+c-attempt-capture_failed = Payment not collected
+c-refund-requested = Refund under way
+c-refund-done = Refund made
+c-refund-failed = Refund failed
+c-dispute-inquiry = The bank has a question
+c-dispute-closed = The bank’s question is closed
+c-dispute-open = Disputed
+c-dispute-lost = Dispute lost
+c-dispute-won = Dispute won
+
+## Box office
+
+c-sell-tickets = Sell tickets
+c-best-seats = Best seats
+c-or-on-map = Or choose on the map
+c-area-offer = { $price }, { $count } free
+c-choose-first = Choose at least one ticket.
+c-continue = Continue{ $count ->
+    [0] {""}
+    [one] {" "}with 1 ticket
+   *[other] {" "}with { $count } tickets
+}
+c-to-pay = { $total } to pay
+c-held-for = Held for { $time }
+c-check-types = The total is not up to date. Check the ticket types, and try again.
+c-email-text = With an address, we also send the tickets by e-mail.
+c-take-cash = Take { $total } in cash
+c-take-terminal = Record { $total } by terminal
+c-take-free = Give away for free
+c-release-hold = Release the seats
+c-sold-for = Sold for { $total }
+c-next-sale = Next sale
+
+## Codes
+
+c-codes-text = A code gives a discount, unlocks seats that you have set aside, or both.
+c-create-code = Create a code
+c-code = Code
+c-code-text = Letters and digits, without spaces. Empty limits below mean no limit.
+c-discount = Discount
+c-or-amount = Or an amount
+c-unlocks = Unlocks the seats for
+c-gives = Gives
+c-code-gives-nothing = Enter a discount, or choose seats to unlock.
+c-code-tickets_max = Most tickets
+c-code-uses_max = Most orders
+c-code-per_user_max = Most orders per person
+c-code-budget = Most discount in total
+c-code-from = Valid from
+c-code-until = Valid until
+c-code-active = Active
+c-code-off = Switched off
+c-until = Until { $date }
+c-allocations = Set aside
+c-allocations-text = Only people with a code can buy these places.
+c-allocate-on-map = Set seats aside
+c-put-on-sale = Put back on sale
+
+## Queue and door
+
+c-pace = Pace
+c-pace-text = You can change it at any time. Nobody loses their place.
+c-admitted = Admitted
+c-inside = Inside now
+c-gates = Gates
+c-gates-text = Each gate gets a QR code that turns a steward’s phone into a scanner.
+c-doors-times = Tickets admit from { $open } until { $close }.
+c-gate = Gate
+c-gate-name = Name of a new gate
+c-gate-example = Main entrance
+c-add-gate = Add gate
+c-in = In
+c-out = Out
+c-refused = Refused
+c-connect = Connect a phone
+c-reopen-gate = Open again
+c-close-gate = Close gate
+c-close-gate-text = All phones at “{ $gate }” stop working. Let them upload their offline scans first.
+c-gate-closed = closed
+c-access-text = The steward scans this with their phone’s camera, and needs no account. Anyone who has it can admit people and see their names, until you close the gate.
+c-access-code = QR code for the steward’s phone
+c-access-link = Or send this link
+c-needs-https = Phones allow the camera only on pages with HTTPS. Open the console at your public HTTPS address to get a code for them.
+c-conflicts = Conflicts
+c-conflicts-text = Phones accepted these scans while they were offline. Online, they would have refused them.
+c-show-order = Show order
+c-conflict-bad_code = Not a valid code
+c-conflict-wrong_event = For another event
+c-conflict-unknown_ticket = Unknown ticket
+c-conflict-void = Refunded or cancelled
+c-conflict-transferred = Old code of a ticket that was passed on
+c-conflict-outside_doors = Outside the doors’ times
+c-conflict-already_used = Already used
+c-conflict-no_reentry = No re-entry
+c-conflict-not_inside = Was not inside
+c-conflict-gate_removed = The gate was closed
+
+## Settings
+
+c-sale-published = Fans can see the event, but not buy yet.
+c-sale-scheduled = The sale opens by itself at the time that you set.
+c-sale-on_sale = The sale is open. If you pause or close it, the box office still sells.
+c-sale-paused = The sale is paused. People who hold seats can still pay.
+c-sale-closed = The online sale has ended. The box office still sells.
+c-sale-cancelled = This event is cancelled. The overview shows how far the refunds are.
+c-move-open = Open the sale now
+c-move-pause = Pause the sale
+c-move-resume = Resume the sale
+c-move-close = Close the sale
+c-move-reopen = Reopen the sale
+c-correct = Correct
+c-correct-text = Tickets that are sold or on hold keep their price.
+c-correct-price = Correct the price
+c-reason-public = Buyers can read it in the price history.
+c-needs-pause = This is more than the highest price that buyers were promised, so the sale must pause for a moment.
+c-pause-and-correct = Pause, correct and resume
+c-details = Details and terms
+c-details-text = Changes apply at once. The plan and the currency are fixed.
+c-start-text = At the venue’s time ({ $zone }). To move the event, postpone it below.
+c-save-changes = Save changes
+c-discard = Discard
+c-call-off = Postpone or cancel
+c-call-off-text = You see who is affected before anything happens.
+c-postpone = Postpone
+c-set-date = Set the new date
+c-postpone-text = Tickets stay valid, and their holders get an e-mail.
+c-new-start = New start
+c-new-start-text = At the venue’s time ({ $zone }). Leave it empty if you do not know it yet.
+c-cancel-event = Cancel the event
+c-cancel-text = All tickets become invalid. This cannot be undone.
+c-type-name = Type “{ $name }” to confirm
+c-affected = This affects { $orders ->
+    [one] 1 order
+   *[other] { $orders } orders
+} with { $tickets ->
+    [one] 1 ticket
+   *[other] { $tickets } tickets
+}, worth { $amount }.
+c-back-online = { $amount } was paid online, and is refunded automatically.
+c-back-cash = { $amount } was paid in cash. Your staff must hand it back.
+c-back-terminal = { $amount } was paid by terminal. Your staff must refund it there.

@@ -1,0 +1,167 @@
+# Ids start with "c-", which keeps them apart from those of the shop.
+
+## Header and words that many pages use
+
+c-nav-events = Events
+c-nav-venues = Venues
+c-nav-team = Team
+c-nav-cluster = Cluster
+c-shop = Shop
+c-log-in = Log in to manage events.
+c-staff-only = This account cannot manage events. Ask an admin to add you to the team, or log in with another one.
+c-cannot-log-in = Can’t log in? Check the cluster
+c-actions = Actions
+c-save = Save
+c-saved = Saved.
+c-change = Change
+c-remove = Remove
+c-optional = optional
+c-date = Date
+c-no-date = No date yet
+c-event = Event
+c-venue = Venue
+c-state = State
+c-sold = Sold
+c-places = Places
+c-price = Price
+c-prices = Prices
+c-ticket = Ticket
+c-type = Ticket type
+c-full-price = Full price
+c-reason = Reason
+c-doors = Doors
+c-of = { $part } of { $whole }
+c-percent = { $percent }%
+c-choose-file = Choose a file
+c-uploading = Uploading …
+c-state-draft = Draft
+c-state-published = Not on sale yet
+c-state-scheduled = Sale scheduled
+c-state-on_sale = On sale
+c-state-sold_out = Sold out
+c-state-paused = Paused
+c-state-closed = Sale ended
+c-state-cancelled = Cancelled
+c-state-over = Over
+
+## Errors. Each says what to do.
+
+c-invalid-missing = Fill this in.
+c-invalid-amount = Enter an amount such as { $example }, without separators for thousands.
+c-invalid-whole = Enter a whole number, in digits only.
+c-invalid-percent = Enter a percentage from 0 to 100.
+c-invalid-time = Enter a date and a time.
+c-invalid-skipped = This time does not exist at the venue. Check the year, and whether the clocks change then.
+c-invalid-in_the_past = Choose a time in the future.
+c-invalid-duplicate = This is there twice. Change or remove one.
+c-invalid-no_account = No account has this address. Ask your colleague to create one first.
+c-invalid-guest = This address has only bought as a guest. Ask your colleague to create an account.
+c-invalid-unconfirmed = This address is not confirmed yet. Ask your colleague to open the link in our e-mail.
+c-error-version_mismatch = Someone changed this in the meantime. Reload the page to see their version.
+c-error-payload_too_large = This is too large. Choose a smaller file.
+c-error-seat_unavailable = Some of these places are no longer free. Choose others.
+c-error-hold_expired = The time is up. Release the seats, and choose them again.
+
+## Events
+
+c-first-event = Create your first event
+c-first-event-text = All it needs is a name, a date, a venue and a price. Nobody sees it until you publish it.
+c-new-event = New event
+c-revenue = Revenue
+c-when-upcoming = Upcoming
+c-when-past = Past
+c-none-upcoming = No upcoming events. Create one, or duplicate a past one.
+c-none-past = Events move here when their doors have closed.
+c-attention = Needs you
+c-incident-refund_failed = { $count ->
+    [one] 1 refund failed. The buyer is still owed money.
+   *[other] { $count } refunds failed. The buyers are still owed money.
+}
+c-incident-disputed = { $count ->
+    [one] 1 payment is
+   *[other] { $count } payments are
+} disputed. Respond at your payment provider.
+c-import = Import a list
+c-import-text = Save your spreadsheet as CSV, with these columns. The events go on sale at once, without numbered seats. Importing a file twice creates nothing twice.
+c-date-order = A date such as 01/05/2031 means
+c-order-none = My file has no such dates
+c-order-dmy = 1 May
+c-order-mdy = 5 January
+c-drop-csv = Drop a CSV file here.
+c-imported = { $created ->
+    [one] 1 event
+   *[other] { $created } events
+} created. { $existing } existed already.
+
+## Venues
+
+c-add-venue = Add a venue
+c-city = City
+c-address = Address
+c-time-zone = Time zone
+c-no-venues = No venues yet. You can also add one while you create an event.
+c-foreign-venue = Someone else added this venue, so you cannot change it. You can send them your correction.
+c-proposal = What it should say
+c-propose = Send correction
+c-proposed = Sent.
+
+## Team
+
+c-admins-only = Only admins can see and change the team. Ask one to add a colleague.
+c-you = You
+c-role = Role
+c-role-coordinator = Coordinator
+c-role-coordinator-text = creates events, sells and refunds
+c-role-gate = Gate
+c-role-gate-text = only scans tickets
+c-role-operator = Operator
+c-role-operator-text = manages all events and the cluster
+c-role-admin = Admin
+c-role-admin-text = also manages the team
+c-role-customer = No access
+c-role-customer-text = leaves the team
+c-add-colleague = Add a colleague
+c-add-colleague-text = They first create an account at { $url }, and confirm their address. Stewards at the door need no account.
+c-give-access = Give access
+c-colleague-added = { $email } has access from their next login.
+c-shared = All coordinators manage all events and venues.
+c-not-shared = A coordinator will not see your events, only those that they create.
+c-not-shared-text = If you all work for one house, put “single_organiser = true” at the top of each node’s configuration file, and restart the nodes one by one. To try it, run “boxoffice dev --single-organiser”.
+
+## Cluster
+
+c-verdict-bookings_work = Bookings work
+c-verdict-no_quorum = No quorum: fans can browse, but not book
+c-verdict-partial_quorum = Some events or accounts are unavailable
+c-verdict-disks_full = Disks are full: free some space to sell again
+c-verdict-restoring = Payments are being checked after a restore
+c-verdict-no_payment_provider = No payment provider: only free tickets can be booked online
+c-nodes-down = { $down ->
+    [0] All nodes respond.
+    [one] 1 of { $all } nodes does not respond. Start it, or check its network.
+   *[other] { $down } of { $all } nodes do not respond. Start them, or check the network.
+} This is the view from node { $node }.
+c-node = Node { $node }
+c-nodes = Nodes
+c-groups = Groups
+c-version = Version
+c-ready = Ready
+c-unreachable = Does not respond
+c-no-quorum = no quorum
+c-group-catalog = Catalog
+c-group-events = Events
+c-group-users = Accounts
+c-replica-leader = Leader
+c-replica-follower = Follower
+c-replica-learner = Learner
+c-replica-candidate = Candidate
+c-replica-stopped = Stopped
+c-lag = { $lag } behind
+c-last-backup = Last backup: { $date }.
+c-no-backup-yet = No backup has been made yet.
+c-no-backups = Backups are not set up.
+c-with-token = Open with a token
+c-with-token-text = Nobody can log in while most nodes are down. Run this command on a node, and paste what it prints.
+c-token = Token
+c-show-cluster = Show the cluster
+c-bad-token = This token has expired, or is not an operator’s. Make a new one with the command above.

@@ -1,0 +1,62 @@
+// The console, in which organisers run their events: its header, and the page that the rest of the path names.
+
+import { loginUrl } from "../router.js";
+import { session, site, useUser } from "../shop.js";
+import { chooseLanguage, language, LANGUAGES, t } from "../texts.js";
+import { html } from "../vendor/preact.js";
+import { Cluster } from "./console/cluster.js";
+import { Editor } from "./console/editor.js";
+import { OneEvent } from "./console/event.js";
+import { Events } from "./console/events.js";
+import { Head } from "./console/parts.js";
+import { Team } from "./console/team.js";
+import { Venues } from "./console/venues.js";
+
+export const assets = [
+  ...["buy.css", "views/console/console.css", "vendor/uplot.css"],
+  ...["buy.ftl", "console.ftl", "console-editor.ftl", "console-event.ftl", "console-queue.ftl"],
+];
+export const isBare = () => true;
+
+/** @param {import("../types.js").ViewProps} props */
+export default function Console({ params }) {
+  const user = useUser();
+  const [page, id, tab, item] = (params.path ?? "").split("/");
+  const isOperator = ["operator", "admin"].includes(user?.role ?? "");
+  const pages = [...(session.isStaff ? ["events", "venues", "team"] : []), ...(isOperator || page === "cluster" ? ["cluster"] : [])];
+  const current = pages.includes(page) ? page : "events";
+  const content = () => {
+    if (page === "cluster") return html`<${Cluster} isOperator=${isOperator} />`;
+    if (!session.isStaff) return html`<${StaffOnly} />`;
+    if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
+    return html`<${{ new: Editor, venues: Venues, team: Team }[page] ?? Events} />`;
+  };
+  const link = (/** @type {string} */ name) =>
+    html`<a href=${name === "events" ? "/console" : `/console/${name}`} aria-current=${name === current ? "page" : undefined}>
+      ${t(`c-nav-${name}`)}
+    </a>`;
+  const skip = (/** @type {Event} */ event) => (event.preventDefault(), document.getElementById("main")?.focus());
+  const others = Object.entries(LANGUAGES).filter(([tag]) => tag !== language);
+  return html`<div class="console">
+    <a class="skip" href="#main" onClick=${skip}>${t("skip")}</a>
+    <header class="console-top">
+      <a class="brand" href="/console">${site.name}</a>
+      <nav aria-label=${t("nav-console")}>${pages.map(link)}</nav>
+      <div>
+        ${others.map(([tag, name]) => html`<button type="button" lang=${tag} onClick=${() => chooseLanguage(tag)}>${name}</button>`)}
+        <a href="/">${t("c-shop")}</a>
+        ${user && html`<a href="/account">${t("nav-account")}</a>`}
+      </div>
+    </header>
+    <main id="main" tabindex="-1" key=${user?.id}>${content()}</main>
+  </div>`;
+}
+
+function StaffOnly() {
+  return html`<${Head} title=${t("nav-console")} />
+    <div class="stack">
+      <p>${t(session.user ? "c-staff-only" : "c-log-in")}</p>
+      <p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>
+      <p><a class="link" href="/console/cluster">${t("c-cannot-log-in")}</a></p>
+    </div>`;
+}

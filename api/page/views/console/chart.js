@@ -1,0 +1,70 @@
+// A chart over time, drawn by uPlot in the page's colours. The library is loaded with the first chart.
+
+import { datePart } from "../../format.js";
+import { html, useEffect, useRef } from "../../vendor/preact.js";
+
+const HEIGHT = 220;
+
+/**
+ * @typedef {object} ChartProps
+ * @property {string} label what the chart shows, for screen readers
+ * @property {number[]} times in milliseconds
+ * @property {{label: string, values: number[]}[]} series
+ * @property {(value: number) => string} format
+ * @property {string} zone
+ * @property {boolean} [isBars] one bar per day, instead of steps
+ */
+
+/** @param {ChartProps} props */
+export function Chart(props) {
+  const node = useRef(/** @type {HTMLElement | null} */ (null));
+  useEffect(() => {
+    let [isShown, remove] = [true, () => {}];
+    import("../../vendor/uplot.js").then(({ uPlot }) => {
+      const box = node.current;
+      if (!isShown || !box) return;
+      const chart = new uPlot(optionsOf(uPlot, box, props), [props.times, ...props.series.map(({ values }) => values)], box);
+      const observer = new ResizeObserver(() => requestAnimationFrame(() => chart.setSize({ width: box.clientWidth, height: HEIGHT })));
+      observer.observe(box);
+      remove = () => (observer.disconnect(), chart.destroy());
+    });
+    return () => ((isShown = false), remove());
+  }, [JSON.stringify([props.times, props.series])]);
+  return html`<div class="chart" ref=${node} role="img" aria-label=${props.label} />`;
+}
+
+/** @param {typeof import("uplot")} uPlot @param {HTMLElement} box @param {ChartProps} props @returns {import("uplot").Options} */
+function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
+  const color = (/** @type {string} */ name) => () => getComputedStyle(box).getPropertyValue(name);
+  const day = (/** @type {number} */ at) => datePart(at, zone, { day: "numeric", month: "short" });
+  const axis = { stroke: color("--soft"), font: "13px Archivo, sans-serif", ticks: { show: false } };
+  const paths = isBars ? uPlot.paths.bars?.({ size: [0.7, 48] }) : uPlot.paths.stepped?.({ align: 1 });
+  const pad = isBars ? (times[1] - times[0]) / 2 : 0;
+  const splits = () => times.filter((_, at) => at % Math.ceil(times.length / Math.max(2, box.clientWidth / 110)) === 0);
+  return {
+    width: box.clientWidth,
+    height: HEIGHT,
+    cursor: { y: false, drag: { x: false }, points: { show: false } },
+    scales: {
+      x: { time: false, range: (_, low, high) => [low - pad, high + pad] },
+      y: { range: (_, low, high) => [Math.min(0, low), Math.max(high, 1000) * 1.1] },
+    },
+    axes: [
+      { ...axis, size: 30, grid: { show: false }, splits, values: (_, shown) => shown.map(day) },
+      { ...axis, size: 76, grid: { stroke: color("--line"), width: 1 }, values: (_, shown) => shown.map(format) },
+    ],
+    series: [
+      { label: " ", value: (_, at) => (at === null ? "" : day(at)) },
+      ...series.map(({ label }, at) => ({
+        label,
+        paths,
+        stroke: color(at === 0 ? "--text" : "--border"),
+        fill: isBars ? color("--text") : undefined,
+        width: isBars ? 0 : 2,
+        dash: at === 0 ? undefined : [6, 4],
+        points: { show: false },
+        value: (/** @type {unknown} */ _, /** @type {number | null} */ value) => (value === null ? "" : format(value)),
+      })),
+    ],
+  };
+}

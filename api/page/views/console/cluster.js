@@ -1,0 +1,82 @@
+// Whether the cluster can sell. It only reads, and also works without a quorum, when nobody can log in: then it takes a pasted token.
+
+import { Api, ApiError } from "../../api.js";
+import { count, shortDate } from "../../format.js";
+import { api, useInterval } from "../../shop.js";
+import { t } from "../../texts.js";
+import { Failure } from "../../ui.js";
+import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
+import { Fields, Head, Section, Table } from "./parts.js";
+import { Invalid } from "./values.js";
+
+/** @import { Schema } from "../../types.js" */
+/** @typedef {Schema<"ClusterStatus">} Status */
+
+const REFRESH_MS = 3000;
+
+/** @param {{isOperator: boolean}} props */
+export function Cluster({ isOperator }) {
+  const [{ status, error }, setState] = useState(/** @type {{status?: Status, error?: unknown}} */ ({}));
+  const [isLate, setLate] = useState(false);
+  const own = useRef({ client: isOperator ? api : null, isAsking: false }).current;
+  const ask = async () => {
+    const { client } = own;
+    if (!client || own.isAsking) return;
+    own.isAsking = true;
+    const next = await client.get("/cluster/status", { attempts: 1 }).then((found) => ({ status: found }), (cause) => ({ error: cause }));
+    if (client === own.client) setState(next);
+    own.isAsking = false;
+  };
+  useEffect(() => void ask(), []);
+  useInterval(() => (setLate(true), void ask()), REFRESH_MS);
+  const open = async (/** @type {Record<string, string>} */ { token }) => {
+    const client = Object.assign(new Api(), { token });
+    try {
+      setState({ status: await client.get("/cluster/status") });
+      own.client = client;
+    } catch (cause) {
+      throw cause instanceof ApiError && [401, 403].includes(cause.status) ? new Invalid("token", t("c-bad-token")) : cause;
+    }
+  };
+  const fields = [{ name: "token", type: "password", label: t("c-token"), required: true, wide: true }];
+  return html`<${Head} title=${t("c-nav-cluster")} />
+    ${status && html`<${Health} status=${status} />`}
+    ${!status && (isLate || !isOperator || error) &&
+    html`<${Failure} error=${error} />
+      <${Section} title=${t("c-with-token")} text=${t("c-with-token-text")}>
+        <pre tabindex="0">boxoffice token --config FILE --role operator</pre>
+        <${Fields} look="button" submit=${t("c-show-cluster")} fields=${fields} send=${open} />
+      <//>`}`;
+}
+
+/** @param {{status: Status}} props */
+function Health({ status: { verdict, nodes, groups, backup, node: asked } }) {
+  const down = nodes.filter(({ reachable }) => !reachable).length;
+  const names = nodes.map(({ node }) => t("c-node", { node }));
+  const nodeRows = nodes.map(({ http, reachable, problem, version }, at) => [
+    html`<b>${names[at]}</b>`,
+    http,
+    html`<span class=${problem ? "signal" : "good"}>${reachable ? (problem ?? t("c-ready")) : t("c-unreachable")}</span>`,
+    version,
+  ]);
+  const groupRows = groups.map(({ group, kind, has_quorum: hasQuorum, replicas }) => [
+    html`${t(`c-group-${kind}`)} ${group} ${!hasQuorum && html`<span class="signal">${t("c-no-quorum")}</span>`}`,
+    ...nodes.map(({ node }) => {
+      const replica = replicas.find((one) => one.node === node);
+      if (!replica) return html`<span class="soft">–</span>`;
+      const role = html`<span class=${replica.role === "leader" ? "strong" : "soft"}>${t(`c-replica-${replica.role}`)}</span>`;
+      return html`${role}${replica.lag > 0 && `, ${t("c-lag", { lag: count(replica.lag) })}`}`;
+    }),
+  ]);
+  const last = backup.last?.ended_at;
+  return html`<div class="stack">
+    <div role="status">
+      <h2 class="verdict ${verdict === "bookings_work" ? "good" : "signal"}">${t(`c-verdict-${verdict}`)}</h2>
+      <p class="lead">${t("c-nodes-down", { down, all: nodes.length, node: asked })}</p>
+    </div>
+    <p>${last ? t("c-last-backup", { date: shortDate(last) }) : t(backup.enabled ? "c-no-backup-yet" : "c-no-backups")}</p>
+    ${backup.failure && html`<p class="notice error">${backup.failure}</p>`}
+    <${Table} label=${t("c-nodes")} head=${[t("c-nodes"), t("c-address"), t("c-state"), t("c-version")]} rows=${nodeRows} />
+    <${Table} label=${t("c-groups")} head=${[t("c-groups"), ...names]} rows=${groupRows} />
+  </div>`;
+}

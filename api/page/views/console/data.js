@@ -1,0 +1,94 @@
+// How the console reads and writes. Reads contain every acknowledged write, also a colleague's, and are repeated after each own write.
+
+import { ApiError, newKey } from "../../api.js";
+import { api, session, useInterval } from "../../shop.js";
+import { useLayoutEffect, useState } from "../../vendor/preact.js";
+
+/** @import { List } from "../../types.js" */
+
+/** The reads on the screen. @type {Set<() => void>} */
+const readers = new Set();
+/** The last result of each read, so that a tab is drawn at once. @type {Map<string, unknown>} */
+const seen = new Map();
+/** The idempotency keys of writes whose outcome is unknown. @type {Map<string, string>} */
+const keys = new Map();
+
+/** @param {string} path @param {string} parameter */
+const withParameter = (path, parameter) => `${path}${path.includes("?") ? "&" : "?"}${parameter}`;
+
+/** @param {string} path */
+export const read = (path) => api.get(path.startsWith("/layout/") ? path : withParameter(path, "consistency=linearizable"));
+
+/** Repeats all reads on the screen. */
+export const refresh = () => readers.forEach((reload) => reload());
+
+/**
+ * Sends a write. Until its outcome is known, the same request has the same key, however often the user tries again.
+ * @param {string} method @param {string} path @param {unknown} [body]
+ * @param {{version?: number, isQuiet?: boolean}} [options] `isQuiet` does not repeat the reads
+ */
+export async function write(method, path, body, { version, isQuiet = false } = {}) {
+  const request = JSON.stringify([method, path, body instanceof Blob ? body.size : body, version]);
+  const key = keys.get(request) ?? newKey();
+  keys.set(request, key);
+  try {
+    const answer = await api.request(method, path, { body, key, version });
+    keys.delete(request);
+    return answer;
+  } catch (error) {
+    if (error instanceof ApiError && !error.unknown && !error.isTemporary) keys.delete(request);
+    throw error;
+  } finally {
+    if (!isQuiet) refresh();
+  }
+}
+
+/**
+ * @template T
+ * @typedef {{data: T | undefined, error: unknown, isFresh: boolean, reload: () => void}} Read `isFresh` unless it is of an earlier visit
+ */
+
+/** @template T @param {string | null} name @param {() => Promise<T>} load @param {number | null} everyMs @returns {Read<T>} */
+function useLoad(name, load, everyMs, pages = 1) {
+  const key = `${session.user?.id} ${name}`;
+  const [result, setResult] = useState(/** @type {{key?: string, data?: T, error?: unknown, turn?: number}} */ ({}));
+  const [turn, setTurn] = useState(0);
+  const reload = () => setTurn((last) => last + 1);
+  useLayoutEffect(() => {
+    if (name === null) return;
+    let isCurrent = true;
+    // Without the token, a draft would be "not found".
+    session.ready.then(load).then(
+      (data) => isCurrent && (seen.set(key, data), setResult({ key, data, turn })),
+      (error) => isCurrent && setResult((last) => ({ key, data: last.key === key ? last.data : undefined, error, turn })),
+    );
+    readers.add(reload);
+    return () => ((isCurrent = false), void readers.delete(reload));
+  }, [key, turn, pages]);
+  useInterval(() => void (document.hidden || result.turn !== turn || reload()), everyMs);
+  if (result.key === key) return { data: result.data, error: result.error, isFresh: true, reload };
+  return { data: /** @type {T | undefined} */ (seen.get(key)), error: undefined, isFresh: false, reload };
+}
+
+/** @template T @param {string | null} path null reads nothing @param {number | null} [everyMs] @returns {Read<T>} */
+export const useRead = (path, everyMs = null) => useLoad(path, () => read(path ?? ""), everyMs);
+
+/**
+ * The first pages of a list, as one.
+ * @template T
+ * @param {string | null} path @param {{pages?: number, everyMs?: number}} [options]
+ * @returns {Read<List<T>> & {more: () => void}}
+ */
+export function useList(path, { pages: first = 1, everyMs } = {}) {
+  const [pages, setPages] = useState(first);
+  const load = async () => {
+    const start = withParameter(path ?? "", "limit=100");
+    let list = await read(start);
+    for (let page = 1; page < pages && list.next_cursor; page++) {
+      const next = await read(`${start}&cursor=${encodeURIComponent(list.next_cursor)}`);
+      list = { ...next, data: [...list.data, ...next.data] };
+    }
+    return list;
+  };
+  return { ...useLoad(path, load, everyMs ?? null, pages), more: () => setPages(pages + 1) };
+}

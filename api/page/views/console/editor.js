@@ -1,0 +1,169 @@
+// A new event or a draft: one page, with the buyer's view next to it.
+
+import { ApiError } from "../../api.js";
+import { venueText } from "../../format.js";
+import { navigate } from "../../router.js";
+import { t } from "../../texts.js";
+import { Failure, useAction } from "../../ui.js";
+import { html, useEffect, useLayoutEffect, useState } from "../../vendor/preact.js";
+import { useList, write } from "./data.js";
+import { Duplicate } from "./duplicate.js";
+import { useBinding } from "./editor/binding.js";
+import { Draft, keptForm } from "./editor/draft.js";
+import { blankForm, bodyOf, fieldFor, formOf, levelsOf, PALETTES, storedPlan } from "./editor/form.js";
+import { PlanFields, takeVenuePlan } from "./editor/plan.js";
+import { PolicyChart, PolicyFields } from "./editor/pricing.js";
+import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
+import { Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
+
+/** @import { FullEvent, Schema } from "../../types.js" */
+/** @typedef {import("./editor/binding.js").Binding<import("./editor/form.js").EventForm>} Binding */
+
+/** How long typing must pause before the draft is saved, in milliseconds. */
+const TYPING_PAUSE = 800;
+
+/** Shows a refusal at the fields of the form. @param {Binding} binding @param {unknown} error */
+export function showRefusal({ refuse }, error, mustFocus = true) {
+  const found = Object.entries(fieldErrors(error)).map(([path, message]) => [fieldFor(path), message]);
+  refuse(found.length > 0 ? Object.fromEntries(found) : { request: reasonOf(error) }, mustFocus);
+}
+
+/** Saves after a pause in typing, but not while the user is in a field that creates something lasting. @param {Binding} binding @param {Draft} draft */
+function useAutosave(binding, draft) {
+  const [status, setStatus] = useState(draft.event ? "saved" : "empty");
+  const [visits, setVisits] = useState(0);
+  const [first] = useState(binding.form);
+  useLayoutEffect(() => {
+    if (binding.form === first) return;
+    draft.keep();
+    const save = () => {
+      if (document.activeElement?.matches("[data-lasting] :is(input, textarea, select):not([type=radio], [type=file])")) return;
+      draft.save(false).then(
+        (wrong) => (setStatus(wrong ? "kept" : "saved"), wrong || binding.refuse({}, false)),
+        (error) => (setStatus("kept"), error instanceof ApiError && showRefusal(binding, error, false)),
+      );
+    };
+    const timer = setTimeout(save, TYPING_PAUSE);
+    return () => clearTimeout(timer);
+  }, [binding.form, visits]);
+  useLayoutEffect(() => void (binding.form !== first && setStatus("kept")), [binding.form]);
+  return { status, onFocusOut: () => setVisits(visits + 1) };
+}
+
+/** @param {{event?: FullEvent, layout?: Schema<"CompactLayout">}} props */
+export function Editor({ event, layout }) {
+  const palette = Object.keys(PALETTES)[Date.now() % Object.keys(PALETTES).length];
+  const binding = useBinding(() => keptForm(event) ?? (event && layout ? formOf(event, layout) : blankForm(ownZone(), palette)));
+  const { form, field } = binding;
+  const [draft] = useState(() => new Draft(binding, event));
+  /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
+  const venues = useList("/venue", { pages: 10 });
+  draft.venues = venues.data?.data ?? [];
+  const { status, onFocusOut } = useAutosave(binding, draft);
+  const { isBusy, run } = useAction();
+  const publish = async () => {
+    const wrong = await draft.save(true);
+    if (wrong) return binding.refuse(wrong);
+    await write("POST", `/event/${draft.event?.id}/publish`, {});
+    draft.forget();
+    navigate(`/console/e/${draft.event?.id}/overview`, { replace: true });
+  };
+  const remove = async () => {
+    await draft.running.catch(() => {});
+    await write("DELETE", `/event/${draft.event?.id}`, undefined, { isQuiet: true });
+    draft.forget();
+    navigate("/console", { replace: true });
+  };
+  const time = { type: "datetime-local" };
+  // Enter in a field must not publish, so the button does not submit the form.
+  return html`<${Head} title=${t(event ? "c-state-draft" : "c-new-event")}>
+      ${draft.event &&
+      html`<${Duplicate} id=${draft.event.id} before=${() => draft.save(false)} />
+        <${Ask} label=${t("c-delete-draft")} send=${remove}><p>${t("c-delete-draft-text", { name: form.name })}</p><//>`}
+    <//>
+    <div class="editor">
+      <div class="stack" ref=${binding.root} onFocusOut=${onFocusOut}>
+        <div class="fields">
+          ${field("name", "c-event-name", { wide: true, maxlength: 200, required: true })}
+          ${field("start", "c-start", { ...time, required: true, hint: t("c-zone-text", { zone: form.venue.time_zone }) })}
+          ${field("end", "c-end", { ...time, unit: t("c-optional") })}
+        </div>
+        <h2>${t("c-venue")}</h2>
+        <${VenueFields} binding=${binding} venues=${draft.venues} />
+        <h2>${t("c-plan")}</h2>
+        <${PlanFields} binding=${binding} venuePlan=${draft.venues.find(({ id }) => id === form.venue.id)?.layout} />
+        <h2>${t("c-prices")}</h2>
+        <${PriceFields} binding=${binding} />
+        <div>
+          <${Fold} name="about" text=${t(form.images.length > 0 ? "c-about-picture" : "c-about-text")}><${About} binding=${binding} /><//>
+          <${Terms} binding=${binding} />
+          <${Pricing} binding=${binding} id=${status === "saved" || draft.saved ? draft.event?.id : undefined} />
+        </div>
+        <div class="save-bar">
+          <${Failure} error=${binding.unplaced.join(" ")} />
+          <button type="button" class="button" aria-disabled=${isBusy} onClick=${() => run(() => publish().catch((error) => showRefusal(binding, error)))}>
+            ${t(form.sale.opening === "now" ? "c-publish-and-sell" : "c-publish")}
+          </button>
+          <p class="hint">${t(`c-draft-${status}`)}</p>
+        </div>
+      </div>
+      <${BuyersView} form=${form} />
+    </div>`;
+}
+
+/** @param {{binding: Binding, venues: Schema<"Venue">[], mustExist?: boolean}} props */
+export function VenueFields({ binding, venues, mustExist = false }) {
+  const { form, field, set, errors } = binding;
+  const { venue } = form;
+  const others = venues.filter(({ id }) => id !== venue.created?.id).sort((a, b) => a.name.localeCompare(b.name));
+  const chosen = venues.find(({ id }) => id === venue.id);
+  const choose = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } }) => {
+    const { name = "", city = "", time_zone = venue.time_zone, layout } = venues.find(({ id }) => id === value) ?? {};
+    set("venue", { ...venue, id: value, name, city, time_zone });
+    const isUntouched = form.plan.kind === "venue" || (form.plan.kind === "standing" && !form.plan.capacity);
+    if (isUntouched && !mustExist) set("plan", { ...form.plan, stored: null, kind: layout ? "venue" : "standing" });
+  };
+  const needsPlan = form.plan.kind === "venue" && !storedPlan(form.plan) && chosen?.layout;
+  useEffect(() => void (needsPlan && takeVenuePlan(binding, needsPlan).catch((error) => showRefusal(binding, error, false))), [needsPlan]);
+  const options = [...(mustExist ? [] : [["", t("c-new-venue")]]), ...others.map((one) => [one.id, venueText(one)])];
+  return html`<div class="fields" data-lasting>
+    ${others.length > 0 &&
+    html`<${Input} name="venue" label=${t("c-where")} options=${options} value=${venue.id} onChange=${choose} error=${errors.venue} wide />`}
+    ${!venue.id && [
+      field("venue/name", "c-venue-name", { required: true, maxlength: 200 }),
+      field("venue/city", "c-city", { required: true }),
+      field("venue/address", "c-address", { unit: t("c-optional") }),
+      field("venue/time_zone", "c-time-zone", { options: zoneOptions(venue.time_zone) }),
+    ]}
+  </div>`;
+}
+
+/** @param {{binding: Binding}} props */
+function PriceFields({ binding: { form, field } }) {
+  const levels = levelsOf(form.plan);
+  const input = { inputmode: "decimal", required: true, unit: form.currency };
+  return html`<div class="fields">
+    ${levels.map((label, at) => field(`prices/${at}`, "c-price", levels.length > 1 ? { ...input, label } : input))}
+    ${field("currency", "c-currency", { options: Intl.supportedValuesOf("currency").map((code) => [code]) })}
+  </div>`;
+}
+
+/** @param {{binding: Binding, id?: string}} props `id` of the draft, without which there is no chart */
+function Pricing({ binding, id }) {
+  const { form } = binding;
+  const [{ body, errors }, levels, layout] = [bodyOf(form), levelsOf(form.plan), storedPlan(form.plan)?.id];
+  const level = (/** @type {string} */ name, /** @type {number} */ at) => {
+    const [policy, own] = [body.pricing[at], form.pricing[at]];
+    const [from, until] = [Date.parse(body.on_sale_at ?? own?.since ?? ""), Date.parse(body.starts_at ?? "")];
+    const canDraw = id && layout && from < until && Object.keys(errors).length === 0;
+    const chart = html`<${PolicyChart} question=${{ event: id, layout, level: at, policy, from, until }} currency=${form.currency}
+      zone=${form.venue.time_zone} />`;
+    return html`<div class="stack" role="group" aria-label=${name || t("c-price")}>
+      ${levels.length > 1 && html`<h3>${name}</h3>`}
+      <${PolicyFields} binding=${binding} path="pricing/${at}" policy=${own} currency=${form.currency} />
+      ${policy.type !== "fixed" && (canDraw ? chart : html`<p class="hint">${t("c-chart-later")}</p>`)}
+    </div>`;
+  };
+  const isFixed = body.pricing.every(({ type }) => type === "fixed");
+  return html`<${Fold} name="pricing" text=${t(isFixed ? "c-prices-fixed" : "c-prices-move")}>${levels.map(level)}<//>`;
+}

@@ -1,0 +1,257 @@
+// What an organiser has typed about an event, and how it becomes a request. Pure. Errors are named by the path of their field in the form.
+
+import { t } from "../../../texts.js";
+import { currencyIn, decimalsOf, localOf, MINUTE, Parser, unscaled } from "../values.js";
+import { layoutOf } from "./rows.js";
+
+/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @typedef {ReturnType<typeof blankForm>} EventForm */
+/** @typedef {{id: string, levels: string[], source: string, warnings?: {pointer: string, detail: string}[]}} StoredPlan */
+/** @typedef {{name: string, unit: string, value: string, most: string, note: string, accompanied: boolean, active: boolean}} TypeForm */
+/**
+ * @typedef {object} PolicyForm
+ * @property {string} type
+ * @property {{after: string, price: string}[]} steps
+ * @property {string} floor
+ * @property {string} ceiling
+ * @property {string} since when the sale is expected to begin, unless it has a time
+ * @property {Schema<"PricePolicy">} [tuned] the policy of a running sale, whose curve and steps stay
+ */
+
+/** Ground, shape and text, as in api/src/palette.rs. The preview needs them before anything is saved. */
+export const PALETTES = /** @type {Record<string, string>} */ ({
+  vermilion: "#ef4d26 #f7ede2 #1b1b1e", petrol: "#0b3c49 #f0c808 #fff1d0", indigo: "#2b2a6b #ff9baa #fff4e4",
+  forest: "#0e6b4f #f5b700 #f3f0e6", black: "#141414 #d7f205 #ffffff", wine: "#74193a #f6a58f #fbefe6",
+  cobalt: "#1e4dd8 #ffb39c #f4f1ea", rose: "#ebb3cf #c1121f #2b0a18",
+});
+
+/** @param {string} palette */
+export function colorsIn(palette) {
+  const [ground, shape, text] = PALETTES[palette].split(" ");
+  return { ground, shape, text };
+}
+
+/** @param {string} zone */
+export const blankForm = (zone, palette = "petrol") => ({
+  name: "", start: "", end: "", description: "", category: "concert", performers: "", palette, age: "",
+  images: /** @type {Schema<"Image">[]} */ ([]),
+  organiser: { name: "", email: "" },
+  /** `created` is the venue that this form has made from the fields, and corrects when they change. */
+  venue: { id: "", name: "", city: "", address: "", time_zone: zone, created: /** @type {Schema<"Venue"> | null} */ (null) },
+  plan: {
+    kind: "standing",
+    capacity: "",
+    lines: [{ section: t("c-stalls"), row: "1", first: "1", last: "12", gaps: "", level: t("c-standard") }],
+    marks: /** @type {Record<string, string>} */ ({}),
+    stored: /** @type {StoredPlan | null} */ (null),
+  },
+  currency: currencyIn(zone),
+  /** By price level. */
+  prices: /** @type {string[]} */ ([]),
+  pricing: /** @type {(PolicyForm | null)[]} */ ([]),
+  types: /** @type {TypeForm[]} */ ([]),
+  tax: "",
+  sale: { opening: "now", opens: "", ends: "", limit: "8", minutes: "10", orphans: true },
+  refunds: { who: "staff", hours: "", percent: "", fixed: "" },
+  entry: { before: "60", after: "", reentry: "", times: "2", transfer: true },
+});
+
+/** What the API makes a plan from; null if it already has the plan. @param {EventForm["plan"]} plan @param {Parser} parse */
+export function planSource({ kind, capacity, lines, marks }, parse) {
+  if (kind === "rows") {
+    const { layout, errors } = layoutOf(lines, marks);
+    Object.assign(parse.errors, errors);
+    return layout;
+  }
+  return ["standing", "hall", "bowl"].includes(kind) ? { [kind]: { capacity: parse.whole("plan/capacity", capacity, true) } } : null;
+}
+
+/** The uploaded plan, if it still is what the form describes. @param {EventForm["plan"]} plan */
+export function storedPlan(plan) {
+  const source = planSource(plan, new Parser());
+  return plan.stored?.source === (source ? JSON.stringify(source) : plan.kind) ? plan.stored : null;
+}
+
+/** The names of the price levels, as far as they are known. @param {EventForm["plan"]} plan */
+export function levelsOf(plan) {
+  const typed = plan.kind === "rows" ? layoutOf(plan.lines, {}).layout.levels.map(({ name }) => name) : null;
+  const levels = typed ?? storedPlan(plan)?.levels ?? [];
+  return levels.length > 0 ? levels : [""];
+}
+
+/** @param {Schema<"PricePolicy"> | undefined} policy @param {number} decimals @returns {PolicyForm} */
+export function policyForm(policy, decimals) {
+  const tiers = policy?.tiers ?? [];
+  let sold = 0;
+  const steps = tiers.slice(1).map(({ price }, at) => ({ after: String((sold += tiers[at].places ?? 0)), price: unscaled(price, decimals) }));
+  return {
+    type: policy?.type ?? "fixed",
+    steps: steps.length > 0 ? steps : [{ after: "", price: "" }],
+    floor: unscaled(policy?.floor, decimals),
+    ceiling: unscaled(policy?.ceiling, decimals),
+    since: policy?.curve?.[0].at ?? new Date().toISOString(),
+  };
+}
+
+/**
+ * By demand, the price rises when tickets sell faster than evenly from the opening to the start, and falls when they sell more slowly.
+ * @param {PolicyForm | null | undefined} form @param {number | null} price @param {{opens: string | null, start: string | null}} times
+ * @param {Parser} parse @param {string} path
+ */
+export function policyBody(form, price, { opens, start }, parse, path) {
+  if (!form || form.type === "fixed") return { type: "fixed" };
+  if (form.type === "tiers") {
+    let sold = 0;
+    const prices = [price, ...form.steps.map((step, at) => parse.amount(`${path}/steps/${at}/price`, step.price, true))];
+    const places = form.steps.map((step, at) => {
+      const [before, after] = [sold, parse.whole(`${path}/steps/${at}/after`, step.after, true)];
+      if (after !== null && after <= before) parse.errors[`${path}/steps/${at}/after`] = t("c-invalid-step", { before });
+      return (sold = after ?? sold) - before;
+    });
+    return { type: "tiers", tiers: prices.map((own, at) => ({ price: own, places: places[at] })) };
+  }
+  const [floor, ceiling] = [parse.amount(`${path}/floor`, form.floor, true), parse.amount(`${path}/ceiling`, form.ceiling, true)];
+  if (price !== null && floor !== null && (floor > price || floor === 0)) parse.errors[`${path}/floor`] = t("c-invalid-floor");
+  if (price !== null && ceiling !== null && ceiling < price) parse.errors[`${path}/ceiling`] = t("c-invalid-ceiling");
+  const curve = [{ at: opens ?? form.since, sold_bps: 0 }, { at: start, sold_bps: 10_000 }];
+  return { type: "demand", curve, ...form.tuned, floor, ceiling };
+}
+
+/** @param {EventForm} form @param {Parser} parse @param {string | null} start @param {string | null} end */
+function termsBody({ sale, refunds, entry, types }, parse, start, end) {
+  const seconds = (/** @type {number | null} */ minutes) => (minutes === null ? null : minutes * 60);
+  const isLong = start && end && Date.parse(end) - Date.parse(start) > 24 * 60 * MINUTE;
+  const buyer = refunds.who === "buyer" && {
+    until_hours_before: parse.whole("refunds/hours", refunds.hours),
+    keep_bps: parse.percent("refunds/percent", refunds.percent) ?? 0,
+    keep_fixed: parse.amount("refunds/fixed", refunds.fixed) ?? 0,
+  };
+  return {
+    open_sale: sale.opening !== "hand",
+    on_sale_at: sale.opening === "at" ? parse.time("sale/opens", sale.opens, true) : null,
+    sales_end_at: parse.time("sale/ends", sale.ends),
+    per_user_limit: parse.whole("sale/limit", sale.limit) ?? 0,
+    hold_ttl_s: seconds(parse.whole("sale/minutes", sale.minutes, true)),
+    orphan_rule: sale.orphans,
+    refunds: { who: refunds.who, ...buyer },
+    entry: {
+      doors_before_s: seconds(parse.whole("entry/before", entry.before, true)),
+      doors_after_s: seconds(parse.whole("entry/after", entry.after)),
+      reentry: entry.reentry || (isLong ? "daily" : "none"),
+      times: entry.reentry === "times" ? parse.whole("entry/times", entry.times, true) : undefined,
+      transfer: entry.transfer,
+    },
+    ticket_types: types.map((type, at) => ({
+      name: parse.text(`types/${at}/name`, type.name),
+      ...(type.unit === "percent"
+        ? { percent_bps: parse.percent(`types/${at}/value`, type.value, true) }
+        : { amount: parse.amount(`types/${at}/value`, type.value, true) }),
+      per_order_max: parse.whole(`types/${at}/most`, type.most) ?? undefined,
+      gate_note: type.note,
+      accompanied: type.accompanied,
+      active: type.active,
+    })),
+  };
+}
+
+/** The body of `POST /event` without venue and plan, and what is wrong with the form. @param {EventForm} form */
+export function bodyOf(form) {
+  const parse = new Parser(form.currency, form.venue.time_zone);
+  const { organiser, venue, plan } = form;
+  const [start, end] = [parse.time("start", form.start, true), parse.time("end", form.end)];
+  if (!venue.id) for (const name of /** @type {const} */ (["name", "city"])) parse.text(`venue/${name}`, venue[name]);
+  if (!planSource(plan, parse) && !storedPlan(plan)) parse.errors.plan = t("c-invalid-plan");
+  const terms = termsBody(form, parse, start, end);
+  const prices = levelsOf(plan).map((_, at) => parse.amount(`prices/${at}`, form.prices[at], true));
+  const hasOrganiser = organiser.name.trim() || organiser.email.trim();
+  const body = {
+    name: parse.text("name", form.name),
+    starts_at: start,
+    ends_at: end,
+    description: form.description,
+    category: form.category,
+    performers: [...new Set(form.performers.split("\n").map((name) => name.trim()).filter(Boolean))],
+    palette: form.palette,
+    min_age: parse.whole("age", form.age) ?? 0,
+    images: form.images.map(({ id }) => id),
+    organiser: hasOrganiser ? { name: parse.text("organiser/name", organiser.name), email: parse.text("organiser/email", organiser.email) } : null,
+    currency: form.currency,
+    prices,
+    pricing: prices.map((price, at) => policyBody(form.pricing[at], price, { opens: terms.on_sale_at, start }, parse, `pricing/${at}`)),
+    tax_bps: parse.percent("tax", form.tax) ?? 0,
+    ...terms,
+  };
+  return { body, errors: parse.errors };
+}
+
+/** The fields of the form whose names differ from those of the API. */
+const FIELDS = /** @type {Record<string, string>} */ ({
+  starts_at: "start", ends_at: "end", min_age: "age", tax_bps: "tax", prices: "prices/0", open_sale: "sale/opening",
+  on_sale_at: "sale/opens", sales_end_at: "sale/ends", per_user_limit: "sale/limit", hold_ttl_s: "sale/minutes", refunds: "refunds/who",
+  "refunds/until_hours_before": "refunds/hours", "refunds/keep_bps": "refunds/percent", "refunds/keep_fixed": "refunds/fixed",
+  "entry/doors_before_s": "entry/before", "entry/doors_after_s": "entry/after",
+});
+
+/** The field of the form for a field of the API. @param {string} path */
+export const fieldFor = (path) =>
+  FIELDS[path] ??
+  path.replace(/^performers.*/, "performers").replace("ticket_types", "types").replace(/(percent_bps|amount)$/, "value")
+    .replace("per_order_max", "most").replace("gate_note", "note");
+
+/**
+ * The form of a stored event.
+ * @param {FullEvent} event @param {Schema<"CompactLayout">} layout @param {Schema<"PricePolicy">[]} [policies] by level
+ * @returns {EventForm}
+ */
+export function formOf(event, layout, policies = event.pricing ?? []) {
+  const { time_zone: zone, entry, refunds, venue } = event;
+  const [blank, { currency }] = [blankForm(zone, event.palette), event.prices[0]];
+  const decimals = decimalsOf(currency);
+  const isStanding = layout.sections.length === 0 && layout.areas.length === 1;
+  const capacity = isStanding ? layout.areas[0].capacity : undefined;
+  const source = isStanding ? JSON.stringify({ standing: { capacity } }) : "kept";
+  const stored = { id: event.layout, levels: layout.levels.map(({ name }) => name), source };
+  const minutes = (/** @type {number | undefined} */ seconds) => (seconds === undefined ? "" : String(Math.round(seconds / 60)));
+  const before = event.date_unknown ? 3600 : (Date.parse(event.starts_at) - Date.parse(entry.doors_open_at)) / 1000;
+  return {
+    ...blank,
+    name: event.name, start: localOf(event.starts_at, zone), end: event.date_unknown ? "" : localOf(event.ends_at, zone),
+    description: event.description, category: event.category, performers: event.performers.map(({ name }) => name).join("\n"),
+    age: unscaled(event.min_age), images: event.images, organiser: event.organiser ?? blank.organiser,
+    venue: { ...blank.venue, id: venue.id, name: venue.name, city: venue.city },
+    plan: { ...blank.plan, kind: isStanding ? "standing" : "kept", capacity: unscaled(capacity), stored },
+    currency,
+    prices: event.prices.map(({ amount }, at) => unscaled(policies[at]?.tiers?.[0].price ?? amount, decimals)),
+    pricing: policies.map((policy) => policyForm(policy, decimals)),
+    types: (event.ticket_types ?? []).map((type) => ({
+      name: type.name, unit: type.amount === undefined ? "percent" : "amount",
+      value: type.amount === undefined ? unscaled(type.percent_bps, 2) : unscaled(type.amount, decimals),
+      most: unscaled(type.per_order_max), note: type.gate_note, accompanied: type.accompanied, active: type.active,
+    })),
+    tax: unscaled(event.tax_bps, 2),
+    sale: {
+      opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand", opens: localOf(event.on_sale_at, zone),
+      ends: event.sales_end_at === event.starts_at || event.date_unknown ? "" : localOf(event.sales_end_at, zone),
+      limit: unscaled(event.per_user_limit || null), minutes: minutes(event.hold_ttl_s), orphans: event.orphan_rule,
+    },
+    refunds: {
+      who: refunds.who, hours: unscaled(refunds.until_hours_before || null), percent: unscaled(refunds.keep_bps || null, 2),
+      fixed: unscaled(refunds.keep_fixed.amount || null, decimals),
+    },
+    entry: {
+      before: minutes(before), after: minutes(entry.doors_after_s), reentry: entry.reentry, times: String(entry.times ?? 2),
+      transfer: entry.transfer,
+    },
+  };
+}
+
+/** The fields of a body that differ from an earlier one, also within objects. @param {Record<string, any>} body @param {typeof body} before */
+export function changesOf(body, before) {
+  const differs = (/** @type {[string, unknown]} */ [name, value]) => JSON.stringify(value) !== JSON.stringify(before[name]);
+  const changes = Object.fromEntries(Object.entries(body).filter(differs));
+  if (changes.entry) {
+    const { reentry, times } = body.entry;
+    changes.entry = { ...changesOf(body.entry, before.entry), reentry, times };
+  }
+  return changes;
+}

@@ -1,0 +1,72 @@
+// One event: its heading and its tabs. A draft is shown in the editor instead.
+
+import { ApiError } from "../../api.js";
+import { shortDate, venueText } from "../../format.js";
+import { Poster } from "../../poster.js";
+import { useTitle } from "../../shop.js";
+import { t } from "../../texts.js";
+import { Failure } from "../../ui.js";
+import { html, useLayoutEffect, useRef } from "../../vendor/preact.js";
+import { useRead } from "./data.js";
+import { Duplicate } from "./duplicate.js";
+import { Editor } from "./editor.js";
+import { BoxOffice } from "./event/box-office.js";
+import { Codes } from "./event/codes.js";
+import { Door } from "./event/door.js";
+import { Orders } from "./event/orders.js";
+import { Overview } from "./event/overview.js";
+import { Queue } from "./event/queue.js";
+import { Seats } from "./event/seats.js";
+import { Settings } from "./event/settings.js";
+import { Head, State } from "./parts.js";
+
+/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { Read } from "./data.js" */
+/** @typedef {{event: FullEvent, status: Schema<"SaleStatus">, item?: string, isFresh: boolean}} TabProps `item` is the rest of the path */
+
+/** @type {Record<string, unknown>} */
+const TABS = { overview: Overview, seats: Seats, orders: Orders, sell: BoxOffice, codes: Codes, queue: Queue, door: Door, settings: Settings };
+const REFRESH_MS = 10_000;
+
+/** @param {{id: string, tab?: string, item?: string}} props */
+export function OneEvent({ id, tab = "", item }) {
+  /** @type {Read<FullEvent>} */
+  const found = useRead(`/event/${id}?expand=venue,performers`, REFRESH_MS);
+  const { data: event, isFresh } = found;
+  const isDraft = event?.status === "draft";
+  /** Everyone can read a published event, but only those who manage it can read its sale. @type {Read<Schema<"SaleStatus">>} */
+  const status = useRead(event && !isDraft ? `/event/${id}/sale` : null, REFRESH_MS);
+  /** @type {Read<Schema<"CompactLayout">>} */
+  const layout = useRead(isDraft && isFresh ? `/layout/${event.layout}/compact` : null);
+  // The editor has its own state, which must survive the reads that follow its writes.
+  const editor = useRef(/** @type {unknown} */ (null));
+  if (isDraft && layout.data) editor.current ??= html`<${Editor} event=${event} layout=${layout.data} />`;
+  if (isDraft && editor.current) return editor.current;
+
+  const error = found.error ?? status.error ?? layout.error;
+  if (error instanceof ApiError && error.status === 404 && !status.data) {
+    return html`<${Head} title=${t("c-not-yours")} /><p class="lead">${t("c-not-yours-text")}</p>`;
+  }
+  const failure = html`<${Failure} error=${error} retry=${() => (found.reload(), status.reload(), layout.reload())} />`;
+  if (!event || !status.data) return failure;
+  const current = Object.hasOwn(TABS, tab) ? tab : "overview";
+  return html`<${EventHead} event=${event} current=${current} />
+    ${failure}
+    <${TABS[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />`;
+}
+
+/** @param {{event: FullEvent, current: string}} props */
+function EventHead({ event, current }) {
+  useTitle(`${t(`c-tab-${current}`)}: ${event.name}`);
+  const tabs = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => tabs.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }), []);
+  const link = (/** @type {string} */ name) =>
+    html`<a href="/console/e/${event.id}/${name}" aria-current=${name === current ? "page" : undefined}>${t(`c-tab-${name}`)}</a>`;
+  const date = event.date_unknown ? t("c-no-date") : shortDate(event.starts_at, event.time_zone);
+  return html`<div class="head of-event">
+      <${Poster} event=${event} width=${320} />
+      <div><h1>${event.name}</h1><p><${State} event=${event} /> <span class="soft">${date}, ${venueText(event.venue)}</span></p></div>
+      <div class="actions"><a class="link" href="/e/${event.id}">${t("c-in-shop")}</a><${Duplicate} id=${event.id} /></div>
+    </div>
+    <nav class="tabs" ref=${tabs} aria-label=${t("c-event")}>${Object.keys(TABS).map(link)}</nav>`;
+}

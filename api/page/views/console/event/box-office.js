@@ -1,0 +1,132 @@
+// Selling at the box office: choose seats, hold them, take the money, print the tickets.
+
+import { countdown, money } from "../../../format.js";
+import { useNow } from "../../../shop.js";
+import { t } from "../../../texts.js";
+import { Failure } from "../../../ui.js";
+import { html, useLayoutEffect, useRef, useState } from "../../../vendor/preact.js";
+import { Stepper } from "../../buy/parts.js";
+import { write } from "../data.js";
+import { Action, Choices, Fields, Input } from "../parts.js";
+import { Chosen, Picker, useStaffSale } from "./picker.js";
+import { placeOf, printTickets } from "./print.js";
+
+/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @typedef {{order: Schema<"Order">, email: string}} Sold */
+
+/** The most tickets of one hold. */
+const TICKETS_MAX = 50;
+const QUIET = { isQuiet: true };
+
+/** A heading that takes the focus, because the button that led here is gone. @param {{children?: unknown}} props */
+function Step({ children }) {
+  const node = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => node.current?.focus(), []);
+  return html`<h2 ref=${node} tabindex="-1">${children}</h2>`;
+}
+
+/** @param {import("../event.js").TabProps} props */
+export function BoxOffice({ event }) {
+  const { sale, error, load } = useStaffSale(event);
+  const [hold, setHold] = useState(/** @type {Schema<"Hold"> | null} */ (null));
+  const [sold, setSold] = useState(/** @type {Sold | null} */ (null));
+  // Seats that were not paid go back on sale when the seller leaves.
+  const open = useRef(hold);
+  open.current = hold;
+  const release = () => open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`, undefined, QUIET).catch(() => {});
+  useLayoutEffect(() => () => void release(), []);
+  if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
+  const paid = (/** @type {Sold} */ result) => (setHold(null), setSold(result), sale.selection.clear());
+  const cancel = async () => (await release(), setHold(null));
+  let side = html`<${Choice} sale=${sale} held=${setHold} />`;
+  if (hold) side = html`<${Payment} event=${event} hold=${hold} setHold=${setHold} paid=${paid} cancel=${cancel} />`;
+  else if (sold) side = html`<${Receipt} event=${event} sold=${sold} next=${() => setSold(null)} />`;
+  return html`<div class="with-side">
+    ${sale.model.count > 0 && html`<div inert=${Boolean(hold || sold)}><${Picker} sale=${sale} /></div>`}
+    <div class="stack side-panel">${side}</div>
+  </div>`;
+}
+
+/** @param {{sale: import("./picker.js").StaffSale, held: (hold: Schema<"Hold">) => void}} props */
+function Choice({ sale, held }) {
+  const { model, selection, event, prices } = sale;
+  const [best, setBest] = useState(0);
+  const areas = [...selection.areas].map(([area, quantity]) => ({ area, quantity }));
+  const picked = areas.reduce((sum, { quantity }) => sum + quantity, selection.chosen.size);
+  const hold = async () => {
+    if (picked + best === 0) throw new Error(t("c-choose-first"));
+    const choice = picked > 0 ? { seats: [...selection.chosen], areas } : { best: { quantity: best, split: true } };
+    held(await write("POST", `/event/${event.id}/hold`, { ...choice, in_person: true }, QUIET));
+  };
+  const line = (/** @type {string} */ label, /** @type {string} */ note, /** @type {object} */ stepper) =>
+    html`<div class="quantity"><p><b>${label}</b><br /><span class="soft">${note}</span></p><${Stepper} label=${label} ...${stepper} /></div>`;
+  return html`${selection.chosen.size > 0 ? html`<${Chosen} sale=${sale} />` : html`<h2>${t("c-sell-tickets")}</h2>`}
+    ${model.count > 0 && picked === 0 && line(t("c-best-seats"), t("c-or-on-map"), { value: best, max: TICKETS_MAX, set: setBest })}
+    ${model.areas.map(({ name, level }, area) =>
+      line(name, t("c-area-offer", { price: money(prices.of(level)), count: sale.freeIn(area) }), {
+        value: selection.areas.get(area) ?? 0,
+        max: Math.min(TICKETS_MAX, sale.freeIn(area)),
+        set: (/** @type {number} */ quantity) => selection.setArea(area, quantity),
+      }),
+    )}
+    <${Action} look="button" run=${hold}>${t("c-continue", { count: picked || best })}<//>
+    ${picked > 0 && html`<p><button type="button" class="link" onClick=${() => selection.clear()}>${t("c-clear")}</button></p>`}`;
+}
+
+/**
+ * @param {{event: FullEvent, hold: Schema<"Hold">, setHold: (hold: Schema<"Hold">) => void, paid: (sold: Sold) => void,
+ *   cancel: () => Promise<void>}} props
+ */
+function Payment({ event, hold, setHold, paid, cancel }) {
+  const path = `/event/${event.id}/hold/${hold.id}`;
+  const types = event.ticket_types ?? [];
+  const places = [...hold.seats.map((seat) => ({ seat })), ...(hold.areas ?? []).flatMap((area) => Array(area.quantity).fill({ area }))];
+  const [tender, setTender] = useState("cash");
+  const [names, setNames] = useState(() => places.map(() => ""));
+  const [typing, setTyping] = useState(/** @type {{isBusy?: boolean, error?: unknown}} */ ({}));
+  const changes = useRef({ last: Promise.resolve(), count: 0 }).current;
+  const choose = (/** @type {string[]} */ next) => {
+    const turn = ++changes.count;
+    setNames(next);
+    setTyping({ isBusy: true });
+    const send = async () => setHold(await write("PATCH", path, { ticket_types: next.map((name) => name || null) }, QUIET));
+    const settle = (/** @type {unknown} */ error) => void (turn === changes.count && setTyping({ error }));
+    changes.last = changes.last.then(send).then(() => settle(undefined), settle);
+  };
+  const pay = async (/** @type {Record<string, string>} */ { name, email }) => {
+    // The seller must have seen the total that is recorded.
+    if (typing.isBusy || typing.error) throw new Error(t("c-check-types"));
+    paid({ order: await write("POST", `${path}/pay`, { in_person: tender, name: name || undefined, email: email || undefined }), email });
+  };
+  const options = [["", t("c-full-price")], ...types.filter(({ active }) => active).map(({ name }) => [name])];
+  const ticket = (/** @type {object} */ place, /** @type {number} */ at) =>
+    options.length === 1
+      ? html`<p>${placeOf(place)}</p>`
+      : html`<${Input} name="type" label=${`${at + 1}. ${placeOf(place)}`} unit=${money(hold.tickets?.[at].price)} options=${options}
+          value=${names[at]} onChange=${(/** @type {any} */ change) => choose(names.with(at, change.target.value))} />`;
+  const fields = [
+    { name: "name", label: t("field-name"), unit: t("c-optional"), maxlength: 120, wide: true },
+    { name: "email", type: "email", label: t("field-email"), unit: t("c-optional"), hint: t("c-email-text"), wide: true },
+  ];
+  const total = money(hold.total, { exact: true });
+  return html`<${Step}>${t("c-to-pay", { total: tender === "free" ? money({ ...hold.total, amount: 0 }, { exact: true }) : total })}<//>
+    <p class="hint">${t("c-held-for", { time: countdown(Date.parse(hold.expires_at), useNow()).text })}</p>
+    ${places.map(ticket)}
+    <${Failure} error=${typing.error} retry=${() => choose(names)} />
+    <${Fields} look="button wide" submit=${t(`c-take-${tender}`, { total })} fields=${fields} send=${pay}>
+      <${Choices} label=${t("c-by-payment")} value=${tender} set=${setTender}
+        options=${["cash", "terminal", "free"].map((name) => [name, t(`c-payment-${name}`)])} />
+    <//>
+    <p><${Action} look="link" run=${cancel}>${t("c-release-hold")}<//></p>`;
+}
+
+/** @param {{event: FullEvent, sold: Sold, next: () => void}} props */
+function Receipt({ event, sold: { order, email }, next }) {
+  return html`<${Step}><span class="good">${t("c-sold-for", { total: money(order.total, { exact: true }) })}</span><//>
+    <p>
+      <a class="link" href="/console/e/${event.id}/orders/${order.id}">${t("c-order", { receipt: String(order.receipt) })}</a>
+      ${email && html`<br />${t("c-mailed-to", { email })}`}
+    </p>
+    <${Action} look="button" run=${() => printTickets(event, order)}>${t("c-print")}<//>
+    <button type="button" class="button outline" onClick=${next}>${t("c-next-sale")}</button>`;
+}

@@ -1,0 +1,128 @@
+// One order: its tickets, scans, payments and refunds, and what staff can do about it.
+
+import { money, shortDate } from "../../../format.js";
+import { t } from "../../../texts.js";
+import { announce, Failure } from "../../../ui.js";
+import { html, useState } from "../../../vendor/preact.js";
+import { useList, useRead, write } from "../data.js";
+import { Action, Ask, Figures, reasonField, sum, Table } from "../parts.js";
+import { placeOf, printTickets } from "./print.js";
+
+/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @typedef {Schema<"EventTicket">} Ticket */
+
+const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });
+
+/** @param {{event: FullEvent, id: string}} props */
+export function Order({ event, id }) {
+  /** @type {import("../data.js").Read<Schema<"Order">>} */
+  const { data: order, error, reload } = useRead(`/order/${id}`, 5000);
+  /** @type {ReturnType<typeof useList<Schema<"EventOrder">>>} */
+  const listed = useList(`/event/${event.id}/order?q=${id}`);
+  /** @type {ReturnType<typeof useList<Ticket>>} */
+  const tickets = useList(`/event/${event.id}/ticket?q=${id}`);
+  const [said, setSaid] = useState("");
+  const failure = html`<${Failure} error=${error ?? tickets.error} retry=${() => (reload(), tickets.reload())} />`;
+  if (!order || !tickets.data) return failure;
+  const { buyer, confirmed_at: at } = listed.data?.data[0] ?? {};
+  const isValid = tickets.data.data.some(({ state }) => state !== "void");
+  const resend = async () => {
+    await write("POST", `/order/${id}/resend`, undefined, { isQuiet: true });
+    setSaid(t("c-mailed-to", { email: buyer?.email ?? "" }));
+    announce(t("command-done"));
+  };
+  const figures = [
+    [t("c-total"), exact(order.total), order.tax && t("c-with-tax", { amount: exact(order.tax), percent: (order.tax_bps ?? 0) / 100 })],
+    [t("c-refunded"), exact(order.refunded), t(`c-order-${order.state}`)],
+    [t("c-by-payment"), t(`c-payment-${order.in_person ?? "online"}`), order.promo && `${order.promo}: −${exact(order.discount)}`],
+  ];
+  return html`<div class="stack roomy">
+    <div class="toolbar">
+      <div>
+        <h2>${[order.receipt && t("c-order", { receipt: String(order.receipt) }), buyer?.name].filter(Boolean).join(", ") || id}</h2>
+        <p class="soft">${[buyer?.email, at && shortDate(at, event.time_zone)].filter(Boolean).join(", ")}</p>
+      </div>
+      <div class="actions">
+        ${isValid && buyer?.email && html`<${Action} run=${resend}>${t("c-resend")}<//>`}
+        ${isValid && html`<${Action} run=${() => printTickets(event, order)}>${t("c-print")}<//>`}
+      </div>
+    </div>
+    ${said && html`<p class="notice good">${said}</p>`} ${failure}
+    ${order.owed && html`<${Owed} id=${id} owed=${order.owed} />`}
+    <${Figures} items=${figures} />
+    <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
+    <${Movements} order=${order} zone=${event.time_zone} />
+  </div>`;
+}
+
+/** @param {{id: string, owed: Schema<"Money">}} props */
+function Owed({ id, owed }) {
+  const refund = (/** @type {object} */ body) => write("POST", `/order/${id}/refund`, body);
+  return html`<div class="stack">
+    <p class="notice error">${t("c-owed", { amount: exact(owed) })}</p>
+    <div class="actions">
+      <${Action} run=${() => refund({ amount: owed.amount })}>${t("c-refund-again")}<//>
+      <${Ask} label=${t("c-paid-elsewhere")} submit=${t("c-save")} fields=${[reasonField()]}
+        send=${(/** @type {object} */ values) => refund({ ...values, paid_elsewhere: true })} />
+    </div>
+  </div>`;
+}
+
+/** @param {{event: FullEvent, order: Schema<"Order">, tickets: Ticket[]}} props */
+function Tickets({ event, order, tickets }) {
+  const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
+  const valid = tickets.filter(({ state }) => state !== "void");
+  const chosen = valid.filter(({ id }) => ticked.includes(id));
+  const affected = chosen.length > 0 ? chosen : valid;
+  const left = order.total.amount - order.refunded.amount - (order.charged_back?.amount ?? 0);
+  const amount = sum(Math.min(left, affected.reduce((all, { price }) => all + price.amount, 0)), order.total.currency);
+  const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
+    await write("POST", `/order/${order.id}/refund`, { tickets: affected.map(({ id }) => id), reason, block: Boolean(block) });
+    setTicked([]);
+  };
+  const rows = tickets.map((ticket, at) => {
+    const { id, state, last_scan: scan } = ticket;
+    const toggle = () => setTicked(ticked.includes(id) ? ticked.filter((other) => other !== id) : [...ticked, id]);
+    return [
+      html`<label class="check">
+        <input type="checkbox" disabled=${state === "void"} checked=${chosen.includes(ticket)} onChange=${toggle} />${at + 1}. ${placeOf(ticket)}
+      </label>`,
+      ticket.ticket_type ?? t("c-full-price"),
+      ticket.name,
+      t(`c-ticket-${state}`),
+      scan &&
+        html`<div class="actions">
+          ${t(scan.by_hand ? "c-scanned-by-hand" : "c-scanned", { date: shortDate(scan.at, event.time_zone), gate: scan.gate })}
+          ${state.startsWith("checked") &&
+          html`<${Action} look="link" run=${() => write("POST", `/event/${event.id}/scan/undo`, { ticket: id })}>${t("c-undo-scan")}<//>`}
+        </div>`,
+      exact(ticket.price),
+    ];
+  });
+  const fields = [{ ...reasonField(), required: false }, { name: "block", type: "checkbox", label: t("c-keep-off-sale") }];
+  const head = [t("c-ticket"), t("c-type"), t("c-holder"), t("c-state"), t("c-last-scan"), t("c-price")];
+  return html`<div class="stack">
+    ${rows.length > 0 && html`<${Table} label=${t("nav-tickets")} head=${head} right=${[5]} rows=${rows} />`}
+    ${valid.length > 0 &&
+    html`<div class="actions">
+      <${Ask} label=${chosen.length > 0 ? t("c-refund-some", { count: chosen.length }) : t("c-refund-all")}
+        submit=${t("c-refund-amount", { amount })} fields=${fields} send=${refund}>
+        <p>${t(order.in_person ? "c-refund-by-hand" : "c-refund-text", { amount, count: affected.length })}</p>
+      <//>
+      ${valid.length > 1 && chosen.length === 0 && html`<p class="hint">${t("c-tick-text")}</p>`}
+    </div>`}
+  </div>`;
+}
+
+/** @param {{order: Schema<"Order">, zone: string}} props */
+function Movements({ order, zone }) {
+  const { attempts = [], refunds = [], disputes = [] } = order;
+  const lines = [
+    ...attempts.map((one) => [one.begun_at, t(`c-attempt-${one.state}`), one.decline_code ?? one.error_code, one.provider_id, exact(order.total)]),
+    ...refunds.map((one) => [one.requested_at, t(`c-refund-${one.state}`), one.failure_code ?? one.reason, one.provider_id, `−${exact(one.amount)}`]),
+    ...disputes.map((one) => [one.opened_at, t(`c-dispute-${one.state}`), "", one.id, exact(one.amount)]),
+  ];
+  const rows = lines.sort(([a = ""], [b = ""]) => Date.parse(a) - Date.parse(b)).map(([at = "", ...rest]) => [shortDate(at, zone), ...rest]);
+  const head = [t("c-date"), t("c-movements"), t("c-reason"), t("c-provider-id"), t("c-amount")];
+  return rows.length > 0 && html`<${Table} label=${t("c-movements")} head=${head} right=${[4]} rows=${rows} />`;
+}

@@ -1,0 +1,63 @@
+// The orders of an event: search and export.
+
+import { money, shortDate } from "../../../format.js";
+import { api } from "../../../shop.js";
+import { t } from "../../../texts.js";
+import { download } from "../../../ui.js";
+import { html, useEffect, useRef, useState } from "../../../vendor/preact.js";
+import { useList } from "../data.js";
+import { Action, Input, ListEnd, Table } from "../parts.js";
+import { Order } from "./order.js";
+
+/** @import { FullEvent, Schema } from "../../../types.js" */
+
+const STATES = ["confirmed", "part_refunded", "refunded", "cancelled", "charged_back", "awaiting_payment", "failed"];
+const [TYPING_PAUSE, EXPORT_TIMEOUT_MS] = [250, 300_000];
+
+/** @param {import("../event.js").TabProps} props */
+export const Orders = ({ event, item }) => (item ? html`<${Order} event=${event} id=${item} />` : html`<${Search} event=${event} />`);
+
+/** @param {{event: FullEvent}} props */
+function Search({ event }) {
+  // The search is in the history, not the URL: it survives going back, and keeps names out of logs and bookmarks.
+  const [typed, setTyped] = useState(/** @type {{q: string, state: string}} */ (history.state?.search ?? { q: "", state: "" }));
+  const [asked, setAsked] = useState(typed);
+  useEffect(() => {
+    history.replaceState({ ...history.state, search: typed }, "");
+    const timer = setTimeout(() => setAsked(typed), TYPING_PAUSE);
+    return () => clearTimeout(timer);
+  }, [typed]);
+  const query = String(new URLSearchParams(Object.entries(asked).filter(([, value]) => value.trim())));
+  /** @type {ReturnType<typeof useList<Schema<"EventOrder">>>} */
+  const list = useList(`/event/${event.id}/order${query && `?${query}`}`);
+  const last = useRef(/** @type {Schema<"EventOrder">[]} */ ([]));
+  last.current = list.data?.data ?? last.current;
+  const rows = last.current.map((order) => [
+    order.receipt && `#${order.receipt}`,
+    html`<a class="row-link" href="/console/e/${event.id}/orders/${order.id}">${order.buyer.name || t("c-no-name")}</a>`,
+    html`<span class="soft">${order.buyer.email}</span>`,
+    order.confirmed_at && shortDate(order.confirmed_at, event.time_zone),
+    t(`c-order-${order.state}`),
+    t(`c-payment-${order.in_person ?? "online"}`),
+    order.ticket_count,
+    money(order.total, { exact: true }),
+  ]);
+  const save = (/** @type {string} */ kind) => async () =>
+    download(await api.file(`/event/${event.id}/${kind}`, "text/csv", EXPORT_TIMEOUT_MS), `${event.name} ${kind}s.csv`);
+  const bind = (/** @type {"q" | "state"} */ name) =>
+    ({ name, value: typed[name], onInput: (/** @type {any} */ input) => setTyped({ ...typed, [name]: input.target.value }) });
+  const states = [["", t("c-all-orders")], ...STATES.map((state) => [state, t(`c-order-${state}`)])];
+  const head = [t("c-number"), t("field-name"), t("field-email"), t("c-date"), t("c-state"), t("c-by-payment"), t("nav-tickets"), t("c-total")];
+  return html`<div class="stack">
+    <div class="toolbar">
+      <${Input} type="search" label=${t("c-find-order")} placeholder=${t("c-find-order-text")} maxlength="254" ...${bind("q")} />
+      <${Input} label=${t("c-state")} options=${states} ...${bind("state")} />
+      <div class="actions">
+        <${Action} run=${save("order")}>${t("c-export-orders")}<//><${Action} run=${save("ticket")}>${t("c-export-tickets")}<//>
+      </div>
+    </div>
+    <p class="hidden" role="status">${list.data && t("c-orders-found", { count: rows.length })}</p>
+    ${rows.length > 0 && html`<${Table} label=${t("c-tab-orders")} head=${head} right=${[6, 7]} rows=${rows} />`}
+    <${ListEnd} list=${list} empty=${t(query ? "c-no-match" : "c-no-orders")} />
+  </div>`;
+}

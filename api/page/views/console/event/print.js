@@ -1,0 +1,47 @@
+// Tickets on paper, through the browser's print view, and the QR codes of tickets and gates.
+
+import { longDate, money, timeOf, venueText } from "../../../format.js";
+import { t } from "../../../texts.js";
+import { html, render } from "../../../vendor/preact.js";
+import { encodeQR } from "../../../vendor/qr.js";
+import { placesText, sectionText } from "../../buy/parts.js";
+import { write } from "../data.js";
+
+/** @import { FullEvent, Schema } from "../../../types.js" */
+
+/** `Stalls, Row 6, seat 14`, or the name of an area. @param {{seat?: Schema<"Seat">, area?: Schema<"Area">}} ticket */
+export const placeOf = ({ seat, area }) =>
+  seat ? `${sectionText(seat.section ?? "")}, ${placesText([{ ...seat, seat: seat.name ?? seat.seat }])}` : (area?.area ?? "");
+
+/** @param {{text: string, label: string}} props */
+export function QrCode({ text, label }) {
+  const rows = encodeQR(text, "raw", { ecc: "medium", border: 4 });
+  const path = rows.map((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : "")).join("")).join("");
+  return html`<svg class="qr" viewBox="0 0 ${rows.length} ${rows.length}" role="img" aria-label=${label} shape-rendering="crispEdges">
+    <rect width="100%" height="100%" fill="#fff" /><path d=${path} fill="#000" />
+  </svg>`;
+}
+
+/** Opens the print view with the valid tickets of an order. @param {FullEvent} event @param {{id: string, receipt?: number}} order */
+export async function printTickets(event, order) {
+  /** @type {import("../../../types.js").List<Schema<"Ticket">>} */
+  const { data } = await write("POST", `/order/${order.id}/print`, undefined, { isQuiet: true });
+  if (data.length === 0) throw new Error(t("c-nothing-to-print"));
+  const { time_zone: zone } = event;
+  const when = event.date_unknown ? t("c-no-date") : `${longDate(event.starts_at, zone)}. ${t("c-doors")} ${timeOf(event.entry.doors_open_at, zone)}`;
+  const tickets = data.map((ticket) => html`<article>
+    <div>
+      <h2>${event.name}</h2>
+      <p>${when}<br />${venueText(event.venue)}</p>
+      <h3>${placeOf(ticket)}</h3>
+      <p>${ticket.ticket_type ?? t("c-full-price")}, ${money(ticket.price)}. ${t("c-order", { receipt: String(order.receipt) })}</p>
+    </div>
+    <${QrCode} text=${ticket.code ?? ""} label=${t("c-ticket")} />
+  </article>`);
+  document.querySelector(".printout")?.remove();
+  const sheet = document.body.appendChild(Object.assign(document.createElement("div"), { className: "printout" }));
+  render(tickets, sheet);
+  // Phones return from `print` before they have drawn the pages, so the tickets stay until the next page.
+  for (const name of ["navigated", "popstate"]) addEventListener(name, () => sheet.remove(), { once: true });
+  print();
+}

@@ -1,0 +1,139 @@
+// The settings of a published event: the state of its sale, corrections, postponing and cancelling.
+
+import { ApiError } from "../../../api.js";
+import { t } from "../../../texts.js";
+import { announce, Failure, useAction } from "../../../ui.js";
+import { html, useLayoutEffect, useState } from "../../../vendor/preact.js";
+import { read, useList, useRead, write } from "../data.js";
+import { showRefusal, VenueFields } from "../editor.js";
+import { useBinding } from "../editor/binding.js";
+import { bodyOf, changesOf, formOf } from "../editor/form.js";
+import { About, Fold, Terms } from "../editor/sections.js";
+import { Action, Ask, Section, sum } from "../parts.js";
+import { Invalid, Parser } from "../values.js";
+import { Prices } from "./prices.js";
+
+/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { EventForm } from "../editor/form.js" */
+
+/** What staff can do with a sale, by its state. */
+const MOVES = { published: ["open"], scheduled: ["open"], on_sale: ["pause", "close"], paused: ["resume", "close"], closed: ["reopen"], cancelled: [] };
+
+/** Corrections that are typed but not saved, by event. They survive a visit to another tab. @type {Map<string, {form: EventForm, base: EventForm}>} */
+const unsaved = new Map();
+
+/** @param {import("../event.js").TabProps} props */
+export function Settings({ event, status: { state }, isFresh }) {
+  /** @type {import("../data.js").Read<Schema<"CompactLayout">>} */
+  const layout = useRead(`/layout/${event.layout}/compact`);
+  if (state === "cancelled") return html`<p class="lead">${t("c-sale-cancelled")}</p>`;
+  const move = (/** @type {string} */ verb) => async () => {
+    await write("POST", `/event/${event.id}/${verb === "reopen" ? "open" : verb}`);
+    announce(t("command-done"));
+  };
+  return html`<${Section} title=${t("c-fold-sale")} text=${t(`c-sale-${state}`)}>
+      <div class="actions">${MOVES[state].map((verb) => html`<${Action} run=${move(verb)}>${t(`c-move-${verb}`)}<//>`)}</div>
+    <//>
+    <${Prices} event=${event} />
+    <${Section} title=${t("c-details")} text=${t("c-details-text")}>
+      <${Failure} error=${layout.error} retry=${layout.reload} />
+      ${isFresh && layout.data && html`<${Details} event=${event} layout=${layout.data} hasOpened=${!["published", "scheduled"].includes(state)} />`}
+    <//>
+    <${CallOff} event=${event} />`;
+}
+
+/** @param {EventForm} form */
+function correctable(form) {
+  const { prices, pricing, currency, ...body } = bodyOf(form).body;
+  return { ...body, venue: form.venue.id };
+}
+
+/** @param {{event: FullEvent, layout: Schema<"CompactLayout">, hasOpened: boolean}} props */
+function Details({ event, layout, hasOpened }) {
+  const [base, setBase] = useState(() => unsaved.get(event.id)?.base ?? formOf(event, layout));
+  const binding = useBinding(() => unsaved.get(event.id)?.form ?? base);
+  const { form, field } = binding;
+  /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
+  const venues = useList("/venue", { pages: 10 });
+  const { isBusy, run } = useAction();
+  const [isSaved, setSaved] = useState(false);
+  // Only what was changed here is sent, so a colleague's correction of another field stays.
+  const changes = changesOf(correctable(form), correctable(base));
+  const isChanged = Object.keys(changes).length > 0;
+  const reset = (/** @type {FullEvent} */ from) => {
+    const next = formOf(from, layout);
+    setBase(next);
+    binding.set("", next);
+  };
+  useLayoutEffect(() => void (isChanged ? unsaved.set(event.id, { form, base }) : unsaved.delete(event.id)));
+  useLayoutEffect(() => void (isChanged || reset(event)), [event.version]);
+  const save = async () => {
+    const { errors } = bodyOf(form);
+    binding.refuse(errors);
+    if (Object.keys(errors).length > 0) return;
+    const path = `/event/${event.id}`;
+    const send = (/** @type {number} */ version) => write("PATCH", path, changes, { version });
+    await send(event.version).catch(async (error) => {
+      if (!(error instanceof ApiError && error.code === "version_mismatch")) throw error;
+      await send((await read(path)).version);
+    });
+    reset(await read(`${path}?expand=venue,performers`));
+    setSaved(true);
+  };
+  const time = { type: "datetime-local", disabled: event.date_unknown };
+  return html`<div class="stack" ref=${binding.root}>
+    <div class="fields">
+      ${field("name", "c-event-name", { wide: true, maxlength: 200 })}
+      ${field("start", "c-start", { ...time, hint: t("c-start-text", { zone: form.venue.time_zone }) })} ${field("end", "c-end", time)}
+    </div>
+    <${VenueFields} binding=${binding} venues=${venues.data?.data ?? []} mustExist />
+    <div>
+      <${Fold} name="about" text=${t(form.images.length > 0 ? "c-about-picture" : "c-about-text")}><${About} binding=${binding} /><//>
+      <${Terms} binding=${binding} fixedTypes=${base.types.length} hasOpened=${hasOpened} />
+    </div>
+    <div class=${isChanged ? "save-bar" : "actions"}>
+      <${Failure} error=${binding.unplaced.join(" ")} />
+      <button type="button" class="button" aria-disabled=${isBusy || !isChanged}
+        onClick=${() => isChanged && run(() => save().catch((error) => showRefusal(binding, error)))}>${t("c-save-changes")}</button>
+      ${isChanged && html`<button type="button" class="link" onClick=${() => reset(event)}>${t("c-discard")}</button>`}
+      <p class="good" role="status">${isSaved && !isChanged && t("c-saved")}</p>
+    </div>
+  </div>`;
+}
+
+/** @param {{event: FullEvent}} props */
+function CallOff({ event }) {
+  const postpone = (/** @type {Record<string, string>} */ values) => {
+    const parse = new Parser("", event.time_zone);
+    return write("POST", `/event/${event.id}/postpone`, parse.done({ starts_at: parse.time("starts_at", values.starts_at) ?? undefined }));
+  };
+  const cancel = (/** @type {Record<string, string>} */ { name }) => {
+    if (name.toLowerCase() !== event.name.toLowerCase()) throw new Invalid("name", t("c-type-name", { name: event.name }));
+    return write("POST", `/event/${event.id}/cancel`);
+  };
+  const hint = t("c-new-start-text", { zone: event.time_zone });
+  return html`<${Section} title=${t("c-call-off")} text=${t("c-call-off-text")}>
+    <div class="actions">
+      <${Ask} label=${t(event.date_unknown ? "c-set-date" : "c-postpone")} send=${postpone}
+        fields=${[{ name: "starts_at", type: "datetime-local", label: t("c-new-start"), hint, wide: true }]}>
+        <${Affected} id=${event.id} />
+      <//>
+      <${Ask} look="button outline signal" label=${t("c-cancel-event")} send=${cancel}
+        fields=${[{ name: "name", label: t("c-type-name", { name: event.name }), required: true, wide: true }]}>
+        <${Affected} id=${event.id} isCancelled />
+      <//>
+    </div>
+  <//>`;
+}
+
+/** @param {{id: string, isCancelled?: boolean}} props */
+function Affected({ id, isCancelled }) {
+  /** @type {import("../data.js").Read<Schema<"SalesReport">>} */
+  const { data: report, error, reload, isFresh } = useRead(`/event/${id}/report`);
+  if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
+  const { orders, total, currency } = report;
+  const paid = report.by_payment.filter(({ takings }) => takings.net > 0);
+  return html`<p><b>${t("c-affected", { orders, tickets: total.tickets - total.refunded_tickets, amount: sum(total.net, currency) })}</b></p>
+    ${isCancelled && paid.map(({ key, takings }) => html`<p class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>`)}
+    <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>`;
+}

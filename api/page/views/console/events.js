@@ -1,0 +1,91 @@
+// The events that the user manages, what needs a person, and the import of a list of events.
+
+import { ApiError } from "../../api.js";
+import { count, money, shortDate, venueText } from "../../format.js";
+import { colorsOf } from "../../poster.js";
+import { t } from "../../texts.js";
+import { Failure, useAction } from "../../ui.js";
+import { html, useState } from "../../vendor/preact.js";
+import { useList, write } from "./data.js";
+import { Choices, Drop, Head, Input, ListEnd, Opens, Problems, State, Table } from "./parts.js";
+
+/** @import { FullEvent, Schema } from "../../types.js" */
+/** @typedef {FullEvent & Pick<Schema<"ManagedEvent">, "revenue" | "failed_refunds" | "open_disputes">} Managed */
+
+export function Events() {
+  const [when, setWhen] = useState("upcoming");
+  /** @type {Record<string, ReturnType<typeof useList<Managed>>>} */
+  const lists = { upcoming: useList("/user/event?when=upcoming", { everyMs: 15_000 }), past: useList("/user/event?when=past") };
+  const all = Object.values(lists).flatMap((list) => list.data?.data ?? []);
+  const isFirst = all.length === 0 && Object.values(lists).every((list) => list.data);
+  const events = lists[when].data?.data ?? [];
+  const head = [t("c-date"), t("c-event"), t("c-venue"), t("c-state"), t("c-sold"), t("c-revenue")];
+  return html`<${Head} title=${t(isFirst ? "c-first-event" : "c-nav-events")}>
+      <${Opens} label=${t("c-import")} draw=${() => html`<${Import} />`} />
+      ${!isFirst && html`<a class="button" href="/console/new">${t("c-new-event")}</a>`}
+    <//>
+    ${isFirst
+      ? html`<div class="stack">
+          <p class="lead">${t("c-first-event-text")}</p>
+          <p><a class="button" href="/console/new">${t("c-new-event")}</a></p>
+        </div>`
+      : html`<div class="stack">
+          <${Attention} events=${all} />
+          <${Choices} label=${t("c-nav-events")} options=${Object.keys(lists).map((name) => [name, t(`c-when-${name}`)])}
+            value=${when} set=${setWhen} />
+          ${events.length > 0 && html`<${Table} label=${t("c-nav-events")} head=${head} right=${[4, 5]} rows=${events.map(cellsOf)} />`}
+          <${ListEnd} list=${lists[when]} empty=${t(`c-none-${when}`)} />
+        </div>`}`;
+}
+
+/** @param {Managed} event */
+function cellsOf(event) {
+  const { sale } = event;
+  const share = sale && html`<i class="meter"><i style=${{ inlineSize: `${(100 * sale.sold) / (sale.capacity || 1)}%` }} /></i>`;
+  return [
+    event.date_unknown ? t("c-no-date") : shortDate(event.starts_at, event.time_zone),
+    html`<a class="row-link" href="/console/e/${event.id}"><i class="swatch" style=${colorsOf(event)} />${event.name}</a>`,
+    html`<span class="soft">${venueText(event.venue)}</span>`,
+    html`<${State} event=${event} />`,
+    sale && html`${t("c-of", { part: count(sale.sold), whole: count(sale.capacity) })}${share}`,
+    sale && money(event.revenue, { exact: true }),
+  ];
+}
+
+/** @param {{events: Managed[]}} props */
+function Attention({ events }) {
+  const line = (/** @type {Managed} */ event, /** @type {string} */ text) =>
+    html`<li><a class="link" href="/console/e/${event.id}">${event.name}</a>: ${text}</li>`;
+  const lines = events.flatMap((event) => [
+    ...(event.failed_refunds > 0 ? [line(event, t("c-incident-refund_failed", { count: event.failed_refunds }))] : []),
+    ...(event.open_disputes > 0 ? [line(event, t("c-incident-disputed", { count: event.open_disputes }))] : []),
+  ]);
+  return lines.length > 0 && html`<section class="notice error"><h2>${t("c-attention")}</h2><ul>${lines}</ul></section>`;
+}
+
+function Import() {
+  const { isBusy, error, run } = useAction();
+  const [order, setOrder] = useState("");
+  const [result, setResult] = useState(/** @type {Schema<"Import"> | null} */ (null));
+  const take = (/** @type {File} */ file) =>
+    run(async () => {
+      setResult(null);
+      const body = new Blob([file], { type: file.name.endsWith(".json") ? "application/json" : "text/csv" });
+      setResult(await write("POST", `/event/import${order && `?date_order=${order}`}`, body));
+    });
+  const listed = error instanceof ApiError && error.problem.errors;
+  const refused = result?.data.flatMap(({ source, key, errors }) => (errors ?? []).map((one) => ({ ...one, pointer: source ?? key })));
+  const orders = [["", t("c-order-none")], ["dmy", t("c-order-dmy")], ["mdy", t("c-order-mdy")]];
+  return html`<p>${t("c-import-text")}</p>
+    <pre tabindex="0">${"name;start;venue;city;country;capacity;price;currency\nQuartets;2031-05-01 19:30;Old Hall;Berlin;DE;450;45;EUR"}</pre>
+    <${Input} name="date_order" label=${t("c-date-order")} options=${orders} value=${order}
+      onChange=${(/** @type {any} */ event) => setOrder(event.target.value)} />
+    <${Drop} label=${t("c-drop-csv")} accept=".csv,.tsv,.txt,.json" take=${take} isBusy=${isBusy} />
+    <div class="stack" role="status">
+      ${listed ? html`<${Problems} items=${listed} isError />` : html`<${Failure} error=${error} />`}
+      ${result &&
+      html`<p class="notice good">${t("c-imported", { created: result.created, existing: result.existing })}</p>
+        <${Problems} items=${[...(result.skipped ?? []), ...(refused ?? [])]} isError />
+        <${Problems} items=${(result.warnings ?? []).map((detail) => ({ detail }))} />`}
+    </div>`;
+}
