@@ -1,4 +1,4 @@
-// The queue of an event: the waiting page, and the page with which its organiser creates and controls it.
+// The queue of an event: the waiting page, and the tab of the console with which its organiser creates and controls it.
 
 import assert from "node:assert/strict";
 
@@ -13,13 +13,18 @@ scenario("an organiser creates a queue, and a fan waits and enters", async (devi
   const waitingPage = `/event/${event.id}/wait`;
   const staff = await device();
   await logIn(staff, { email: STAFF_EMAIL, password: STAFF_PASSWORD }, `/e/${event.id}`);
-  await press(staff, "Create a queue");
+  await press(staff, "Manage this event");
+  await press(staff, "Queue");
   await staff.fill("input[name=active_max]", "50");
   await staff.fill("input[name=rate_max]", "50");
   await staff.uncheck("input[name=beacon]");
   await assertAccessible(staff);
   await press(staff, "Create queue");
   await heading(staff, "People can join");
+  await staff.fill("#pace input[name=active_max]", "80");
+  await staff.click("#pace button");
+  await staff.locator("#pace").getByText("Saved.").waitFor();
+  assert.equal((await call("GET", `/event/${event.id}/queue/draw?consistency=linearizable`)).active_max, 80);
 
   const fan = await device(PHONE);
   await fan.goto(`/e/${event.id}`);

@@ -7,7 +7,8 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import { buyStates } from "./buy-states.mjs";
-import { BASE_URL, buy, call, createPerson } from "./cluster.mjs";
+import { BASE_URL, buy, call, createPerson, STAFF_EMAIL, STAFF_PASSWORD } from "./cluster.mjs";
+import { consoleStates } from "./console-states.mjs";
 import { DESKTOP, launch, logIn, openPage, PHONE } from "./devices.mjs";
 
 const DARK = { colorScheme: "dark", locale: "de-DE" };
@@ -70,6 +71,8 @@ async function walk(page, variant, fan) {
   await visit("seats-stadium", `/e/${stadium.id}/seats`, ".offer");
   await buyStates(page, shoot, seated);
 
+  const admin = { email: STAFF_EMAIL, password: STAFF_PASSWORD };
+  if (STAFF_EMAIL) await consoleStates(page, shoot, admin, { seated, queue: kinds["event-queue"] });
   await logIn(page, await createPerson());
   await visit("no-tickets", "/tickets", ".cards");
   await logIn(page, fan);

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-use boxoffice_tests::binary::source_tree;
+use boxoffice_tests::binary::{boxoffice, source_tree};
 use boxoffice_tests::cluster::{has_program, skip};
 use boxoffice_tests::people::{PASSWORD, organiser};
 
@@ -58,6 +58,7 @@ async fn the_shop_works_in_a_browser() {
         .env("STAFF_EMAIL", &staff.email)
         .env("STAFF_PASSWORD", PASSWORD)
         .env("OTHER_NODES", others.join(" "))
+        .env("BOXOFFICE", boxoffice())
         .env("TIMEOUT_MS", "120000")
         .output()
         .expect("npm runs");

@@ -1,0 +1,331 @@
+// The console, from an empty cluster and the admin's link to the end of an evening. The tests build on each other.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { startDev } from "./dev.mjs";
+
+const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
+const dev = await startDev(ADMIN);
+after(dev.stop);
+const { BASE_URL, buy, call, createPerson, eventually, mailedLink, newEmail, PASSWORD } = await import("./cluster.mjs");
+const { logIn } = await import("./devices.mjs");
+const { assertAccessible, DESKTOP, heading, PHONE, press, scenario } = await import("./harness.mjs");
+
+const DAY = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
+const demoFile = (path) => fileURLToPath(new URL(`../../demo/${path}`, import.meta.url));
+const fill = (page, name, value) => page.fill(`[name="${name}"]`, value);
+const see = (page, text) => page.getByText(text).first().waitFor();
+const tab = (page, name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
+const closed = (page) => page.locator("dialog").waitFor({ state: "detached" });
+const events = {};
+
+async function beginEvent(page, name, venue) {
+  await fill(page, "name", name);
+  await fill(page, "start", `${DAY}T20:00`);
+  await fill(page, "venue/name", venue);
+  await fill(page, "venue/city", "Berlin");
+}
+
+/** Publishes the form, and returns the event as fans get it. */
+async function publish(page) {
+  await press(page, "Publish and start selling");
+  await page.locator(".state.is-on_sale").waitFor();
+  return call("GET", `/event/${/evt_\w+/.exec(page.url())[0]}?consistency=linearizable`);
+}
+
+async function open(device, path, options) {
+  const page = await device(options);
+  await logIn(page, ADMIN, path);
+  return page;
+}
+
+scenario("the first admin puts a club of 500 on sale with at most 10 inputs", async (device) => {
+  const page = await device();
+  await page.goto(dev.claim);
+  for (const [name, value] of Object.entries({ name: "Grace Hopper", ...ADMIN })) await fill(page, name, value);
+  await page.keyboard.press("Enter");
+  await heading(page, "Create your first event");
+  await assertAccessible(page);
+  await page.evaluate(() => {
+    window.inputs = new Set();
+    for (const kind of ["click", "input"]) addEventListener(kind, ({ target }) => window.inputs.add(target), true);
+  });
+  await press(page, "New event");
+  await beginEvent(page, "Night Shift", "Cellar");
+  await fill(page, "plan/capacity", "500");
+  await fill(page, "prices/0", "2500");
+  events.club = await publish(page);
+  assert.equal(await page.evaluate(() => window.inputs.size), 8);
+  const { sale, prices, time_zone: zone, starts_local: start, entry, starts_at: at } = events.club;
+  assert.deepEqual([sale.available, prices[0].amount, prices[0].currency, zone], [500, 250_000, "EUR", "Europe/Berlin"]);
+  assert.ok(start.startsWith(`${DAY}T20:00`));
+  assert.equal(Date.parse(at) - Date.parse(entry.doors_open_at), 3_600_000);
+  await assertAccessible(page);
+});
+
+scenario("a theatre with typed rows and a child's price saves itself, in the venue's time", async (device) => {
+  const page = await open(device, "/console/new", { ...DESKTOP, timezoneId: "Asia/Tokyo" });
+  await press(page, "Publish and start selling");
+  await page.locator("[name=name][aria-invalid]:focus").waitFor();
+  await beginEvent(page, "The Tempest", "Old Theater");
+  await page.selectOption('[name="venue/time_zone"]', "Europe/Berlin");
+  await page.selectOption("[name=currency]", "EUR");
+  await page.getByLabel("Rows", { exact: true }).check();
+  for (const [column, value] of Object.entries({ row: "A-C", gaps: "6", level: "Front" })) await fill(page, `plan/lines/0/${column}`, value);
+  await press(page, "Add a line");
+  await fill(page, "plan/lines/1/level", "Back");
+  await page.getByRole("button", { name: "Stalls, Row D, Seat 1", exact: true }).click();
+  await fill(page, "prices/0", "40");
+  await fill(page, "prices/1", "24,50");
+  await page.getByText("Ticket types", { exact: true }).click();
+  await press(page, "Add Child, 50%");
+  await press(page, "Use this plan");
+  await see(page, "Draft saved.");
+
+  await page.reload();
+  await fill(page, "venue/name", "Old Theatre");
+  await page.getByText("Picture and text", { exact: true }).click();
+  await page.setInputFiles("input[accept^=image]", demoFile("photos/rocket.jpg"));
+  await page.locator(".buyers-view img").waitFor();
+  await page.getByText("Dynamic prices", { exact: true }).click();
+  await page.getByLabel("By demand").first().check();
+  await fill(page, "pricing/0/floor", "30");
+  await fill(page, "pricing/0/ceiling", "60");
+  await page.locator(".chart canvas").waitFor();
+  await assertAccessible(page);
+  const event = (events.theatre = await publish(page));
+
+  assert.ok(event.starts_local.startsWith(`${DAY}T20:00`));
+  assert.deepEqual([event.sale.seats, event.prices.map(({ amount }) => amount), event.images.length], [48, [4000, 2450], 1]);
+  assert.deepEqual(event.ticket_types.map(({ name, percent_bps: share }) => [name, share]), [["Child", 5000]]);
+  const { rows } = (await call("GET", `/layout/${event.layout}`)).sections[0];
+  assert.deepEqual([rows[0].aisles, rows[3].seats[0][4]], [[6], "accessible"]);
+  const venues = await call("GET", "/venue?consistency=linearizable");
+  assert.deepEqual(venues.data.map(({ name }) => name).sort(), ["Cellar", "Old Theatre"], "a correction creates no second venue");
+});
+
+scenario("staff block seats, set some aside for a code, and sell a child's ticket", async (device) => {
+  const page = await open(device, `/console/e/${events.theatre.id}/seats`);
+  const area = await page.locator(".rectangle").boundingBox();
+  await page.mouse.move(area.x + 2, area.y + 2);
+  await page.mouse.down();
+  await page.mouse.move(area.x + area.width / 2, area.y + area.height - 2);
+  await page.mouse.up();
+  await page.getByRole("button", { name: /^Block \d+ seats/ }).click();
+  await fill(page, "reason", "Cameras");
+  await page.keyboard.press("Enter");
+  await heading(page, "No seats selected");
+  await page.getByText("Select by row and number").click();
+  await fill(page, "seats", "11-12");
+  await press(page, "Select");
+  await assertAccessible(page);
+  await press(page, "Set 2 seats aside");
+  await fill(page, "name", "Press");
+  await page.keyboard.press("Enter");
+  await closed(page);
+
+  await tab(page, "Codes");
+  await page.getByRole("cell", { name: "Press" }).waitFor();
+  await press(page, "Create a code");
+  await fill(page, "code", "PRESS");
+  await fill(page, "percent_bps", "100");
+  await fill(page, "tickets_max", "2");
+  await page.selectOption("[name=allocation]", "Press");
+  await assertAccessible(page);
+  await press(page, "Create a code");
+  await see(page, "0 of 2");
+
+  await tab(page, "Box office");
+  await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
+  await press(page, "Continue with 1 ticket");
+  await page.selectOption("[name=type]", "Child");
+  await page.getByRole("button", { name: /^Take €(20\.00|12\.25) in cash/ }).click();
+  await heading(page, "Sold for");
+});
+
+scenario("a stadium comes from a seats.io file, and is duplicated", async (device) => {
+  const page = await open(device, "/console/new");
+  await beginEvent(page, "Cup Final", "Arena North");
+  await page.getByLabel("File", { exact: true }).check();
+  await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithErrors.json"));
+  await page.locator(".problems.error li").first().waitFor();
+  await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithSections.json"));
+  await see(page, /^[\d,]+ places$/);
+  for (const input of await page.locator("[name^='prices/']").all()) await input.fill("55");
+  await assertAccessible(page);
+  assert.ok((await publish(page)).sale.seats > 100);
+
+  await press(page, "Duplicate");
+  await fill(page, "dates/0", `${DAY}T15:00`);
+  await press(page, "Add a date");
+  await press(page, "Create 2 events");
+  await page.locator("tr", { hasText: "Draft" }).nth(1).getByRole("link").click();
+  await press(page, "Delete draft");
+  await page.locator("dialog .button").click();
+  await heading(page, "Events");
+  await eventually("one draft", async () => (await page.locator("tr", { hasText: "Draft" }).count()) === 1);
+  await assertAccessible(page);
+});
+
+async function correctPrice(page, price, button = "Correct the price") {
+  await press(page, "Correct");
+  await fill(page, "price", price);
+  await fill(page, "reason", "A typing error.");
+  await press(page, "Correct the price");
+  if (button !== "Correct the price") await press(page, button);
+  await closed(page);
+}
+
+async function setCapacity(page, capacity) {
+  await press(page, "Change capacity");
+  await fill(page, "capacity", capacity);
+  await press(page, "Save");
+  await closed(page);
+}
+
+const places = (quantity) => ({ areas: [{ area: 0, quantity }] });
+
+scenario("an evening: a wrong price is corrected, and added places go to the waiting list", async (device) => {
+  const { club } = events;
+  await buy(await createPerson({ isGuest: true }), club, places(1));
+  const page = await open(device, `/console/e/${club.id}/settings`);
+  await correctPrice(page, "20");
+  await correctPrice(page, "25", "Pause, correct and resume");
+  await page.getByText("Tax", { exact: true }).click();
+  await fill(page, "tax", "19");
+  await press(page, "Save changes");
+  await see(page, "Saved.");
+  await assertAccessible(page);
+  const guest = await call("POST", "/user/guest", { body: { email: newEmail("jm"), name: "Jürgen Müller" } });
+  assert.equal((await buy({ token: guest.access_token }, club, places(3))).total.amount, 7500);
+
+  await tab(page, "Seats");
+  await setCapacity(page, "4");
+  const fan = await createPerson();
+  await call("POST", `/event/${club.id}/waitlist`, { ...fan, body: { quantity: 2 } });
+  await setCapacity(page, "54");
+  await see(page, "Offered until");
+  await assertAccessible(page);
+  assert.equal((await call("GET", `/event/${club.id}/waitlist`, fan)).offer.total.amount, 5000);
+});
+
+scenario("an evening: a cash sale and a refund; report, CSV and the provider agree", async (device) => {
+  const page = await open(device, `/console/e/${events.club.id}/sell`, PHONE);
+  await page.locator(".stepper button").last().click({ clickCount: 2 });
+  await press(page, "Continue with 2 tickets");
+  await heading(page, "€50.00 to pay");
+  await assertAccessible(page);
+  await page.getByRole("button", { name: "Take €50.00 in cash" }).dblclick();
+  await page.evaluate(() => void (window.print = () => {}));
+  await press(page, "Print tickets");
+  await page.locator(".printout .qr").nth(1).waitFor({ state: "attached" });
+
+  await tab(page, "Orders");
+  await fill(page, "q", "muller");
+  await eventually("one match", async () => (await page.locator("tbody tr").count()) === 1);
+  await assertAccessible(page);
+  await press(page, "Jürgen Müller");
+  await page.getByRole("checkbox").first().check();
+  await press(page, "Refund 1 ticket");
+  await press(page, "Refund €25.00");
+  await see(page, "Refund made");
+  await assertAccessible(page);
+
+  await tab(page, "Orders");
+  const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Orders as CSV")]);
+  const [head, ...rows] = (await readFile(await file.path(), "utf8")).trim().split(/\r?\n/).map((line) => line.split(","));
+  const net = (payment) => rows.filter((row) => row.includes(payment)).reduce((sum, row) => sum + Number(row[head.indexOf("net")].replace(".", "")), 0);
+  assert.deepEqual([net("online"), net("cash")], [255_000, 5000]);
+  await tab(page, "Overview");
+  await page.locator(".key-figures > div", { hasText: "Net" }).getByText("€2,600.00").waitFor();
+  await page.locator("tr", { hasText: "Online" }).getByText("€2,550.00").waitFor();
+  await page.locator("tr", { hasText: "Grace Hopper" }).getByText("€50.00").first().waitFor();
+  await page.locator(".chart canvas").waitFor();
+  await assertAccessible(page);
+  const headers = { Authorization: `Bearer ${(await readFile(dev.provider.key_file, "utf8")).trim()}` };
+  await eventually("the same sum at the provider", async () => {
+    const ledger = (await (await fetch(`${dev.provider.url}/sandbox/ledger`, { headers })).text()).trim().split("\n").map((line) => JSON.parse(line));
+    return ledger.reduce((sum, { captured, refunded }) => sum + captured - refunded, 0) === net("online");
+  });
+});
+
+scenario("a gate gets its link, and the event is postponed and cancelled", async (device) => {
+  const page = await open(device, `/console/e/${events.club.id}/door`);
+  await fill(page, "name", "North");
+  await press(page, "Add gate");
+  assert.match(await page.inputValue("[name=link]"), /\/gate#./);
+  await assertAccessible(page);
+  await press(page, "Close");
+  await press(page, "Close gate");
+  await page.locator("dialog .button").click();
+  await see(page, "Open again");
+
+  await tab(page, "Settings");
+  await press(page, "Postpone");
+  await see(page, "This affects 3 orders with 5 tickets, worth €2,600.00.");
+  await press(page, "Postpone");
+  await see(page, "No date yet");
+  await press(page, "Cancel the event");
+  await see(page, "€50.00 was paid in cash. Your staff must hand it back.");
+  await page.fill("dialog input", "Night Shift");
+  await press(page, "Cancel the event");
+  await page.locator(".state.is-cancelled").waitFor();
+});
+
+scenario("a colleague joins the team, and finds nothing of another's event", async (device) => {
+  const colleague = await createPerson();
+  const page = await open(device, "/console/team");
+  await see(page, "will not see your events");
+  await fill(page, "email", colleague.email);
+  await press(page, "Give access");
+  await see(page, "not confirmed yet");
+  await assertAccessible(page);
+  const token = (await mailedLink(colleague.email, "email")).split("/").pop();
+  await call("POST", "/user/email/confirm", { ...colleague, body: { token } });
+  await press(page, "Give access");
+  await page.getByRole("cell", { name: colleague.email }).waitFor();
+
+  const other = await device();
+  await logIn(other, colleague, `/console/e/${events.theatre.id}/orders`);
+  await heading(other, "Event not found");
+  const { access_token: access } = await call("POST", "/session", { body: { email: colleague.email, password: PASSWORD } });
+  for (const part of ["sale", "order", "ticket", "report", "promo", "scan", "waitlist/entry"]) {
+    const response = await fetch(`${BASE_URL}/event/${events.theatre.id}/${part}`, { headers: { Authorization: `Bearer ${access}` } });
+    assert.equal(response.status, 404, part);
+  }
+  await tab(other, "Events");
+  await press(other, "Import a list");
+  const csv = `name;start;venue;city;country;capacity;price;currency\nQuartets;${DAY} 19:30;Old Hall;Berlin;DE;450;45,00;EUR\nNo date;;Old Hall;Berlin;DE;450;45;EUR`;
+  await other.setInputFiles("dialog [type=file]", { name: "season.csv", mimeType: "text/csv", buffer: Buffer.from(csv) });
+  await see(other, "1 event created.");
+  await other.locator(".problems.error", { hasText: "line 3" }).waitFor();
+  await press(other, "Close");
+  await other.getByRole("link", { name: "Quartets" }).waitFor();
+  assert.equal(await other.locator("tbody tr").count(), 1);
+});
+
+scenario("with two of three nodes stopped, Cluster opens on the third and says so", async (device) => {
+  const page = await open(device, "/console/venues");
+  await page.getByRole("cell", { name: "Old Theatre" }).waitFor();
+  await assertAccessible(page);
+  await tab(page, "Cluster");
+  await heading(page, "Bookings work");
+  const signal = (name) => dev.nodes.slice(1).forEach(({ pid }) => process.kill(pid, name));
+  signal("SIGSTOP");
+  try {
+    const outsider = await device(PHONE);
+    await outsider.goto("/console");
+    await press(outsider, "Can’t log in? Check the cluster");
+    await fill(outsider, "token", dev.tokens.operator);
+    await press(outsider, "Show the cluster");
+    await heading(outsider, "No quorum: fans can browse, but not book");
+    await see(outsider, "2 of 3 nodes do not respond.");
+    await assertAccessible(outsider);
+    await heading(page, "No quorum");
+  } finally {
+    signal("SIGCONT");
+  }
+});

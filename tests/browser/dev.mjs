@@ -1,0 +1,33 @@
+// A new `boxoffice dev --empty`, for tests that begin where a new organiser does. It sets the variables that cluster.mjs reads.
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+
+/** Returns what `dev` prints when it is ready, and `stop`. */
+export async function startDev(staff) {
+  const folder = await mkdtemp(join(tmpdir(), "boxoffice-console-"));
+  const data = join(folder, "data");
+  const child = spawn(process.env.BOXOFFICE, ["dev", "--empty", "--port", "0", "--data", data], { stdio: ["ignore", "pipe", "inherit"] });
+  const exited = once(child, "exit");
+  process.on("exit", () => child.kill("SIGINT"));
+  const [line] = await Promise.race([once(createInterface(child.stdout), "line"), exited]);
+  if (typeof line !== "string") throw new Error(`boxoffice dev ended with ${line}`);
+  const ready = JSON.parse(line);
+  Object.assign(process.env, {
+    BASE_URL: ready.nodes[0].url,
+    SANDBOX_URL: ready.provider.url,
+    MAIL_DIR: join(data, "mail"),
+    STAFF_EMAIL: staff.email,
+    STAFF_PASSWORD: staff.password,
+  });
+  const stop = async () => {
+    child.kill("SIGINT");
+    await exited;
+    await rm(folder, { recursive: true, force: true });
+  };
+  return { ...ready, stop };
+}
