@@ -34,8 +34,11 @@ pub struct Table<I> {
     pub header: &'static [&'static str],
     /// The account whose name a record shows.
     pub user: fn(&Found<I>, I) -> Option<UserId>,
-    pub row: fn(&Found<I>, I, &People, &Cells) -> Option<Vec<String>>,
+    pub row: fn(&Found<I>, I, &People, &Cells) -> Option<Row>,
 }
+
+/// One cell for each column.
+pub type Row = Vec<String>;
 
 /// Formats amounts and times for the cells of an event's export.
 pub struct Cells {

@@ -1,7 +1,7 @@
 //! The states of seats, sales, holds, orders, payment attempts and refunds.
 
 use minicbor::{CborLen, Decode, Encode};
-use strum::{IntoStaticStr, VariantNames};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen)]
 #[cbor(index_only)]
@@ -84,7 +84,7 @@ pub enum HoldState {
 }
 
 /// State of an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum OrderState {

@@ -6,7 +6,7 @@ use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::seats::{Conflict, DeadCode, Gate};
 use boxoffice_ledger::ticket_types::TicketType;
-use boxoffice_ledger::tickets::{Direction, LastScan, ScanReason, TicketRecord, TicketState};
+use boxoffice_ledger::tickets::{Direction, ScanReason, TicketRecord};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::Serialize;

@@ -361,6 +361,7 @@ pub struct TicketPage {
 }
 
 /// The result of paying.
+#[allow(clippy::large_enum_variant)] // It is returned once, and never stored.
 #[derive(Clone, Debug)]
 pub enum Payment {
     /// The hold is paid, and the tickets are issued.

@@ -17,7 +17,7 @@ use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::WrongState;
 use crate::error::HttpProblem;
-use crate::export::{self, Cells, Table};
+use crate::export::{self, Cells, Row, Table};
 use crate::extract::{ClientAddress, Linearizable, Paging, Path, Query};
 use crate::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
 use crate::response::{HttpResult, JsonResponse, JsonResult};
@@ -194,7 +194,7 @@ static ORDERS: Table<OrderId> = Table {
     row,
 };
 
-fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Vec<String>> {
+fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Row> {
     let (event, order) = (&found.event.event, found.sale.order_ref(id)?);
     let (buyer, takings) = (PersonOut::new(order.user, people), order.takings(event.tax_bps.unwrap_or(0)));
     let (receipt, time) = if order.receipt > 0 { (order.receipt.to_string(), cells.time(order.confirmed_at)) } else { Default::default() };

@@ -18,7 +18,7 @@ use super::seat::{AreaOut, SeatOut};
 use crate::backend::{Caller, Found, People, RecordQuery};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::HttpProblem;
-use crate::export::{self, Cells, Table};
+use crate::export::{self, Cells, Row, Table};
 use crate::extract::{Linearizable, Paging, Path, Query, number};
 use crate::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
 use crate::response::{HttpResult, JsonResponse, JsonResult};
@@ -224,7 +224,7 @@ static TICKETS: Table<TicketId> = Table {
     row,
 };
 
-fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) -> Option<Vec<String>> {
+fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) -> Option<Row> {
     let sale = &*found.sale;
     let StaffTicket { record, state, last_scan } = StaffTicket::new(sale, id, found.at)?;
     let (scanned_at, gate) = last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();

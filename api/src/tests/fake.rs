@@ -4,6 +4,7 @@ mod archive;
 mod backend;
 pub mod backup;
 pub mod changes;
+mod events;
 mod gates;
 mod guest;
 pub mod identity;
@@ -16,6 +17,7 @@ pub mod price;
 mod promo;
 mod queue;
 mod reads;
+mod records;
 mod search;
 mod team;
 mod waitlist;
@@ -30,7 +32,7 @@ use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::plan::*;
 use boxoffice_ledger::states::{AttemptState, SaleState, SeatState};
-use boxoffice_ledger::tickets::{EntryTerms, TicketRecord, TicketState};
+use boxoffice_ledger::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use parking_lot::Mutex;
 
@@ -249,60 +251,20 @@ impl Fake {
         Arc::new(Performer { id: performer_id(), name: "Midnight Radio".into(), genre: "band".into(), owner: None, version: 1 })
     }
 
-    fn view(&self, event: Option<NewEvent>) -> EventView {
-        let draft = self.inner.lock().draft;
-        let terms = SaleTerms {
-            currency: euro(),
-            prices: vec![12_500, 9_900],
-            per_user_limit: 6,
-            lapses_max: 0,
-            hold_ttl: Millis::from_secs(480),
-            orphan_rule: false,
-            opens_at: None,
-            opens_by_hand: false,
-            refunds: RefundPolicy::default(),
-            entry: EntryTerms::default(),
-            pricing: vec![],
-        };
-        let event = event.unwrap_or_else(|| NewEvent {
+    /// The view of an event that was saved, or of the usual one.
+    fn view(&self, saved: Option<Event>) -> EventView {
+        let terms = SaleTerms { per_user_limit: 6, lapses_max: 0, ..SaleTerms::new(euro(), vec![12_500, 9_900]) };
+        let event = saved.unwrap_or_else(|| Event {
             name: "Midnight Radio, Arena North".into(),
             description: "One night.".into(),
             category: "concert".into(),
-            venue: venue_id(),
             performers: vec![performer_id()],
-            starts_at: Timestamp(1_900_000_000_000_000),
-            sales_end: None,
-            terms,
-            status: if draft { EventStatus::Draft } else { EventStatus::Published },
-            images: vec![image_id()],
-            ends_at: None,
-            details: Default::default(),
-        });
-        let event = Event {
-            id: event_id(),
-            name: event.name,
-            description: event.description,
-            category: event.category,
-            venue: event.venue,
-            performers: event.performers,
-            starts_at: event.starts_at,
-            previous_start: None,
-            sales_end: event.sales_end,
-            first_start: None,
-            news: 0,
-            known_start: None,
-            plan: plan_hash(),
-            terms: event.terms,
-            owner: UserId(1),
-            status: event.status,
+            status: if self.inner.lock().draft { EventStatus::Draft } else { EventStatus::Published },
             provisioned: true,
             version: 4,
-            images: event.images,
-            duration: event.ends_at.map(|end| end.since(event.starts_at)),
-            organiser: event.details.organiser,
-            palette: event.details.palette,
-            min_age: event.details.min_age,
-        };
+            images: vec![image_id()],
+            ..Event::new(event_id(), UserId(1), venue_id(), plan_hash(), Timestamp(1_900_000_000_000_000), terms)
+        });
         let performers = vec![self.the_performer()];
         EventView { event: Arc::new(event), venue: self.the_venue(), performers, sale: Some(sale()), media_base: "".into() }
     }
@@ -334,6 +296,7 @@ impl Fake {
             issued_at: EXPIRES,
             moved: false,
             offer: None,
+            ticket_type: None,
         };
         vec![TicketView {
             ticket: record,

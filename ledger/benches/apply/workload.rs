@@ -95,6 +95,8 @@ pub fn on_sale(price: u64) -> (SeatLedger, Clock) {
         refunds: boxoffice_ledger::command::RefundPolicy::default(),
         entry: EntryTerms::default(),
         pricing: vec![],
+        ticket_types: Vec::new(),
+        version: 0,
     };
     apply(SeatCommand::CreateEvent { event: event(), plan: hash, terms });
     apply(SeatCommand::SetSale { request: request(u64::MAX), event: event(), action: SaleAction::Open });

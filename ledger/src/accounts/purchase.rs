@@ -246,7 +246,9 @@ mod tests {
             void: false,
             issued_at: confirmed_at,
             moved: false,
-            offer: None, ticket_type: None };
+            offer: None,
+            ticket_type: None,
+        };
         let (total, tickets, state) = (12_500 * u64::from(count), count.into(), OrderState::Confirmed);
         let (revision, discount, refunded, receipt) = (1, 0, 0, 20_000);
         let order =

@@ -49,7 +49,9 @@ fn ticket(user: u64, id: u64, epoch: u64, void: bool) -> Delivery {
         void,
         issued_at: Timestamp(3),
         moved: false,
-        offer: None, ticket_type: None })
+        offer: None,
+        ticket_type: None,
+    })
 }
 
 fn order(user: u64, id: u64, revision: u64) -> Delivery {

@@ -51,7 +51,10 @@ fn terms(line: &Line<'_>) -> SaleTerms {
         opens_by_hand: false,
         refunds: crate::command::RefundPolicy::default(),
         entry: EntryTerms::default(),
-        pricing: vec![], ticket_types: Vec::new(), version: 0 }
+        pricing: vec![],
+        ticket_types: Vec::new(),
+        version: 0,
+    }
 }
 
 fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
@@ -102,7 +105,11 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
                 duration: line.text("lasts").map(|_| Millis(line.number("lasts", 0))),
                 organiser: None,
                 palette: None,
-                min_age: line.text("age").map(|_| line.number("age", 0) as u8), delivered_terms: 0, is_undated: false, tax_bps: None };
+                min_age: line.text("age").map(|_| line.number("age", 0) as u8),
+                delivered_terms: 0,
+                is_undated: false,
+                tax_bps: None,
+            };
             CatalogCommand::PutEvent { request, event }
         }
         "provisioned" => CatalogCommand::Provisioned { event: EventId(id), terms: 0 },

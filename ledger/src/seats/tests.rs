@@ -68,7 +68,10 @@ fn terms() -> SaleTerms {
         opens_by_hand: false,
         refunds: RefundPolicy::default(),
         entry: EntryTerms::default(),
-        pricing: vec![], ticket_types: Vec::new(), version: 0 }
+        pricing: vec![],
+        ticket_types: Vec::new(),
+        version: 0,
+    }
 }
 
 fn hold(number: u128, seats: &[u32], areas: &[(u16, u32)]) -> SeatCommand {
@@ -262,7 +265,9 @@ fn outcomes() -> Vec<SeatOutcome> {
         promo: None,
         currency,
         expires_at: Timestamp(1_790_000_000_000_000),
-        order: Some(order_id(1)), tickets: None };
+        order: Some(order_id(1)),
+        tickets: None,
+    };
     let first = HoldInfo { state: HoldState::Active, areas: vec![], order: None, ..info.clone() };
     let confirmation = Confirmation { order: order_id(1), hold: hold_id(1), receipt: 300, tickets: 2, total: 5000, currency };
     vec![
@@ -292,7 +297,17 @@ fn ticket_scenario() -> Vec<SeatCommand> {
     let scan = |direction, named: Option<(TicketId, u32)>, offline_at| {
         let claim = named.map(|(ticket, epoch)| Claim { event, ticket, epoch });
         let doors = (Timestamp(0), Timestamp(1_790_000_000_000_000));
-        TicketAction::Scan(Scan { gate: "North 3".to_string(), nonce: 9, direction, claim, doors, offline_at, by: None, day_began: Timestamp(0), is_by_hand: false })
+        TicketAction::Scan(Scan {
+            gate: "North 3".to_string(),
+            nonce: 9,
+            direction,
+            claim,
+            doors,
+            offline_at,
+            by: None,
+            day_began: Timestamp(0),
+            is_by_hand: false,
+        })
     };
     let email = || "b@example.com".to_string();
     let actions = vec![

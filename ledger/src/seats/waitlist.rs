@@ -9,6 +9,7 @@
 //! ```
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
 
 use super::event::EventSale;
 use super::hold::{Buyer, Picked};

@@ -39,6 +39,8 @@ pub fn terms() -> SaleTerms {
         refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
         entry: EntryTerms::default(),
         pricing: vec![],
+        ticket_types: Vec::new(),
+        version: 0,
     }
 }
 

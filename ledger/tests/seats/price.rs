@@ -93,7 +93,7 @@ pub fn change(change: &PriceChange) -> String {
         }
         PriceCause::TierExhausted { tier, taken } => format!("exhausted tier={tier} taken={taken}"),
         PriceCause::TierReopened { tier, taken } => format!("reopened tier={tier} taken={taken}"),
-        PriceCause::Policy { policy, taken, reason } => format!("{} taken={taken} {reason}", policy.into_str()),
+        PriceCause::Policy { policy, taken, reason, .. } => format!("{} taken={taken} {reason}", policy.into_str()),
     };
     format!("{} {}: {}->{} {why}", change.version, render::time(change.at), change.from, change.to)
 }

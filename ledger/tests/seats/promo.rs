@@ -27,6 +27,7 @@ pub fn action(words: &Words<'_>) -> PromoAction {
         budget: words.number("budget"),
         from: words.get("since").map(moment),
         until: words.get("until").map(moment),
+        tickets_max: None,
     };
     PromoAction::Create { code, terms, currency: words.get("currency").and_then(Currency::parse) }
 }

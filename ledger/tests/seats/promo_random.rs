@@ -215,8 +215,7 @@ proptest! {
         let terms = PromoTerms {
             discount, allocation: flag.then(|| text.clone()),
             uses_max: Some(b), per_user_max: flag.then_some(c), budget: Some(a), from: None,
-            until: None,
-        };
+            until: None, tickets_max: None };
         let seats = seats.into_iter().map(SeatIndex).collect();
         let areas = vec![(AreaIndex(b as u16), c)];
         let action = match kind {

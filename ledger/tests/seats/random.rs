@@ -119,6 +119,8 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             doors: (house::START, house::START.plus(Millis::from_secs(100_000))),
             offline_at: seat.is_multiple_of(5).then_some(house::START.plus(Millis::from_secs(u64::from(seat)))),
             by: None,
+            day_began: Timestamp(0),
+            is_by_hand: false,
         }),
         36 | 37 => TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: false },
         _ if flag => TicketAction::Withdraw { ticket, user },
@@ -460,6 +462,8 @@ fn hostile_action(
             doors: (Timestamp(b), Timestamp(c)),
             offline_at: flag.then_some(Timestamp(b)),
             by: None,
+            day_began: Timestamp(0),
+            is_by_hand: false,
         }),
     }
 }

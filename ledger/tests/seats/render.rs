@@ -233,6 +233,7 @@ fn ticket_word(what: TicketChange) -> &'static str {
         TicketChange::Void => "void",
         TicketChange::CheckedIn => "in",
         TicketChange::CheckedOut => "out",
+        TicketChange::ScanUndone => "undone",
     }
 }
 

@@ -298,7 +298,7 @@ impl Script {
         if words.plain[0] == "policy" {
             let text = words.plain.get(2).map_or_else(|| words.get("is").unwrap(), |text| *text);
             let (policy, reason) = (price::policy(text), words.get("reason").map_or_else(|| "because".into(), repeated));
-            return SeatCommand::SetPolicy { request, event, level, policy, reason };
+            return SeatCommand::SetPolicy { request, event, level, policy, reason, price: None };
         }
         let now = self.sale().price_view(level).map_or((0, 0), |view| (view.version, view.price));
         let version = words.number("version").map_or(now.0, |version| version as u32);
@@ -382,6 +382,8 @@ fn scan(words: &Words<'_>, next_key: u128) -> Scan {
         doors: (moment(open), moment(close)),
         offline_at: words.get("offline").map(moment),
         by: words.number("by").map(user_id),
+        day_began: Timestamp(0),
+        is_by_hand: false,
     }
 }
 
@@ -402,6 +404,7 @@ pub fn bounds(words: &Words<'_>) -> HoldBounds {
         total_step: number("step"),
         most_total: number("most"),
         sale_round: words.number("round"),
+        is_in_person: false,
     }
 }
 

@@ -72,6 +72,8 @@ impl Season {
             refunds: RefundPolicy::default(),
             entry: EntryTerms::default(),
             pricing: Vec::new(),
+            ticket_types: Vec::new(),
+            version: 0,
         };
         self.apply(&SeatCommand::CreateEvent { event, plan: PLAN, terms })?;
         let request = self.request();

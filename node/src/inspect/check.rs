@@ -13,7 +13,6 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::order_of;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::tickets::TicketRecord;
@@ -153,14 +152,12 @@ pub fn check_provisioned<'a>(catalog: &CatalogLedger, seats: impl Fn(EventId) ->
 }
 
 fn issued(sale: &EventSale) -> impl Iterator<Item = TicketRecord> {
-    sale.tickets_after(None, usize::MAX, |_| true).into_iter().filter_map(|ticket| sale.ticket(ticket))
+    sale.orders().flat_map(|order| order.tickets()).filter_map(|(ticket, _)| sale.ticket(ticket))
 }
 
 /// Orders with tickets.
 fn orders(sale: &EventSale) -> Vec<OrderId> {
-    let mut orders: Vec<OrderId> = sale.tickets_after(None, usize::MAX, |_| true).into_iter().map(|ticket| order_of(ticket).0).collect();
-    orders.dedup();
-    orders
+    sale.orders().filter(|order| !order.tickets.is_empty()).map(|order| order.id).collect()
 }
 
 /// Whether invariants between groups can be checked.

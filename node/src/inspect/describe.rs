@@ -54,7 +54,9 @@ fn of_catalog(command: &CatalogCommand) -> CommandView {
             vec![("performer", performer.id.to_string()), ("version", performer.version.to_string())]
         }
         CatalogCommand::PutEvent { event, .. } => vec![("event", event.id.to_string()), ("version", event.version.to_string())],
-        CatalogCommand::Provisioned { event } => vec![("event", event.to_string())],
+        CatalogCommand::Provisioned { event, .. } | CatalogCommand::DeleteEvent { event, .. } | CatalogCommand::Exported { event, .. } => {
+            vec![("event", event.to_string())]
+        }
         CatalogCommand::Summaries(lines) => vec![("events", lines.len().to_string())],
         CatalogCommand::Views(lines) => vec![("events", lines.len().to_string())],
         CatalogCommand::Webhook(command) => return nested("webhook", command, of_webhook(command)),
@@ -85,7 +87,7 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         SeatCommand::Hold { event, hold, user, choice, .. } => {
             vec![("event", event.to_string()), ("hold", hold.to_string()), ("user", user.to_string()), ("choice", choice_text(choice))]
         }
-        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } => {
+        SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } | SeatCommand::SetTypes { event, hold, .. } => {
             vec![("event", event.to_string()), ("hold", hold.to_string())]
         }
         SeatCommand::PayBegin { event, hold, user, order, attempt, .. } => vec![
@@ -115,6 +117,8 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         SeatCommand::SetPolicy { event, level, policy, .. } => {
             vec![("event", event.to_string()), ("level", level.0.to_string()), ("policy", variant(policy))]
         }
+        SeatCommand::SetTerms { event, terms, .. } => vec![("event", event.to_string()), ("version", terms.version.to_string())],
+        SeatCommand::SetCapacity { event, capacity, .. } => vec![("event", event.to_string()), ("capacity", capacity.to_string())],
         SeatCommand::Archive(command) => return named(command, of_archive(command)),
         SeatCommand::OutboxAck { acks } => vec![("targets", acks.len().to_string())],
         SeatCommand::Raise(level) => vec![("level", level.0.to_string())],
@@ -146,6 +150,7 @@ fn of_money(command: &MoneyCommand) -> Pairs {
         MoneyCommand::PaidElsewhere { event, order, refund, .. } | MoneyCommand::RefundRefused { event, order, refund, .. } => {
             (event, vec![("order", order.to_string()), ("refund", refund.to_string())])
         }
+        MoneyCommand::SellInPerson { event, hold, order, .. } => (event, vec![("hold", hold.to_string()), ("order", order.to_string())]),
         MoneyCommand::RefundNext { event, limit, .. } => (event, vec![("limit", limit.to_string())]),
         MoneyCommand::RefundsReported { event, order, .. } | MoneyCommand::Dispute { event, order, .. } => {
             (event, vec![("order", order.to_string())])
@@ -171,7 +176,7 @@ fn of_queue(command: &QueueCommand) -> Pairs {
 fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pairs {
     let mut about = vec![("event", event.to_string())];
     match action {
-        TicketAction::SetGate { gate, .. } => about.push(("gate", gate.clone())),
+        TicketAction::SetGate { gate, .. } | TicketAction::AddScanner { gate, .. } => about.push(("gate", gate.clone())),
         TicketAction::Scan(scan) => about.extend(scan.claim.map(|claim| ("ticket", claim.ticket.to_string()))),
         TicketAction::Offer { ticket, user, .. }
         | TicketAction::Withdraw { ticket, user }
@@ -179,7 +184,7 @@ fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pa
         | TicketAction::Claim { ticket, user, .. } => {
             about.extend([("ticket", ticket.to_string()), ("user", user.to_string())]);
         }
-        TicketAction::Decline { ticket, .. } => about.push(("ticket", ticket.to_string())),
+        TicketAction::Decline { ticket, .. } | TicketAction::UndoScan { ticket, .. } => about.push(("ticket", ticket.to_string())),
         TicketAction::EraseReasons { order } => about.push(("order", order.to_string())),
         TicketAction::HandOver { ticket, user, to } => {
             about.extend([("ticket", ticket.to_string()), ("user", user.to_string()), ("to", to.to_string())]);
@@ -317,7 +322,10 @@ mod tests {
         assert_eq!(of_seats(&asked).name, "refund_next");
         assert_eq!(of_seats(&asked).about.last(), Some(&About { name: "asked_by", value: user.to_string() }));
         assert_eq!(view::<SeatLedger>(GroupKind::Events, &SeatCommand::Pulse), "pulse");
-        assert_eq!(view::<CatalogLedger>(GroupKind::Catalog, &CatalogCommand::Provisioned { event }), format!("provisioned event={event}"));
+        assert_eq!(
+            view::<CatalogLedger>(GroupKind::Catalog, &CatalogCommand::Provisioned { event, terms: 0 }),
+            format!("provisioned event={event}")
+        );
         assert!(text(&super::command(GroupKind::Users, &Bytes::from_static(b"?"))).starts_with("unreadable reason="));
     }
 

@@ -117,7 +117,7 @@ impl Catalog for Service {
     async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>> {
         self.fresh(cx, CATALOG).await?;
         let wanted = place(name, city);
-        let id = self.current_names().venue(&wanted, owner_of_new(caller));
+        let id = self.current_names().venue(&wanted, owner_of_new(caller), self.single_organiser);
         // The index keeps former names.
         let venue = id.and_then(|id| self.catalog.read().venue(id).cloned());
         Ok(venue.filter(|venue| place(&venue.name, &venue.city) == wanted).map(Arc::new))

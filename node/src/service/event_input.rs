@@ -104,7 +104,7 @@ impl Service {
             PerformerRef::Name(name) => name,
         };
         self.barrier(write.cx, CATALOG).await?;
-        if let Some(id) = self.current_names().performer(&of_person(&name), owner_of_new(write.caller)) {
+        if let Some(id) = self.current_names().performer(&of_person(&name), owner_of_new(write.caller), self.single_organiser) {
             return Ok(id);
         }
         let write = part_of(write, &format!("performer {name}"));

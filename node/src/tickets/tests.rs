@@ -37,11 +37,12 @@ fn ticket() -> TicketRecord {
         issued_at: Timestamp(5),
         moved: false,
         offer: None,
+        ticket_type: None,
     }
 }
 
 fn pass() -> Pass {
-    Pass::of(&ticket(), EntryTerms::default().doors(STARTS))
+    Pass::of(&ticket(), EntryTerms::default().doors(STARTS, None))
 }
 
 fn keyring(signing_epoch: u32, oldest_epoch: u32) -> Keyring {
@@ -76,6 +77,8 @@ fn event() -> Event {
             refunds: boxoffice_ledger::command::RefundPolicy::default(),
             entry: EntryTerms::default(),
             pricing: Vec::new(),
+            ticket_types: Vec::new(),
+            version: 0,
         },
         owner: UserId(2),
         status: EventStatus::Published,
@@ -85,6 +88,9 @@ fn event() -> Event {
         organiser: None,
         palette: None,
         min_age: None,
+        delivered_terms: 0,
+        is_undated: false,
+        tax_bps: None,
     }
 }
 

@@ -83,7 +83,9 @@ pub async fn resolve(
     let moves = named.as_ref().filter(|venue| venue.id != event.venue && event.status == EventStatus::Draft);
     let hash = match &body.plan {
         None => moves.and_then(|venue| venue.plan).or(current.map(|_| event.plan)),
-        Some(Value::String(text)) => check.id::<PlanHash>("/plan", text),
+        Some(Value::String(text)) => {
+            PlanHash::parse(text).map_err(|_| check.add_problem("/plan", "invalid_id", "must be the id of a layout")).ok()
+        }
         Some(object) => {
             place.new_plan = uploaded_plan(check, object).await?;
             None

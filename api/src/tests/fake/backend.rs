@@ -8,8 +8,7 @@ use boxoffice_ledger::ids::*;
 use boxoffice_ledger::orders::Confirmation;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::plan::*;
-use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState, SaleState, SeatState};
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState, SeatState};
 use bytes::Bytes;
 
 use super::{EXPIRES, Fake, GROUP, ROUND, captured, euro, event_id, performer_id, plan_hash, venue_id};
@@ -19,76 +18,16 @@ use crate::wire::{Named, Rfc3339, Text, money};
 impl Backend for Fake {}
 
 #[async_trait]
-impl Events for Fake {
-    async fn list_events(&self, cx: Context, _: &EventFilter, _: usize, _: Option<&str>) -> BackendResult<Read<Page<EventView>>> {
-        self.enter("list_events")?;
-        self.read(cx, self.page())
-    }
-
-    async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>> {
-        self.enter("event")?;
-        self.known(event)?;
-        let hidden = self.inner.lock().draft && caller.is_none_or(|caller| caller.role == Role::Customer);
-        if hidden { Err(Failure::NotFound("event")) } else { self.read(cx, self.view(None)) }
-    }
-
-    async fn create_event(&self, _: WriteContext, event: NewEvent) -> BackendResult<Written<CreatedEvent>> {
-        self.enter("create_event")?;
-        let ready = !self.inner.lock().not_ready;
-        self.written(CreatedEvent { view: self.view(Some(event)), ready })
-    }
-
-    async fn update_event(&self, _: WriteContext, event: EventId, version: u64, patch: EventPatch) -> BackendResult<Written<EventView>> {
-        self.enter("update_event")?;
-        self.known(event)?;
-        if version != 4 {
-            return Err(Failure::Rejected(Rejection::VersionMismatch { current: 4 }, self.revision()));
-        }
-        let mut view = self.view(None);
-        let changed = Arc::make_mut(&mut view.event);
-        changed.version += 1;
-        changed.name = patch.name.unwrap_or_default();
-        changed.images = patch.images.unwrap_or_default();
-        self.written(view)
-    }
-
-    async fn publish_event(&self, _: WriteContext, event: EventId, _: Option<bool>) -> BackendResult<Written<EventView>> {
-        self.enter("publish_event")?;
-        self.known(event)?;
-        self.written(self.view(None))
-    }
-
-    async fn postpone_event(&self, _: WriteContext, event: EventId, starts_at: Timestamp) -> BackendResult<Written<EventView>> {
-        self.enter("postpone_event")?;
-        self.known(event)?;
-        let mut view = self.view(None);
-        let changed = Arc::make_mut(&mut view.event);
-        changed.previous_start = Some(changed.starts_at);
-        changed.starts_at = starts_at;
-        self.written(view)
-    }
-
-    async fn move_sale(&self, _: WriteContext, event: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
-        self.enter(&format!("move_sale {action:?}"))?;
-        self.known(event)?;
-        self.written(SaleState::Paused)
-    }
-
-    async fn block_seats(
-        &self,
-        _: WriteContext,
-        _: EventId,
-        seats: Vec<SeatIndex>,
-        action: BlockAction,
-        _: String,
-    ) -> BackendResult<Written<Vec<HoldId>>> {
-        self.enter(&format!("block_seats {action:?} {}", seats.len()))?;
-        self.written(vec![HoldId(7)])
-    }
-}
-
-#[async_trait]
 impl Catalog for Fake {
+    async fn find_venue(&self, _: Context, _: Caller, name: &str, _: &str) -> BackendResult<Option<Arc<Venue>>> {
+        Ok(Some(self.the_venue()).filter(|venue| venue.name == name))
+    }
+
+    async fn store_plan(&self, _: Context, _: &Plan) -> BackendResult<PlanHash> {
+        self.enter("store_plan")?;
+        Ok(plan_hash())
+    }
+
     async fn seat_map(&self, cx: Context, event: EventId) -> BackendResult<Read<SeatMap>> {
         self.enter("seat_map")?;
         self.known(event)?;
@@ -149,6 +88,17 @@ impl Catalog for Fake {
 
 #[async_trait]
 impl Booking for Fake {
+    async fn set_ticket_types(
+        &self,
+        write: WriteContext,
+        _: EventId,
+        hold: HoldId,
+        names: Vec<Option<String>>,
+    ) -> BackendResult<Written<HoldInfo>> {
+        self.enter(&format!("set_ticket_types {names:?}"))?;
+        self.written(self.the_hold(write.caller, hold)?)
+    }
+
     fn check_hold_capacity(&self, _: EventId) -> BackendResult<()> {
         if self.inner.lock().is_overloaded { Err(Failure::Overloaded(1_000)) } else { Ok(()) }
     }
@@ -194,6 +144,7 @@ impl Booking for Fake {
             currency: euro(),
             expires_at: EXPIRES,
             order: None,
+            tickets: None,
         };
         let mut inner = self.inner.lock();
         inner.holds.insert(hold.hold, hold.clone());
@@ -260,6 +211,9 @@ impl Orders for Fake {
                 held: 1,
                 sold: 1,
                 capacity: 120,
+                waiting: 0,
+                currency: Text(crate::wire::CurrencyCode(euro())),
+                takings: TakingsOut::default(),
                 refunds,
                 incidents: Default::default(),
             },
@@ -290,6 +244,8 @@ impl Orders for Fake {
                 refunds: vec![],
                 disputes: vec![],
                 attempts: if caller.role >= Role::Coordinator { vec![captured()] } else { vec![] },
+                in_person: None,
+                tax: None,
             },
         )
     }
@@ -381,6 +337,10 @@ impl Transfers for Fake {
 
 #[async_trait]
 impl Checkout for Fake {
+    async fn sell_in_person(&self, write: WriteContext, event: EventId, hold: HoldId, _: InPersonSale) -> BackendResult<Written<Payment>> {
+        self.pay(write, event, hold, "pm_test_ok".into()).await
+    }
+
     async fn pay(&self, write: WriteContext, _: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("pay {method}"))?;

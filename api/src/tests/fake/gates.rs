@@ -4,7 +4,8 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{Conflict, DeadCode, Gate};
-use boxoffice_ledger::tickets::{Direction, LastScan, ScanReason, TicketState};
+use boxoffice_ledger::tickets::{Direction, LastScan, ScanReason};
+use boxoffice_ledger::time::Timestamp;
 
 use super::{EXPIRES, Fake};
 use crate::backend::*;
@@ -20,15 +21,23 @@ impl Gates for Fake {
 
     async fn scan(&self, _: Context, caller: Caller, scan: ScanInput) -> BackendResult<Written<ScanView>> {
         self.enter(&format!("scan {} {} {:?}", scan.gate, scan.nonce, scan.direction))?;
-        match scan.code.as_str() {
+        let code = if let Shown::Code(code) = &scan.shown { code.as_str() } else { "" };
+        match code {
             "FORGED" => Err(Failure::NotAdmitted(ScanReason::BadCode)),
             "USED" => {
-                let used = Some(LastScan { at: EXPIRES, gate: "South".into() });
+                let used = Some(LastScan { at: EXPIRES, gate: "South".into(), is_by_hand: false });
                 Err(Failure::Rejected(Rejection::TicketRefused { reason: ScanReason::AlreadyUsed, used }, self.revision()))
             }
             _ => {
                 let ticket = self.tickets_of(caller.user).remove(0).ticket;
-                self.written(ScanView { ticket, initials: "AL".into(), direction: scan.direction, entries: 1, at: EXPIRES })
+                self.written(ScanView {
+                    ticket,
+                    initials: "AL".into(),
+                    direction: scan.direction,
+                    entries: 1,
+                    at: EXPIRES,
+                    ticket_type: None,
+                })
             }
         }
     }
@@ -43,7 +52,7 @@ impl Gates for Fake {
     ) -> BackendResult<Written<Vec<Uploaded>>> {
         self.enter(&format!("upload_scans {gate} {}", scans.len()))?;
         self.known(event)?;
-        let conflict = |scan: &OfflineScan| (scan.code == "FORGED").then_some(ScanReason::BadCode);
+        let conflict = |scan: &OfflineScan| (scan.shown == Shown::Code("FORGED".into())).then_some(ScanReason::BadCode);
         self.written(scans.iter().map(|scan| Uploaded { ticket: None, conflict: conflict(scan).map(Named) }).collect())
     }
 
@@ -51,12 +60,11 @@ impl Gates for Fake {
         self.enter("gate")?;
         self.known(event)?;
         let event = self.view(None).event;
-        let doors = event.doors();
         let dead = vec![
             DeadCode { ticket: TicketId::of_order(self.order_id(), 0), good_from: Some(3) },
             DeadCode { ticket: TicketId::of_order(self.order_id(), 1), good_from: None },
         ];
-        self.read(cx, GateView { event, doors, dead })
+        self.read(cx, GateView { event, time_zone: "Europe/Oslo".into(), issued: 5, admitted: 3, dead })
     }
 
     async fn scan_report(&self, cx: Context, _: Caller, event: EventId, _: usize, from: u32) -> BackendResult<Read<ScanReport>> {
@@ -71,26 +79,33 @@ impl Gates for Fake {
             at: EXPIRES,
             recorded_at: EXPIRES,
         };
-        let gates =
-            vec![Gate { name: "North".into(), ins: 3, outs: 1, refused: 2, users: vec![UserId(8)], is_closed: false, former: vec![] }];
+        let gates = vec![Gate {
+            name: "North".into(),
+            ins: 3,
+            outs: 1,
+            refused: 2,
+            users: vec![UserId(8)],
+            is_closed: false,
+            former: vec![],
+            undone: 0,
+        }];
         let (conflicts, next) = (vec![(from, conflict)], Some(from + 1));
         self.read(cx, ScanReport { issued: 5, admitted: 3, inside: 2, gates, conflict_count: 9, conflicts, next })
     }
 
-    async fn event_tickets(
-        &self,
-        cx: Context,
-        caller: Caller,
-        event: EventId,
-        state: Option<TicketState>,
-        _: usize,
-        _: Option<&str>,
-    ) -> BackendResult<Read<Page<EventTicket>>> {
-        self.enter(&format!("event_tickets {state:?}"))?;
+    async fn door_list(&self, _: Context, _: Caller, _: EventId, _: Option<TicketId>, _: usize) -> BackendResult<Read<Found<TicketId>>> {
+        self.without_records()
+    }
+
+    async fn add_scanner(&self, _: WriteContext, event: EventId, gate: String) -> BackendResult<Written<(UserId, Timestamp)>> {
+        self.enter(&format!("add_scanner {gate}"))?;
         self.known(event)?;
-        let ticket = self.tickets_of(caller.user).remove(0).ticket;
-        let scanned = Some(LastScan { at: EXPIRES, gate: "North".into() });
-        self.read(cx, Page { items: vec![EventTicket { ticket, state: TicketState::CheckedIn, scanned }], next: None })
+        self.written((UserId(8), self.view(None).event.doors().1))
+    }
+
+    async fn undo_scan(&self, _: WriteContext, _: EventId, _: TicketId, gate: Option<String>) -> BackendResult<Written<()>> {
+        self.enter(&format!("undo_scan {gate:?}"))?;
+        self.written(())
     }
 
     fn ticket_keys(&self) -> Vec<TicketKey> {

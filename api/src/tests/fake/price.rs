@@ -51,6 +51,10 @@ impl Fake {
 
 #[async_trait]
 impl Pricing for Fake {
+    fn current_prices(&self, event: EventId) -> Vec<u64> {
+        self.map(event).prices
+    }
+
     async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>> {
         self.enter("prices")?;
         self.known(event)?;

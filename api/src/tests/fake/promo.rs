@@ -20,7 +20,7 @@ impl Fake {
     }
 
     fn the_promo(&self, code: &str, terms: PromoTerms, active: bool) -> PromoView {
-        let tally = Tally { held: 1, used: 2, reserved: 300, spent: 600 };
+        let tally = Tally { held: 1, used: 2, reserved: 300, spent: 600, tickets: 0 };
         PromoView { code: code.into(), terms, active, created_at: EXPIRES, tally, currency: euro() }
     }
 
@@ -36,7 +36,9 @@ impl Promotions for Fake {
         self.known(event)?;
         match action {
             PromoAction::Create { code, terms, .. } => self.written(self.the_promo(&code, terms, true)),
-            PromoAction::Switch { code, active } => self.written(self.the_promo(&code, self.summer(), active)),
+            PromoAction::Change { code, active, terms } => {
+                self.written(self.the_promo(&code, terms.unwrap_or(self.summer()), active.unwrap_or(true)))
+            }
             PromoAction::Allocate { .. } => Err(Failure::Unknown),
         }
     }

@@ -91,7 +91,17 @@ fn doors_open_and_close_by_the_clock() {
     let claim = Some(Claim { event: EVENT, ticket: TicketId::of_order(order_id(1), 0), epoch: 1 });
     let doors = (Timestamp(HOUR_US), Timestamp(2 * HOUR_US));
     let scan = |nonce| {
-        let scan = Scan { gate: "North".to_string(), nonce, direction: Direction::In, claim, doors, offline_at: None, by: None, day_began: Timestamp(0), is_by_hand: false };
+        let scan = Scan {
+            gate: "North".to_string(),
+            nonce,
+            direction: Direction::In,
+            claim,
+            doors,
+            offline_at: None,
+            by: None,
+            day_began: Timestamp(0),
+            is_by_hand: false,
+        };
         SeatCommand::Ticket { request: request(300 + u128::from(nonce)), event: EVENT, action: TicketAction::Scan(scan) }
     };
     let late = apply(&mut ledger, standing(3, -6), &scan(1));

@@ -30,7 +30,17 @@ fn sale(ledger: &SeatLedger) -> &EventSale {
 fn scan(number: u64, direction: Direction, offline_at: Option<Timestamp>) -> SeatCommand {
     let claim = Some(Claim { event: EVENT, ticket: TicketId::of_order(order_id(1), 0), epoch: 1 });
     let doors = (Timestamp(0), Timestamp(u64::MAX));
-    let scan = Scan { gate: format!("Gate {number}"), nonce: number, direction, claim, doors, offline_at, by: None, day_began: Timestamp(0), is_by_hand: false };
+    let scan = Scan {
+        gate: format!("Gate {number}"),
+        nonce: number,
+        direction,
+        claim,
+        doors,
+        offline_at,
+        by: None,
+        day_began: Timestamp(0),
+        is_by_hand: false,
+    };
     SeatCommand::Ticket { request: request(u128::from(number) + 1000), event: EVENT, action: TicketAction::Scan(scan) }
 }
 

@@ -21,7 +21,14 @@ fn pricing() -> Vec<Policy> {
 }
 
 fn set(number: u128, level: u16, policy: Policy) -> SeatCommand {
-    SeatCommand::SetPolicy { request: request(number), event: EVENT, level: LevelIndex(level), policy, reason: "slow".to_string(), price: None }
+    SeatCommand::SetPolicy {
+        request: request(number),
+        event: EVENT,
+        level: LevelIndex(level),
+        policy,
+        reason: "slow".to_string(),
+        price: None,
+    }
 }
 
 fn reprice(level: u16, version: u32, from: u64) -> SeatCommand {

@@ -19,7 +19,9 @@ fn promo_scenario() -> Vec<SeatCommand> {
         per_user_max: Some(2),
         budget: Some(90_000),
         from: Some(Timestamp(1)),
-        until: Some(Timestamp(1_790_000_000_000_000)), tickets_max: None };
+        until: Some(Timestamp(1_790_000_000_000_000)),
+        tickets_max: None,
+    };
     let fixed = PromoTerms { discount: Discount::Fixed(300), ..PromoTerms::default() };
     let opens = PromoTerms { allocation: Some("Fans".to_string()), ..PromoTerms::default() };
     let aside = |put_back, seats: &[u32]| PromoAction::Allocate {

@@ -42,6 +42,7 @@ fn ticket() -> TicketRecord {
         issued_at: AT,
         moved: false,
         offer: None,
+        ticket_type: None,
     }
 }
 
