@@ -21,6 +21,10 @@ use crate::state::App;
 /// Rows per piece of the response. Writing them occupies a thread that serves requests, for about a millisecond.
 const ROWS: usize = 200;
 
+/// After each piece, an export rests this many times as long as it took, so that it leaves the processor to the sale.
+const REST: u32 = 15;
+const REST_MAX: Duration = Duration::from_millis(50);
+
 /// How long the names of one piece may take to load.
 const PIECE_TIME: Duration = Duration::from_secs(10);
 
@@ -72,12 +76,12 @@ pub fn response<I: Copy + Send + Sync + 'static>(app: App, cx: Context, found: F
     let first = stream::iter([Ok(Bytes::from_static("\u{feff}".as_bytes())), header.map(Bytes::from)]);
     let rows = stream::try_unfold((app, found, 0), move |(app, found, from)| async move {
         let Some(ids) = found.ids.get(from..).and_then(|rest| rest.chunks(ROWS).next()) else { return Ok(None) };
-        // Requests of buyers get their turn between the pieces.
-        tokio::task::yield_now().await;
         let users = ids.iter().filter_map(|&id| (table.user)(&found, id)).collect();
         let people = app.backend.people(Context { deadline: Instant::now() + PIECE_TIME, ..cx }, users).await;
         let people = people.map_err(|failure| io::Error::other(format!("failed to load names for an export: {failure:?}")))?;
+        let begun = Instant::now();
         let bytes = piece(&found, ids, &people, table)?;
+        tokio::time::sleep(begun.elapsed().saturating_mul(REST).min(REST_MAX)).await;
         Ok::<_, io::Error>(Some((bytes, (app, found, from + ROWS))))
     });
     let mut response = with_media_type("text/csv; charset=utf-8", Body::from_stream(first.chain(rows)));

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::shared::{buyer, cluster};
 
 /// The entries of a group's trail about an object, oldest first.
-async fn entries(reader: &Client, group: u32, trail: &str, about: impl Fn(&Value) -> bool) -> Vec<Value> {
+pub async fn entries(reader: &Client, group: u32, trail: &str, about: impl Fn(&Value) -> bool) -> Vec<Value> {
     let (mut found, mut cursor) = (Vec::new(), String::new());
     loop {
         let page = reader.get(&format!("/admin/audit?group={group}&trail={trail}&limit=100{cursor}")).await.expect(200);

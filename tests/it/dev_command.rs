@@ -116,7 +116,7 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
         assert_eq!(operator.get("/status").await.status, 200);
     }
     assert!(Client::at(dev.web()).get("/").await.text.contains("<html"), "the page is served");
-    walk_through(dev.web());
+    walk_through(dev.web(), folder.path());
     let listed = Client::at(dev.web()).get("/event?limit=100").await.expect(200);
     let has = |pointer: &str| listed["data"].as_array().expect("a list").iter().any(|event| event.pointer(pointer) == Some(&true.into()));
     assert!(has("/sale/queue") && has("/moving_prices"), "{listed}");
@@ -148,14 +148,15 @@ fn shell_blocks(path: &str) -> Vec<String> {
     text.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next()).map(str::to_owned).collect()
 }
 
-/// Runs the README's block of curl commands, with only the address changed.
-fn walk_through(base: &str) {
+/// Runs the README's blocks of curl commands, with only the address and the path of the binary changed.
+fn walk_through(base: &str, folder: &Path) {
     let script = shell_blocks("README.md").concat().replace("http://127.0.0.1:7480", base);
+    let script = script.replace("target/debug/boxoffice", &binary::boxoffice().to_string_lossy());
     assert!(script.contains(base), "the block names the address that dev prints");
     for walk in 1..=WALKS {
-        let output = Command::new("sh").args(["-e", "-u", "-c", &script]).output().expect("sh runs");
+        let output = Command::new("sh").args(["-e", "-u", "-c", &script]).current_dir(folder).output().expect("sh runs");
         let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-        if output.status.success() && err.is_empty() && out.matches("Ticket: tkt_").count() == 2 {
+        if output.status.success() && err.is_empty() && out.matches("Ticket: tkt_").count() == 2 && out.contains("/e/evt_") {
             return;
         }
         let told = format!("{script}\n--- printed\n{out}\n--- errors\n{err}");

@@ -49,6 +49,11 @@ pub async fn build_venue(coordinator: &Client, seats: u32) -> String {
     venue
 }
 
+/// A start for an event whose doors are open already.
+pub fn in_an_hour() -> String {
+    format!("{:.0}", jiff::Timestamp::now() + jiff::SignedDuration::from_hours(1))
+}
+
 /// The body of a request that creates an event.
 pub fn event_body(venue: &str, terms: &Terms) -> Value {
     let mut body = json!({

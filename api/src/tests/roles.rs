@@ -61,8 +61,12 @@ fn expected(route: &Route) -> Option<Role> {
             "/healthz" | "/metrics" | "/readyz" | "/problem/{code}" | "/layout/{hash}" | "/.well-known/jwks.json" | "/admin/claim",
         ) => None,
         (Verb::Get, "/readyz/reads" | "/layout/{hash}/compact" | "/.well-known/ticket-keys.json" | "/payment/provider") => None,
-        (Verb::Get, "/event/{id}/gate") | (Verb::Post, "/scan" | "/event/{id}/scan/offline") => Some(Role::Gate),
-        (Verb::Get, "/event/{id}/scan" | "/event/{id}/ticket") => Some(Role::Coordinator),
+        (Verb::Get, "/event/{id}/gate" | "/event/{id}/gate/ticket") => Some(Role::Gate),
+        (Verb::Post, "/scan" | "/event/{id}/scan/offline" | "/event/{id}/scan/undo") => Some(Role::Gate),
+        (Verb::Get, "/event/{id}/scan" | "/event/{id}/ticket" | "/event/{id}/order" | "/event/{id}/report") => Some(Role::Coordinator),
+        (_, "/user/event" | "/event/{id}/waitlist/entry" | "/order/{id}/print" | "/order/{id}/resend" | "/layout") => {
+            Some(Role::Coordinator)
+        }
         (_, path) if path.starts_with("/user/ticket") || path.starts_with("/user/transfer") => Some(Role::Customer),
         (Verb::Get, path) if ["/event", "/venue", "/performer"].iter().any(|open| path.starts_with(open)) => None,
         (Verb::Post, "/user" | "/session" | "/session/refresh" | "/admin/claim") | (Verb::Delete, "/session") => None,
@@ -70,7 +74,7 @@ fn expected(route: &Route) -> Option<Role> {
         (Verb::Post, "/user/password/reset" | "/user/password/reset/confirm" | "/user/email/confirm" | "/user/email/undo") => None,
         (Verb::Post, "/user/{id}/role" | "/admin/key/rotate") | (_, "/staff") => Some(Role::Admin),
         (_, path) if ["/session", "/key", "/user/password", "/user/email"].iter().any(|own| path.starts_with(own)) => Some(Role::Customer),
-        (Verb::Delete, "/event/{id}/gate/{name}") => Some(Role::Coordinator),
+        (Verb::Delete, "/event/{id}" | "/event/{id}/gate/{name}") => Some(Role::Coordinator),
         (Verb::Post | Verb::Patch, path) if ["/event", "/venue", "/performer"].iter().any(|open| path.starts_with(open)) => {
             Some(Role::Coordinator)
         }
@@ -106,7 +110,7 @@ async fn every_route_admits_the_expected_roles_only() {
 #[tokio::test]
 async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
     // Opening a session and mailing a link are harmless to repeat, and links and tokens work only once. A scan is identified by its
-    // nonce, an image by its content, an event of the payment provider by its id, and a place in a queue by its person.
+    // nonce, an image or a layout by its content, an event of the payment provider by its id, and a place in a queue by its person.
     let free = [
         "/event/availability",
         "/session",
@@ -126,6 +130,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/event/{id}/queue/enter",
         "/event/{id}/wait/plain",
         "/media",
+        "/layout",
         "/cluster/group/{group}/leader",
         "/cluster/bootstrap",
         "/cluster/rebalance",

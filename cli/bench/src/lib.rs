@@ -25,6 +25,7 @@ mod overload;
 mod prices;
 pub mod read;
 pub mod record;
+pub mod records;
 pub mod report;
 pub mod rng;
 pub mod rush;
@@ -90,6 +91,9 @@ enum Benchmark {
     /// Measure what past events cost: memory, start, files, receipts and late refunds.
     #[command(after_help = "Example:\n  boxoffice bench archive --config node.toml")]
     Archive(archive::ArchiveArgs),
+    /// Measure what staff wait for in a large event, and what an export costs a running sale.
+    #[command(after_help = "Example:\n  boxoffice bench records --config node.toml")]
+    Records(records::RecordsArgs),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -175,6 +179,7 @@ pub fn run(args: &BenchArgs) -> anyhow::Result<ExitCode> {
         Benchmark::Live(args) => live::run(args).map(|clean| if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }),
         Benchmark::Mix(args) => mix::run(args),
         Benchmark::Archive(args) => archive::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Records(args) => records::run(args).map(|()| ExitCode::SUCCESS),
     }
 }
 

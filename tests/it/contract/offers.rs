@@ -28,7 +28,7 @@ impl Script<'_, '_> {
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "promo": "TENTH"})).await;
         self.call(&buyer, "createHold", &path, json!({"best": {"quantity": 1}, "promo": "FANS"})).await;
         self.call(&staff, "getPromo", &code, Value::Null).await;
-        self.call(&staff, "switchPromo", &code, json!({"active": false})).await;
+        self.call(&staff, "changePromo", &code, json!({"active": false, "uses_max": null, "tickets_max": 9})).await;
         self.call(&staff, "getPromo", &code, Value::Null).await;
     }
 
@@ -42,7 +42,7 @@ impl Script<'_, '_> {
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "expect_total": 1000})).await;
         self.call(&visitor, "getPrices", &path, Value::Null).await;
         let change = json!({"level": 0, "policy": {"type": "fixed"}, "reason": "The rest stays at this price."});
-        self.call(&staff, "changePricePolicy", &path, change).await;
+        self.call(&staff, "changePrice", &path, change).await;
         self.call(&visitor, "listPriceChanges", &path, Value::Null).await;
         let course = json!([{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 20}]);
         self.call(&staff, "previewPrices", &path, json!({"level": 0, "course": course})).await;
@@ -90,6 +90,7 @@ impl Script<'_, '_> {
         self.call(&visitor, "getQueueTile", &[path[0], ("tile", "0")], Value::Null).await;
         self.call(&visitor, "getQueueProof", &[path[0], ("number", "0")], Value::Null).await;
         let reason = json!({"reason": "There are enough seats."});
+        self.call(&staff, "changeQueue", &path, json!({"rate_max": 500})).await;
         for step in ["pauseQueue", "resumeQueue", "drainQueue"] {
             self.call(&staff, step, &path, reason.clone()).await;
         }

@@ -52,6 +52,7 @@ async fn a_node_responds_as_documented() {
     stops.part("images", script.images(&venue)).await;
     stops.part("promo codes", script.promos(&venue)).await;
     stops.part("prices", script.prices(&venue)).await;
+    stops.part("console", script.console()).await;
     stops.part("guests", script.guests(&venue)).await;
     stops.part("queues", script.queues(&venue)).await;
     stops.part("waiting lists", script.waitlists(&venue)).await;

@@ -251,7 +251,7 @@ pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Back
         Op::Hold(event, seats, sale_round) => {
             let choice = Choice::Chosen { seats, areas: Vec::new() };
             // If the event has a queue, the ledger knows who has entered.
-            let input = HoldInput { choice, expect_total: None, promo: None, sale_round, has_entered: true };
+            let input = HoldInput { choice, expect_total: None, promo: None, sale_round, has_entered: true, is_in_person: false };
             backend.hold(WriteContext { cx, caller, request }, event, input).await?
         }
         Op::Extend(event, hold) => backend.extend_hold(WriteContext { cx, caller, request }, event, hold).await?,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use boxoffice_api::backend::{Backend, BackendResult, Context, EventPatch, Freshness, WriteContext};
+use boxoffice_api::backend::{Backend, BackendResult, Context, Freshness, WriteContext};
 use boxoffice_ledger::command::{ArchiveCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
@@ -197,7 +197,7 @@ fn in_ms(world: &World, ms: u64) -> Timestamp {
 
 async fn move_start(backend: Arc<dyn Backend>, rng: Rng, event: EventId, starts_at: Timestamp) -> BackendResult<()> {
     let (cx, caller, request) = (context(&rng, Freshness::Linearizable), stage::coordinator(), fresh_request(&rng));
-    let version = backend.event(cx, Some(caller), event).await?.value.event.version;
-    let patch = EventPatch { starts_at: Some(starts_at), ..EventPatch::default() };
-    backend.update_event(WriteContext { cx, caller, request }, event, version, patch).await.map(drop)
+    let mut event = Arc::unwrap_or_clone(backend.event(cx, Some(caller), event).await?.value.event);
+    event.move_start(starts_at);
+    backend.save_event(WriteContext { cx, caller, request }, stage::input(event)).await.map(drop)
 }

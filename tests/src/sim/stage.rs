@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Backend, BackendResult, Caller, Freshness, NewEvent, VenueInput, WriteContext};
-use boxoffice_ledger::command::{EventStatus, RefundPolicy, RefundWho, Role, SaleTerms};
-use boxoffice_ledger::ids::{EventId, Slot, UserId, VenueId};
+use boxoffice_api::backend::{Backend, BackendResult, Caller, EventInput, Freshness, VenueInput, WriteContext};
+use boxoffice_ledger::command::{Event, EventStatus, RefundPolicy, RefundWho, Role, SaleTerms};
+use boxoffice_ledger::ids::{EventId, PlanHash, Slot, UserId, VenueId};
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
@@ -67,17 +67,18 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
     .await;
     let venue = venue.value.id;
     let (request, shared, plan) = (fresh_request(&rng), rng.clone(), plan(seats));
-    retry_on_any(world, move |backend| {
+    let planned = retry_on_any(world, move |backend| {
         let (cx, plan) = (context(&shared, Freshness::Local), plan.clone());
         async move { backend.put_plan(WriteContext { cx, caller: coordinator(), request }, venue, plan).await }
     })
     .await;
+    let plan = planned.value.plan.unwrap_or_else(|| unreachable!("it was just set"));
     let mut events = Vec::new();
     for _ in 0..count {
         let (request, shared) = (fresh_request(&rng), rng.clone());
         let created = retry_on_any(world, move |backend| {
-            let (cx, event) = (context(&shared, Freshness::Local), event(venue, price));
-            async move { backend.create_event(WriteContext { cx, caller: coordinator(), request }, event).await }
+            let (cx, event) = (context(&shared, Freshness::Local), event(venue, plan, price));
+            async move { backend.save_event(WriteContext { cx, caller: coordinator(), request }, input(event)).await }
         })
         .await;
         events.push(created.value.view.event.id);
@@ -147,32 +148,21 @@ fn plan(seats: u32) -> Plan {
     }
 }
 
-fn event(venue: VenueId, price: u64) -> NewEvent {
-    NewEvent {
-        name: "An evening".to_owned(),
-        description: String::new(),
-        category: "test".to_owned(),
-        venue,
-        performers: Vec::new(),
-        starts_at: Timestamp(BEGIN_US + 86_400_000_000 * 300),
-        ends_at: None,
-        details: Default::default(),
-        sales_end: None,
-        terms: SaleTerms {
-            currency: Currency::parse("EUR").unwrap_or_else(|| unreachable!("it is one")),
-            prices: vec![price],
-            per_user_limit: 0,
-            lapses_max: 0,
-            hold_ttl: Millis(TTL_US / 1000),
-            orphan_rule: false,
-            opens_at: None,
-            opens_by_hand: false,
-            refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
-            // An event is over as soon as it starts.
-            entry: EntryTerms { doors_after: Some(Millis(0)), ..EntryTerms::default() },
-            pricing: Vec::new(),
-        },
-        status: EventStatus::Published,
-        images: Vec::new(),
-    }
+/// Stores an event as it is.
+pub fn input(event: Event) -> EventInput {
+    EventInput { event, venue: None, plan: None, performers: None, problems: Vec::new() }
+}
+
+fn event(venue: VenueId, plan: PlanHash, price: u64) -> Event {
+    let terms = SaleTerms {
+        per_user_limit: 0,
+        lapses_max: 0,
+        hold_ttl: Millis(TTL_US / 1000),
+        refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
+        // An event is over as soon as it starts.
+        entry: EntryTerms { doors_after: Some(Millis(0)), ..EntryTerms::default() },
+        ..SaleTerms::new(Currency::parse("EUR").unwrap_or_else(|| unreachable!("it is one")), vec![price])
+    };
+    let blank = Event::new(EventId(0), coordinator().user, venue, plan, Timestamp(BEGIN_US + 86_400_000_000 * 300), terms);
+    Event { name: "An evening".to_owned(), category: "test".to_owned(), status: EventStatus::Published, ..blank }
 }

@@ -253,7 +253,7 @@ fn check_money(world: &World, sale: &EventSale) {
 }
 
 fn tickets_of(sale: &EventSale) -> impl Iterator<Item = TicketRecord> {
-    sale.tickets_after(None, usize::MAX, |_| true).into_iter().filter_map(|ticket| sale.ticket(ticket))
+    sale.orders().flat_map(|order| order.tickets()).filter_map(|(ticket, _)| sale.ticket(ticket))
 }
 
 /// Checks that every issued ticket is in its owner's account, and that no seat has two tickets.

@@ -1,0 +1,156 @@
+//! "Coordinators add events": in one call, and they can correct every mistake without changing what a buyer was promised.
+
+use boxoffice_tests::http::{Client, Reply, new_key};
+use boxoffice_tests::shop::{self, Terms, id};
+use jiff::{SignedDuration, Timestamp};
+use serde_json::{Value, json};
+
+use crate::shared::{buyer, coordinator};
+
+/// The body of a club night, with further fields.
+pub fn club(more: Value) -> Value {
+    let mut body = json!({
+        "name": "Club Night", "starts_local": "2031-05-01T21:00", "currency": "EUR", "prices": 2500,
+        "venue": {"name": "The Cellar", "city": "Berlin", "time_zone": "Europe/Berlin"}, "plan": {"standing": {"capacity": 4}},
+    });
+    for (name, value) in more.as_object().expect("an object") {
+        body[name] = value.clone();
+    }
+    body
+}
+
+/// Changes the newest version of an event.
+pub async fn change(staff: &Client, event: &str, body: Value) -> Reply {
+    let path = format!("/event/{event}");
+    let version = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].clone();
+    staff.send(staff.request("PATCH", &path).header("If-Match", format!("\"{version}\"")).json(&body)).await.expect("a response")
+}
+
+pub async fn hold_places(client: &Client, event: &str, quantity: u32) -> Reply {
+    client.post(&format!("/event/{event}/hold"), &json!({"best": {"quantity": quantity}})).await
+}
+
+fn in_hours(hours: i64) -> String {
+    format!("{:.0}", Timestamp::now() + SignedDuration::from_hours(hours))
+}
+
+#[tokio::test]
+async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wrong() {
+    let staff = coordinator();
+    let wrong = json!({
+        "name": "", "starts_local": "2031-03-30T02:30", "prices": 1, "performers": ["New Band", "per_00000000000000000000000000"],
+        "venue": {"name": "The Cellar", "time_zone": "Europe/Berlin"}, "hold_ttl_s": 0, "ticket_types": [{"name": "Child"}],
+    });
+    let refused = staff.post("/event", &club(wrong)).await.problem(422, "validation_failed");
+    let mut pointers: Vec<&str> = refused["errors"].as_array().expect("a list").iter().filter_map(|one| one["pointer"].as_str()).collect();
+    pointers.sort_unstable();
+    let expected = ["/hold_ttl_s", "/name", "/performers/1", "/prices/0", "/starts_local", "/ticket_types/0/percent_bps", "/venue/city"];
+    assert_eq!(pointers, expected);
+
+    let (key, body) = (new_key(), club(json!({"performers": ["New Band"]})));
+    let created = staff.post_with("/event", &key, &body).await.expect(201);
+    assert_eq!((&created["starts_at"], &created["sale"]["capacity"]), (&json!("2031-05-01T19:00:00Z"), &json!(4)));
+    assert_eq!(staff.post_with("/event", &key, &body).await.expect(201)["id"], created["id"]);
+    let second = staff.post("/event", &body).await.expect(201);
+    assert_eq!([&second["venue"], &second["performers"]], [&created["venue"], &created["performers"]]);
+    assert_eq!(staff.get("/user/event").await.expect(200)["data"].as_array().map(Vec::len), Some(2));
+}
+
+#[tokio::test]
+async fn a_draft_is_listed_takes_every_field_and_can_be_deleted() {
+    let staff = coordinator();
+    let draft = id(&staff.post("/event", &club(json!({"draft": true, "prices": 250_000, "on_sale_at": in_hours(72)}))).await.expect(201));
+    let venue = shop::build_venue(&staff, 6).await;
+    let fields = json!({"prices": [2500], "venue": venue, "on_sale_at": null, "currency": "CHF", "refunds": {"who": "buyer"}});
+    let changed = change(&staff, &draft, fields).await.expect(200);
+    assert_eq!((&changed["prices"][0]["amount"], &changed["on_sale_at"]), (&json!(2500), &Value::Null));
+    let course = json!([{"at": in_hours(1), "sold": 0}, {"at": in_hours(2), "sold": 6}]);
+    let _ = staff.post(&format!("/event/{draft}/price/preview"), &json!({"level": 0, "course": course})).await.expect(200);
+    let listed = staff.get("/user/event?when=upcoming").await.expect(200);
+    assert_eq!([&listed["data"][0]["status"], &listed["data"][0]["venue"]["name"]], ["draft", "Test Hall"]);
+
+    let path = format!("/event/{draft}");
+    let _ = coordinator().delete(&path).await.problem(404, "not_found");
+    assert_eq!(staff.delete(&path).await.status, 204);
+    let _ = staff.get(&path).await.problem(404, "not_found");
+    let published = id(&staff.post("/event", &club(json!({}))).await.expect(201));
+    let _ = staff.delete(&format!("/event/{published}")).await.problem(409, "wrong_state");
+}
+
+#[tokio::test]
+async fn a_price_is_corrected_and_holds_keep_theirs() {
+    let (staff, early, late) = (coordinator(), buyer(1), buyer(2));
+    let event = shop::put_on_sale(&staff, &Terms::free(4).priced(2500)).await;
+    let correct =
+        async |price: u64| staff.patch(&format!("/event/{event}/price"), &json!({"level": 0, "price": price, "reason": "typo"})).await;
+    let hold = id(&shop::hold(&early, &event, &[0]).await.expect(201));
+    let _ = correct(2000).await.expect(200);
+    assert_eq!(shop::hold(&late, &event, &[1]).await.expect(201)["total"]["amount"], 2000);
+    let taken = shop::hold(&early, &event, &[1]).await.problem(409, "seat_unavailable");
+    assert_eq!(taken["alternatives"][0]["total"]["amount"], 2000);
+    let _ = correct(3000).await.problem(409, "field_frozen");
+    for (step, price) in [("pause", 3000), ("resume", 2900)] {
+        let _ = staff.post(&format!("/event/{event}/{step}"), &json!({})).await.expect(200);
+        let _ = correct(price).await.expect(200);
+    }
+    assert_eq!(shop::pay(&early, &event, &hold).await.expect(200)["total"]["amount"], 2500);
+    let history = staff.get(&format!("/event/{event}/price/history")).await.expect(200);
+    assert_eq!((&history["data"][0]["corrected_price"], &history["data"][0]["reason"]), (&json!(2000), &json!("typo")));
+
+    let _ = staff.post(&format!("/event/{event}/close"), &json!({})).await.expect(200);
+    let _ = shop::hold(&late, &event, &[2]).await.problem(409, "sale_not_on");
+    let _ = staff.post(&format!("/event/{event}/open"), &json!({})).await.expect(200);
+    assert_eq!(shop::hold(&late, &event, &[2]).await.expect(201)["total"]["amount"], 2900);
+}
+
+#[tokio::test]
+async fn terms_and_capacity_are_corrected_after_publishing_and_refunds_only_improve() {
+    let (staff, fan) = (coordinator(), buyer(2));
+    let more = json!({"per_user_limit": 1, "on_sale_at": in_hours(72), "refunds": {"who": "buyer"}});
+    let event = id(&staff.post("/event", &club(more)).await.expect(201));
+    let _ = hold_places(&fan, &event, 1).await.problem(409, "sale_not_on");
+    let _ = change(&staff, &event, json!({"on_sale_at": null, "per_user_limit": 4, "refunds": {"keep_bps": 2000}})).await.expect(200);
+    let hold = id(&hold_places(&fan, &event, 4).await.expect(201));
+    let order = id(&shop::pay(&fan, &event, &hold).await.expect(200));
+    for worse in [json!({"refunds": {"keep_bps": 3000}}), json!({"on_sale_at": in_hours(2)}), json!({"prices": 1000})] {
+        let _ = change(&staff, &event, worse).await.problem(409, "field_frozen");
+    }
+    let _ = change(&staff, &event, json!({"refunds": {"keep_bps": 1000}})).await.expect(200);
+
+    let (waiting, capacity) = (buyer(3), format!("/event/{event}/capacity"));
+    assert!(waiting.post(&format!("/event/{event}/waitlist"), &json!({"quantity": 2})).await.status < 300);
+    assert_eq!(staff.get(&format!("/event/{event}/waitlist/entry")).await.expect(200)["data"][0]["position"], 1);
+    let _ = staff.patch(&capacity, &json!({"capacity": 3})).await.problem(409, "wrong_state");
+    assert_eq!(staff.patch(&capacity, &json!({"capacity": 6})).await.status, 204);
+    assert_eq!(hold_places(&buyer(1), &event, 1).await.status, 409, "the waiting list has the new places");
+    assert_eq!(waiting.get(&format!("/event/{event}/waitlist")).await.expect(200)["offer"]["total"]["amount"], 5000);
+    assert_eq!(fan.post(&format!("/order/{order}/refund"), &json!({})).await.expect(201)["amount"]["amount"], 9000);
+}
+
+#[tokio::test]
+async fn deadlines_follow_a_postponement_with_or_without_a_date() {
+    let (staff, fan) = (coordinator(), buyer(1));
+    let more = json!({"starts_at": in_hours(5), "refunds": {"who": "buyer", "until_hours_before": 24}});
+    let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4) }).await;
+    let orders = [id(&shop::buy(&fan, &event, 0).await), id(&shop::buy(&fan, &event, 1).await)];
+    let refund = async |order: &str| fan.post(&format!("/order/{order}/refund"), &json!({})).await.status;
+    let postpone = async |body: Value| staff.post(&format!("/event/{event}/postpone"), &body).await.expect(200);
+    assert_eq!(refund(&orders[0]).await, 409);
+    let undated = postpone(json!({})).await;
+    assert_eq!((&undated["status"], &undated["date_unknown"]), (&json!("postponed"), &json!(true)));
+    assert_eq!(refund(&orders[0]).await, 201);
+    assert_eq!(postpone(json!({"starts_at": in_hours(6)})).await["date_unknown"], Value::Null);
+    assert_eq!(refund(&orders[1]).await, 409);
+    postpone(json!({"starts_at": in_hours(90 * 24)})).await;
+    assert_eq!(refund(&orders[1]).await, 201);
+}
+
+#[tokio::test]
+async fn a_festival_admits_until_it_ends_and_its_doors_can_be_corrected() {
+    let staff = coordinator();
+    let created = staff.post("/event", &club(json!({"ends_at": "2031-05-04T20:00:00Z"}))).await.expect(201);
+    assert_eq!([&created["entry"]["doors_close_at"], &created["entry"]["reentry"]], ["2031-05-04T20:00:00Z", "daily"]);
+    let _ = change(&staff, &id(&created), json!({"entry": {"doors_before_s": 3600}})).await.expect(200);
+    let entry = &staff.get(&format!("/event/{}/gate", id(&created))).await.expect(200)["entry"];
+    assert_eq!([&entry["doors_open_at"], &entry["reentry"]], ["2031-05-01T18:00:00Z", "daily"]);
+}
