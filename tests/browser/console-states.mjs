@@ -16,7 +16,8 @@ export async function consoleStates(page, shoot, admin, { seated, queue }) {
   await visit("new", "/new", "[name=venue]");
   for (const [name, value] of Object.entries({ name: "The Tempest", start: "2031-05-01T19:30" })) await page.fill(`[name=${name}]`, value);
   await page.locator(".choices input").nth(1).check();
-  for (const [name, value] of Object.entries({ row: "A-H", last: "18", gaps: "4, 14" })) await page.fill(`[name="plan/lines/0/${name}"]`, value);
+  for (const [name, value] of Object.entries({ row: "A-H", last: "18", gaps: "4, 14" }))
+    await page.fill(`[name="plan/lines/0/${name}"]`, value);
   await page.locator(".drawing g").first().click();
   await page.locator(".lines").evaluate((node) => node.scrollIntoView());
   await settle("rows", ".drawing");

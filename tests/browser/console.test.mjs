@@ -74,7 +74,8 @@ scenario("a theatre with typed rows and a child's price saves itself, in the ven
   await page.selectOption('[name="venue/time_zone"]', "Europe/Berlin");
   await page.selectOption("[name=currency]", "EUR");
   await page.getByLabel("Rows", { exact: true }).check();
-  for (const [column, value] of Object.entries({ row: "A-C", gaps: "6", level: "Front" })) await fill(page, `plan/lines/0/${column}`, value);
+  for (const [column, value] of Object.entries({ row: "A-C", gaps: "6", level: "Front" }))
+    await fill(page, `plan/lines/0/${column}`, value);
   await press(page, "Add a line");
   await fill(page, "plan/lines/1/level", "Back");
   await page.getByRole("button", { name: "Stalls, Row D, Seat 1", exact: true }).click();
@@ -100,7 +101,10 @@ scenario("a theatre with typed rows and a child's price saves itself, in the ven
 
   assert.ok(event.starts_local.startsWith(`${DAY}T20:00`));
   assert.deepEqual([event.sale.seats, event.prices.map(({ amount }) => amount), event.images.length], [48, [4000, 2450], 1]);
-  assert.deepEqual(event.ticket_types.map(({ name, percent_bps: share }) => [name, share]), [["Child", 5000]]);
+  assert.deepEqual(
+    event.ticket_types.map(({ name, percent_bps: share }) => [name, share]),
+    [["Child", 5000]],
+  );
   const { rows } = (await call("GET", `/layout/${event.layout}`)).sections[0];
   assert.deepEqual([rows[0].aisles, rows[3].seats[0][4]], [[6], "accessible"]);
   const venues = await call("GET", "/venue?consistency=linearizable");
@@ -236,8 +240,12 @@ scenario("an evening: a cash sale and a refund; report, CSV and the provider agr
 
   await tab(page, "Orders");
   const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Orders as CSV")]);
-  const [head, ...rows] = (await readFile(await file.path(), "utf8")).trim().split(/\r?\n/).map((line) => line.split(","));
-  const net = (payment) => rows.filter((row) => row.includes(payment)).reduce((sum, row) => sum + Number(row[head.indexOf("net")].replace(".", "")), 0);
+  const [head, ...rows] = (await readFile(await file.path(), "utf8"))
+    .trim()
+    .split(/\r?\n/)
+    .map((line) => line.split(","));
+  const net = (payment) =>
+    rows.filter((row) => row.includes(payment)).reduce((sum, row) => sum + Number(row[head.indexOf("net")].replace(".", "")), 0);
   assert.deepEqual([net("online"), net("cash")], [255_000, 5000]);
   await tab(page, "Overview");
   await page.locator(".key-figures > div", { hasText: "Net" }).getByText("€2,600.00").waitFor();
@@ -247,7 +255,10 @@ scenario("an evening: a cash sale and a refund; report, CSV and the provider agr
   await assertAccessible(page);
   const headers = { Authorization: `Bearer ${(await readFile(dev.provider.key_file, "utf8")).trim()}` };
   await eventually("the same sum at the provider", async () => {
-    const ledger = (await (await fetch(`${dev.provider.url}/sandbox/ledger`, { headers })).text()).trim().split("\n").map((line) => JSON.parse(line));
+    const ledger = (await (await fetch(`${dev.provider.url}/sandbox/ledger`, { headers })).text())
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
     return ledger.reduce((sum, { captured, refunded }) => sum + captured - refunded, 0) === net("online");
   });
 });
@@ -298,7 +309,11 @@ scenario("a colleague joins the team, and finds nothing of another's event", asy
   }
   await tab(other, "Events");
   await press(other, "Import a list");
-  const csv = `name;start;venue;city;country;capacity;price;currency\nQuartets;${DAY} 19:30;Old Hall;Berlin;DE;450;45,00;EUR\nNo date;;Old Hall;Berlin;DE;450;45;EUR`;
+  const csv = [
+    "name;start;venue;city;country;capacity;price;currency",
+    `Quartets;${DAY} 19:30;Old Hall;Berlin;DE;450;45,00;EUR`,
+    "No date;;Old Hall;Berlin;DE;450;45;EUR",
+  ].join("\n");
   await other.setInputFiles("dialog [type=file]", { name: "season.csv", mimeType: "text/csv", buffer: Buffer.from(csv) });
   await see(other, "1 event created.");
   await other.locator(".problems.error", { hasText: "line 3" }).waitFor();

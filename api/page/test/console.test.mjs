@@ -9,10 +9,16 @@ import { layoutOf, rowNames, seatKey } from "../views/console/editor/rows.js";
 import { instantOf, localOf, numbersIn, Parser, scaled, unscaled } from "../views/console/values.js";
 
 test("amounts are exact, and nothing is guessed", () => {
-  assert.deepEqual(["25", "19.99", "1,1", " 1 200,50 ", "0"].map((text) => scaled(text, 2)), [2500, 1999, 110, 120_050, 0]);
+  assert.deepEqual(
+    ["25", "19.99", "1,1", " 1 200,50 ", "0"].map((text) => scaled(text, 2)),
+    [2500, 1999, 110, 120_050, 0],
+  );
   for (const text of ["2,500", "2.500", "1.234,50", "-1", "1e3", "", "€5"]) assert.equal(scaled(text, 2), null, text);
   assert.deepEqual([unscaled(2500, 2), unscaled(5, 2), unscaled(500, 0), unscaled(1250, 3)], ["25", "0.05", "500", "1.250"]);
-  assert.deepEqual(["JPY", "HUF", "KWD"].map((currency) => new Parser(currency).amount("price", "3")), [3, 300, 3000]);
+  assert.deepEqual(
+    ["JPY", "HUF", "KWD"].map((currency) => new Parser(currency).amount("price", "3")),
+    [3, 300, 3000],
+  );
 });
 
 test("times are those of the venue, also when the clocks change", () => {
@@ -27,17 +33,32 @@ test("a line describes many rows, with aisles", () => {
   assert.deepEqual([rowNames("a-c"), rowNames("9 - 11"), rowNames("Box 1")], [["A", "B", "C"], ["9", "10", "11"], ["Box 1"]]);
   assert.deepEqual([numbersIn("1-3, 7"), numbersIn(""), numbersIn("x")], [[1, 2, 3, 7], [], null]);
   const line = { section: "Stalls", row: "1-2", first: "1", last: "4", gaps: "2", level: "Front" };
-  const { layout, errors } = layoutOf([line, { ...line, row: "2", first: "5", last: "5", level: "Side" }], { [seatKey("Stalls", "1", "1")]: "accessible" });
+  const { layout, errors } = layoutOf([line, { ...line, row: "2", first: "5", last: "5", level: "Side" }], {
+    [seatKey("Stalls", "1", "1")]: "accessible",
+  });
   const [first, second] = layout.sections[0].rows;
   assert.deepEqual([errors, first.seats.map(([, , x]) => x), first.seats[0][4]], [{}, [-100, -50, 50, 100], "accessible"]);
-  assert.deepEqual(second.seats.map(([name, level]) => name + level), ["10", "20", "30", "40", "51"]);
+  assert.deepEqual(
+    second.seats.map(([name, level]) => name + level),
+    ["10", "20", "30", "40", "51"],
+  );
   assert.deepEqual(Object.keys(layoutOf([line, line], {}).errors), ["plan/lines/1/row"]);
 });
 
 test("price steps count from the first ticket", () => {
-  const policy = { type: "tiers", tiers: [{ price: 1000, places: 100 }, { price: 1500, places: 50 }, { price: 2000, places: undefined }] };
+  const policy = {
+    type: "tiers",
+    tiers: [
+      { price: 1000, places: 100 },
+      { price: 1500, places: 50 },
+      { price: 2000, places: undefined },
+    ],
+  };
   const form = policyForm(policy, 2);
-  assert.deepEqual(form.steps, [{ after: "100", price: "15" }, { after: "150", price: "20" }]);
+  assert.deepEqual(form.steps, [
+    { after: "100", price: "15" },
+    { after: "150", price: "20" },
+  ]);
   assert.deepEqual(policyBody(form, 1000, {}, new Parser(), "policy"), policy);
 });
 

@@ -23,7 +23,10 @@ export function Cluster({ isOperator }) {
     const { client } = own;
     if (!client || own.isAsking) return;
     own.isAsking = true;
-    const next = await client.get("/cluster/status", { attempts: 1 }).then((found) => ({ status: found }), (cause) => ({ error: cause }));
+    const next = await client.get("/cluster/status", { attempts: 1 }).then(
+      (found) => ({ status: found }),
+      (cause) => ({ error: cause }),
+    );
     if (client === own.client) setState(next);
     own.isAsking = false;
   };
@@ -41,12 +44,15 @@ export function Cluster({ isOperator }) {
   const fields = [{ name: "token", type: "password", label: t("c-token"), required: true, wide: true }];
   return html`<${Head} title=${t("c-nav-cluster")} />
     ${status && html`<${Health} status=${status} />`}
-    ${!status && (isLate || !isOperator || error) &&
-    html`<${Failure} error=${error} />
+    ${
+      !status &&
+      (isLate || !isOperator || error) &&
+      html`<${Failure} error=${error} />
       <${Section} title=${t("c-with-token")} text=${t("c-with-token-text")}>
         <pre tabindex="0">boxoffice token --config FILE --role operator</pre>
         <${Fields} look="button" submit=${t("c-show-cluster")} fields=${fields} send=${open} />
-      <//>`}`;
+      <//>`
+    }`;
 }
 
 /** @param {{status: Status}} props */

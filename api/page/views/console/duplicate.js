@@ -25,7 +25,14 @@ async function originalOf(id) {
   const event = await read(`/event/${id}?expand=venue,performers`);
   /** @type {Schema<"Prices"> | null} */
   const prices = event.status !== "draft" && event.moving_prices ? await read(`/event/${id}/price`) : null;
-  return { event, form: formOf(event, await read(`/layout/${event.layout}/compact`), prices?.levels.map(({ policy }) => policy)) };
+  return {
+    event,
+    form: formOf(
+      event,
+      await read(`/layout/${event.layout}/compact`),
+      prices?.levels.map(({ policy }) => policy),
+    ),
+  };
 }
 
 /** @param {{id: string, before?: () => Promise<unknown>}} props */
@@ -59,8 +66,12 @@ function Dates({ id, before }) {
     <p>${t("c-duplicate-text")}</p>
     ${dates.map((_, at) => field(`dates/${at}`, "c-start", { type: "datetime-local", unit: String(at + 1) }))}
     <p class="actions">
-      <button type="button" class="link" onClick=${() => set("dates", [...dates, later(dates[dates.length - 1], DAY)])}>${t("c-add-date")}</button>
-      ${dates.length > 1 && html`<button type="button" class="link" onClick=${() => set("dates", dates.slice(0, -1))}>${t("c-remove-date")}</button>`}
+      <button type="button" class="link" onClick=${() => set("dates", [...dates, later(dates[dates.length - 1], DAY)])}>
+        ${t("c-add-date")}
+      </button>
+      ${dates.length > 1 && html`<button type="button" class="link" onClick=${() => set("dates", dates.slice(0, -1))}>
+        ${t("c-remove-date")}
+      </button>`}
     </p>
     ${field("publish", "c-publish-copies", { type: "checkbox" })}
     <${Failure} error=${error ?? unplaced.join(" ")} />

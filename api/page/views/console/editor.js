@@ -28,7 +28,11 @@ export function showRefusal({ refuse }, error, mustFocus = true) {
   refuse(found.length > 0 ? Object.fromEntries(found) : { request: reasonOf(error) }, mustFocus);
 }
 
-/** Saves after a pause in typing, but not while the user is in a field that creates something lasting. @param {Binding} binding @param {Draft} draft */
+/**
+ * Saves after a pause in typing, but not while the user is in a field that creates something lasting.
+ * @param {Binding} binding
+ * @param {Draft} draft
+ */
 function useAutosave(binding, draft) {
   const [status, setStatus] = useState(draft.event ? "saved" : "empty");
   const [visits, setVisits] = useState(0);
@@ -77,9 +81,11 @@ export function Editor({ event, layout }) {
   const time = { type: "datetime-local" };
   // Enter in a field must not publish, so the button does not submit the form.
   return html`<${Head} title=${t(event ? "c-state-draft" : "c-new-event")}>
-      ${draft.event &&
-      html`<${Duplicate} id=${draft.event.id} before=${() => draft.save(false)} />
-        <${Ask} label=${t("c-delete-draft")} send=${remove}><p>${t("c-delete-draft-text", { name: form.name })}</p><//>`}
+      ${
+        draft.event &&
+        html`<${Duplicate} id=${draft.event.id} before=${() => draft.save(false)} />
+        <${Ask} label=${t("c-delete-draft")} send=${remove}><p>${t("c-delete-draft-text", { name: form.name })}</p><//>`
+      }
     <//>
     <div class="editor">
       <div class="stack" ref=${binding.root} onFocusOut=${onFocusOut}>
@@ -101,7 +107,8 @@ export function Editor({ event, layout }) {
         </div>
         <div class="save-bar">
           <${Failure} error=${binding.unplaced.join(" ")} />
-          <button type="button" class="button" aria-disabled=${isBusy} onClick=${() => run(() => publish().catch((error) => showRefusal(binding, error)))}>
+          <button type="button" class="button" aria-disabled=${isBusy}
+            onClick=${() => run(() => publish().catch((error) => showRefusal(binding, error)))}>
             ${t(form.sale.opening === "now" ? "c-publish-and-sell" : "c-publish")}
           </button>
           <p class="hint">${t(`c-draft-${status}`)}</p>
@@ -127,14 +134,19 @@ export function VenueFields({ binding, venues, mustExist = false }) {
   useEffect(() => void (needsPlan && takeVenuePlan(binding, needsPlan).catch((error) => showRefusal(binding, error, false))), [needsPlan]);
   const options = [...(mustExist ? [] : [["", t("c-new-venue")]]), ...others.map((one) => [one.id, venueText(one)])];
   return html`<div class="fields" data-lasting>
-    ${others.length > 0 &&
-    html`<${Input} name="venue" label=${t("c-where")} options=${options} value=${venue.id} onChange=${choose} error=${errors.venue} wide />`}
-    ${!venue.id && [
-      field("venue/name", "c-venue-name", { required: true, maxlength: 200 }),
-      field("venue/city", "c-city", { required: true }),
-      field("venue/address", "c-address", { unit: t("c-optional") }),
-      field("venue/time_zone", "c-time-zone", { options: zoneOptions(venue.time_zone) }),
-    ]}
+    ${
+      others.length > 0 &&
+      html`<${Input} name="venue" label=${t("c-where")} options=${options} value=${venue.id} onChange=${choose}
+        error=${errors.venue} wide />`
+    }
+    ${
+      !venue.id && [
+        field("venue/name", "c-venue-name", { required: true, maxlength: 200 }),
+        field("venue/city", "c-city", { required: true }),
+        field("venue/address", "c-address", { unit: t("c-optional") }),
+        field("venue/time_zone", "c-time-zone", { options: zoneOptions(venue.time_zone) }),
+      ]
+    }
   </div>`;
 }
 

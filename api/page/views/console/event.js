@@ -25,7 +25,16 @@ import { Head, State } from "./parts.js";
 /** @typedef {{event: FullEvent, status: Schema<"SaleStatus">, item?: string, isFresh: boolean}} TabProps `item` is the rest of the path */
 
 /** @type {Record<string, unknown>} */
-const TABS = { overview: Overview, seats: Seats, orders: Orders, sell: BoxOffice, codes: Codes, queue: Queue, door: Door, settings: Settings };
+const TABS = {
+  overview: Overview,
+  seats: Seats,
+  orders: Orders,
+  sell: BoxOffice,
+  codes: Codes,
+  queue: Queue,
+  door: Door,
+  settings: Settings,
+};
 const REFRESH_MS = 10_000;
 
 /** @param {{id: string, tab?: string, item?: string}} props */

@@ -24,18 +24,20 @@ export function Events() {
       <${Opens} label=${t("c-import")} draw=${() => html`<${Import} />`} />
       ${!isFirst && html`<a class="button" href="/console/new">${t("c-new-event")}</a>`}
     <//>
-    ${isFirst
-      ? html`<div class="stack">
+    ${
+      isFirst
+        ? html`<div class="stack">
           <p class="lead">${t("c-first-event-text")}</p>
           <p><a class="button" href="/console/new">${t("c-new-event")}</a></p>
         </div>`
-      : html`<div class="stack">
+        : html`<div class="stack">
           <${Attention} events=${all} />
           <${Choices} label=${t("c-nav-events")} options=${Object.keys(lists).map((name) => [name, t(`c-when-${name}`)])}
             value=${when} set=${setWhen} />
           ${events.length > 0 && html`<${Table} label=${t("c-nav-events")} head=${head} right=${[4, 5]} rows=${events.map(cellsOf)} />`}
           <${ListEnd} list=${lists[when]} empty=${t(`c-none-${when}`)} />
-        </div>`}`;
+        </div>`
+    }`;
 }
 
 /** @param {Managed} event */
@@ -75,17 +77,25 @@ function Import() {
     });
   const listed = error instanceof ApiError && error.problem.errors;
   const refused = result?.data.flatMap(({ source, key, errors }) => (errors ?? []).map((one) => ({ ...one, pointer: source ?? key })));
-  const orders = [["", t("c-order-none")], ["dmy", t("c-order-dmy")], ["mdy", t("c-order-mdy")]];
+  const orders = [
+    ["", t("c-order-none")],
+    ["dmy", t("c-order-dmy")],
+    ["mdy", t("c-order-mdy")],
+  ];
   return html`<p>${t("c-import-text")}</p>
-    <pre tabindex="0">${"name;start;venue;city;country;capacity;price;currency\nQuartets;2031-05-01 19:30;Old Hall;Berlin;DE;450;45;EUR"}</pre>
+    <pre tabindex="0">
+      ${"name;start;venue;city;country;capacity;price;currency\nQuartets;2031-05-01 19:30;Old Hall;Berlin;DE;450;45;EUR"}
+    </pre>
     <${Input} name="date_order" label=${t("c-date-order")} options=${orders} value=${order}
       onChange=${(/** @type {any} */ event) => setOrder(event.target.value)} />
     <${Drop} label=${t("c-drop-csv")} accept=".csv,.tsv,.txt,.json" take=${take} isBusy=${isBusy} />
     <div class="stack" role="status">
       ${listed ? html`<${Problems} items=${listed} isError />` : html`<${Failure} error=${error} />`}
-      ${result &&
-      html`<p class="notice good">${t("c-imported", { created: result.created, existing: result.existing })}</p>
+      ${
+        result &&
+        html`<p class="notice good">${t("c-imported", { created: result.created, existing: result.existing })}</p>
         <${Problems} items=${[...(result.skipped ?? []), ...(refused ?? [])]} isError />
-        <${Problems} items=${(result.warnings ?? []).map((detail) => ({ detail }))} />`}
+        <${Problems} items=${(result.warnings ?? []).map((detail) => ({ detail }))} />`
+      }
     </div>`;
 }

@@ -22,7 +22,10 @@ export function Head({ title, children }) {
   return html`<div class="head"><h1>${title}</h1><div class="actions">${children}</div></div>`;
 }
 
-/** An explanation on the left, and its controls on the right. @param {{title: string, text?: string, id?: string, children?: unknown}} props */
+/**
+ * An explanation on the left, and its controls on the right.
+ * @param {{title: string, text?: string, id?: string, children?: unknown}} props
+ */
 export const Section = ({ title, text, id, children }) =>
   html`<section class="split" id=${id}>
     <div><h2>${title}</h2>${text && html`<p class="soft">${text}</p>`}</div>
@@ -50,7 +53,8 @@ export const ListEnd = ({ list, empty }) =>
 /** @param {{items: (string | false | undefined)[][]}} props each has a label, a value, and optionally a note */
 export const Figures = ({ items }) =>
   html`<dl class="key-figures">
-    ${items.map(([label, value, note]) => html`<div><dt>${label}</dt><dd class="headline">${value}</dd>${note && html`<dd>${note}</dd>`}</div>`)}
+    ${items.map(([label, value, note]) => html`<div><dt>${label}</dt><dd
+      class="headline">${value}</dd>${note && html`<dd>${note}</dd>`}</div>`)}
   </dl>`;
 
 /** The state of an event in one word. @param {Omit<Schema<"Event">, "venue" | "performers">} event */
@@ -87,9 +91,11 @@ export function Input({ label, hint, error, options, wide, unit, ...input }) {
 export function Choices({ label, options, value, set }) {
   const name = useId();
   return html`<div class="choices is-wide" role="radiogroup" aria-label=${label}>
-    ${options.map(([own, text]) => html`<label>
+    ${options.map(
+      ([own, text]) => html`<label>
       <input type="radio" name=${name} checked=${own === value} onChange=${() => set(own)} /><span>${text}</span>
-    </label>`)}
+    </label>`,
+    )}
   </div>`;
 }
 
@@ -106,7 +112,8 @@ export function Drop({ label, accept, take, isBusy }) {
     if (event.dataTransfer?.files[0]) take(event.dataTransfer.files[0]);
   };
   const onDragOver = (/** @type {Event} */ event) => (event.preventDefault(), setOver(true));
-  return html`<label class="drop is-wide ${isOver ? "is-over" : ""}" onDrop=${onDrop} onDragOver=${onDragOver} onDragLeave=${() => setOver(false)}>
+  return html`<label class="drop is-wide ${isOver ? "is-over" : ""}" onDrop=${onDrop} onDragOver=${onDragOver}
+    onDragLeave=${() => setOver(false)}>
     <input class="hidden" type="file" accept=${accept} onChange=${onChange} />
     <span>${isBusy ? t("c-uploading") : html`${label} <span class="link">${t("c-choose-file")}</span>`}</span>
   </label>`;
@@ -121,7 +128,10 @@ export const Problems = ({ items, isError }) =>
 
 const sentence = (text = "") => text.replace(/^./, (first) => first.toUpperCase()).replace(/[^.!?]$/, "$&.");
 
-/** The message of a failed request, for staff: the server's reason for a conflict says more than the text for fans. @param {unknown} error */
+/**
+ * The message of a failed request, for staff: the server's reason for a conflict says more than the text for fans.
+ * @param {unknown} error
+ */
 export function reasonOf(error) {
   if (!(error instanceof ApiError)) return messageOf(error);
   if (hasText(`c-error-${error.code}`)) return t(`c-error-${error.code}`);
@@ -134,11 +144,15 @@ export function fieldErrors(error) {
   if (!(error instanceof ApiError)) return {};
   /** @type {Schema<"FieldError">[]} */
   const listed = error.problem.errors ?? (error.problem.pointer ? [error.problem] : []);
-  const text = (/** @type {Schema<"FieldError">} */ { code, detail }) => (hasText(`c-invalid-${code}`) ? t(`c-invalid-${code}`) : sentence(detail));
+  const text = (/** @type {Schema<"FieldError">} */ { code, detail }) =>
+    hasText(`c-invalid-${code}`) ? t(`c-invalid-${code}`) : sentence(detail);
   return Object.fromEntries(listed.map((one) => [one.pointer.slice(1), text(one)]));
 }
 
-/** A button that runs one request at a time, and shows why it failed. @param {{run: () => unknown, look?: string, children?: unknown}} props */
+/**
+ * A button that runs one request at a time, and shows why it failed.
+ * @param {{run: () => unknown, look?: string, children?: unknown}} props
+ */
 export function Action({ run, look = "button outline", children }) {
   const action = useAction();
   return html`<button type="button" class=${look} aria-disabled=${action.isBusy} onClick=${() => action.run(run)}>${children}</button>
@@ -169,8 +183,10 @@ export function Fields({ fields = [], submit, send, look = "button outline", cle
   const isAtField = Object.keys(errors).length > 0 && Object.keys(errors).every((name) => shown.some((field) => field.name === name));
   return html`<form class="form" ref=${form} onSubmit=${onSubmit}>
     ${children}
-    ${shown.length > 0 &&
-    html`<div class="fields">${shown.map((field) => html`<${Input} key=${field.name} error=${errors[field.name]} ...${field} />`)}</div>`}
+    ${
+      shown.length > 0 &&
+      html`<div class="fields">${shown.map((field) => html`<${Input} key=${field.name} error=${errors[field.name]} ...${field} />`)}</div>`
+    }
     <${Failure} error=${error && !isAtField && reasonOf(error)} />
     <div class="actions"><button class=${look} aria-disabled=${isBusy}>${submit}</button>${said && html`<p class="good">${said}</p>`}</div>
   </form>`;

@@ -9,10 +9,31 @@ const WITH_THREE_DECIMALS = "BHD IQD JOD KWD LYD OMR TND".split(" ");
 
 /** Currencies by the beginning of a time zone, or by its city. The first match counts. */
 const CURRENCIES = Object.entries({
-  GBP: /London/, CHF: /Zurich|Vaduz/, NOK: /Oslo/, SEK: /Stockholm/, DKK: /Copenhagen/, PLN: /Warsaw/, CZK: /Prague/, HUF: /Budapest/,
-  RON: /Bucharest/, TRY: /Istanbul/, UAH: /Kiev|Kyiv/, ISK: /Reykjavik/, EUR: /^Europe|^Atlantic|UTC/, JPY: /Tokyo/, KRW: /Seoul/,
-  INR: /Calcutta|Kolkata/, SGD: /Singapore/, HKD: /Hong_Kong/, AED: /Dubai/, AUD: /^Australia/, NZD: /Auckland/, ZAR: /Johannesburg/,
-  CAD: /Toronto|Vancouver|Edmonton|Winnipeg|Halifax/, MXN: /Mexico_City/, BRL: /Sao_Paulo/,
+  GBP: /London/,
+  CHF: /Zurich|Vaduz/,
+  NOK: /Oslo/,
+  SEK: /Stockholm/,
+  DKK: /Copenhagen/,
+  PLN: /Warsaw/,
+  CZK: /Prague/,
+  HUF: /Budapest/,
+  RON: /Bucharest/,
+  TRY: /Istanbul/,
+  UAH: /Kiev|Kyiv/,
+  ISK: /Reykjavik/,
+  EUR: /^Europe|^Atlantic|UTC/,
+  JPY: /Tokyo/,
+  KRW: /Seoul/,
+  INR: /Calcutta|Kolkata/,
+  SGD: /Singapore/,
+  HKD: /Hong_Kong/,
+  AED: /Dubai/,
+  AUD: /^Australia/,
+  NZD: /Auckland/,
+  ZAR: /Johannesburg/,
+  CAD: /Toronto|Vancouver|Edmonton|Winnipeg|Halifax/,
+  MXN: /Mexico_City/,
+  BRL: /Sao_Paulo/,
 });
 
 export const [MINUTE, DAY] = [60_000, 86_400_000];
@@ -66,7 +87,11 @@ export function instantOf(local, zone) {
 
 /** `1-3, 7` is 1, 2, 3 and 7. Null for anything else. @param {string} text */
 export function numbersIn(text) {
-  const ranges = text.replace(/\s*[-–]\s*/g, "-").split(/[,;\s]+/).filter(Boolean).map((part) => /^(\d{1,4})(?:-(\d{1,4}))?$/.exec(part));
+  const ranges = text
+    .replace(/\s*[-–]\s*/g, "-")
+    .split(/[,;\s]+/)
+    .filter(Boolean)
+    .map((part) => /^(\d{1,4})(?:-(\d{1,4}))?$/.exec(part));
   if (ranges.includes(null)) return null;
   return ranges.flatMap((range) => {
     const [from, to] = [Number(range?.[1]), Number(range?.[2] ?? range?.[1])].sort((a, b) => a - b);

@@ -20,14 +20,16 @@ const fieldsOf = ({ name, city, address, time_zone: zone = ownZone() }) => [
 export function Venues() {
   /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
   const list = useList("/venue");
-  const rows = (list.data?.data ?? []).toSorted((a, b) => a.name.localeCompare(b.name)).map((venue) => [
-    html`<b>${venue.name}</b>`,
-    venue.address ?? venue.city,
-    venue.time_zone,
-    venue.layout && count(venue.capacity),
-    html`<${Opens} key=${venue.id} look="link" label=${t("c-change")} title=${venue.name}
+  const rows = (list.data?.data ?? [])
+    .toSorted((a, b) => a.name.localeCompare(b.name))
+    .map((venue) => [
+      html`<b>${venue.name}</b>`,
+      venue.address ?? venue.city,
+      venue.time_zone,
+      venue.layout && count(venue.capacity),
+      html`<${Opens} key=${venue.id} look="link" label=${t("c-change")} title=${venue.name}
       draw=${(/** @type {() => void} */ close) => html`<${Correction} venue=${venue} close=${close} />`} />`,
-  ]);
+    ]);
   const head = [t("field-name"), t("c-address"), t("c-time-zone"), t("c-places"), ""];
   return html`<${Head} title=${t("c-nav-venues")}>
       <${Ask} look="button" label=${t("c-add-venue")} fields=${fieldsOf({})}

@@ -25,19 +25,26 @@ export function useBinding(first) {
     for (const input of inputs) input.closest("details")?.setAttribute("open", "");
     if (own.mustFocus) inputs[0]?.focus();
     own.mustFocus = false;
-    setUnplaced(Object.entries(errors).filter(([path]) => !inputs.some(({ name }) => name === path)).map(([, message]) => message));
+    setUnplaced(
+      Object.entries(errors)
+        .filter(([path]) => !inputs.some(({ name }) => name === path))
+        .map(([, message]) => message),
+    );
   }, [errors]);
 
   /** @param {string} path empty for the whole form @param {unknown} value */
   const set = (path, value) => {
     setForm((own.newest = path ? changed(own.newest, path.split("/"), value) : value));
     const isAffected = (/** @type {string} */ other) => other.startsWith(path) || path.startsWith(`${other}/`);
-    setErrors((last) => (Object.keys(last).some(isAffected) ? Object.fromEntries(Object.entries(last).filter(([one]) => !isAffected(one))) : last));
+    setErrors((last) =>
+      Object.keys(last).some(isAffected) ? Object.fromEntries(Object.entries(last).filter(([one]) => !isAffected(one))) : last,
+    );
   };
   /** The properties of an input. @param {string} path */
   const props = (path, isCheck = false) => {
     const value = path.split("/").reduce((/** @type {any} */ object, name) => object?.[name], form);
-    const onInput = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => set(path, isCheck ? input.checked : input.value);
+    const onInput = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) =>
+      set(path, isCheck ? input.checked : input.value);
     return { name: path, onInput, ...(isCheck ? { checked: value } : { value: value ?? "" }) };
   };
   return {

@@ -94,11 +94,15 @@ export class Draft {
   async saveVenue({ id, created, ...typed }) {
     if (id) return id;
     const fields = { ...typed, name: typed.name.trim(), city: typed.city.trim(), address: typed.address.trim() };
-    const label = (/** @type {{name: string, city: string, time_zone: string}} */ one) => [one.name, one.city, one.time_zone].join().toLowerCase();
+    const label = (/** @type {{name: string, city: string, time_zone: string}} */ one) =>
+      [one.name, one.city, one.time_zone].join().toLowerCase();
     const known = this.venues.find((one) => one.id !== created?.id && label(one) === label(fields));
     if (known) return known.id;
     if (created && Object.entries(fields).every(([name, value]) => (Reflect.get(created, name) ?? "") === value)) return created.id;
-    const venue = await write(created ? "PATCH" : "POST", created ? `/venue/${created.id}` : "/venue", fields, { ...QUIET, version: created?.version });
+    const venue = await write(created ? "PATCH" : "POST", created ? `/venue/${created.id}` : "/venue", fields, {
+      ...QUIET,
+      version: created?.version,
+    });
     this.binding.set("venue/created", venue);
     return venue.id;
   }

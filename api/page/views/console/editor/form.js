@@ -20,9 +20,14 @@ import { layoutOf } from "./rows.js";
 
 /** Ground, shape and text, as in api/src/palette.rs. The preview needs them before anything is saved. */
 export const PALETTES = /** @type {Record<string, string>} */ ({
-  vermilion: "#ef4d26 #f7ede2 #1b1b1e", petrol: "#0b3c49 #f0c808 #fff1d0", indigo: "#2b2a6b #ff9baa #fff4e4",
-  forest: "#0e6b4f #f5b700 #f3f0e6", black: "#141414 #d7f205 #ffffff", wine: "#74193a #f6a58f #fbefe6",
-  cobalt: "#1e4dd8 #ffb39c #f4f1ea", rose: "#ebb3cf #c1121f #2b0a18",
+  vermilion: "#ef4d26 #f7ede2 #1b1b1e",
+  petrol: "#0b3c49 #f0c808 #fff1d0",
+  indigo: "#2b2a6b #ff9baa #fff4e4",
+  forest: "#0e6b4f #f5b700 #f3f0e6",
+  black: "#141414 #d7f205 #ffffff",
+  wine: "#74193a #f6a58f #fbefe6",
+  cobalt: "#1e4dd8 #ffb39c #f4f1ea",
+  rose: "#ebb3cf #c1121f #2b0a18",
 });
 
 /** @param {string} palette */
@@ -33,7 +38,14 @@ export function colorsIn(palette) {
 
 /** @param {string} zone */
 export const blankForm = (zone, palette = "petrol") => ({
-  name: "", start: "", end: "", description: "", category: "concert", performers: "", palette, age: "",
+  name: "",
+  start: "",
+  end: "",
+  description: "",
+  category: "concert",
+  performers: "",
+  palette,
+  age: "",
   images: /** @type {Schema<"Image">[]} */ ([]),
   organiser: { name: "", email: "" },
   /** `created` is the venue that this form has made from the fields, and corrects when they change. */
@@ -83,7 +95,9 @@ export function levelsOf(plan) {
 export function policyForm(policy, decimals) {
   const tiers = policy?.tiers ?? [];
   let sold = 0;
-  const steps = tiers.slice(1).map(({ price }, at) => ({ after: String((sold += tiers[at].places ?? 0)), price: unscaled(price, decimals) }));
+  const steps = tiers
+    .slice(1)
+    .map(({ price }, at) => ({ after: String((sold += tiers[at].places ?? 0)), price: unscaled(price, decimals) }));
   return {
     type: policy?.type ?? "fixed",
     steps: steps.length > 0 ? steps : [{ after: "", price: "" }],
@@ -113,7 +127,10 @@ export function policyBody(form, price, { opens, start }, parse, path) {
   const [floor, ceiling] = [parse.amount(`${path}/floor`, form.floor, true), parse.amount(`${path}/ceiling`, form.ceiling, true)];
   if (price !== null && floor !== null && (floor > price || floor === 0)) parse.errors[`${path}/floor`] = t("c-invalid-floor");
   if (price !== null && ceiling !== null && ceiling < price) parse.errors[`${path}/ceiling`] = t("c-invalid-ceiling");
-  const curve = [{ at: opens ?? form.since, sold_bps: 0 }, { at: start, sold_bps: 10_000 }];
+  const curve = [
+    { at: opens ?? form.since, sold_bps: 0 },
+    { at: start, sold_bps: 10_000 },
+  ];
   return { type: "demand", curve, ...form.tuned, floor, ceiling };
 }
 
@@ -170,11 +187,20 @@ export function bodyOf(form) {
     ends_at: end,
     description: form.description,
     category: form.category,
-    performers: [...new Set(form.performers.split("\n").map((name) => name.trim()).filter(Boolean))],
+    performers: [
+      ...new Set(
+        form.performers
+          .split("\n")
+          .map((name) => name.trim())
+          .filter(Boolean),
+      ),
+    ],
     palette: form.palette,
     min_age: parse.whole("age", form.age) ?? 0,
     images: form.images.map(({ id }) => id),
-    organiser: hasOrganiser ? { name: parse.text("organiser/name", organiser.name), email: parse.text("organiser/email", organiser.email) } : null,
+    organiser: hasOrganiser
+      ? { name: parse.text("organiser/name", organiser.name), email: parse.text("organiser/email", organiser.email) }
+      : null,
     currency: form.currency,
     prices,
     pricing: prices.map((price, at) => policyBody(form.pricing[at], price, { opens: terms.on_sale_at, start }, parse, `pricing/${at}`)),
@@ -186,17 +212,33 @@ export function bodyOf(form) {
 
 /** The fields of the form whose names differ from those of the API. */
 const FIELDS = /** @type {Record<string, string>} */ ({
-  starts_at: "start", ends_at: "end", min_age: "age", tax_bps: "tax", prices: "prices/0", open_sale: "sale/opening",
-  on_sale_at: "sale/opens", sales_end_at: "sale/ends", per_user_limit: "sale/limit", hold_ttl_s: "sale/minutes", refunds: "refunds/who",
-  "refunds/until_hours_before": "refunds/hours", "refunds/keep_bps": "refunds/percent", "refunds/keep_fixed": "refunds/fixed",
-  "entry/doors_before_s": "entry/before", "entry/doors_after_s": "entry/after",
+  starts_at: "start",
+  ends_at: "end",
+  min_age: "age",
+  tax_bps: "tax",
+  prices: "prices/0",
+  open_sale: "sale/opening",
+  on_sale_at: "sale/opens",
+  sales_end_at: "sale/ends",
+  per_user_limit: "sale/limit",
+  hold_ttl_s: "sale/minutes",
+  refunds: "refunds/who",
+  "refunds/until_hours_before": "refunds/hours",
+  "refunds/keep_bps": "refunds/percent",
+  "refunds/keep_fixed": "refunds/fixed",
+  "entry/doors_before_s": "entry/before",
+  "entry/doors_after_s": "entry/after",
 });
 
 /** The field of the form for a field of the API. @param {string} path */
 export const fieldFor = (path) =>
   FIELDS[path] ??
-  path.replace(/^performers.*/, "performers").replace("ticket_types", "types").replace(/(percent_bps|amount)$/, "value")
-    .replace("per_order_max", "most").replace("gate_note", "note");
+  path
+    .replace(/^performers.*/, "performers")
+    .replace("ticket_types", "types")
+    .replace(/(percent_bps|amount)$/, "value")
+    .replace("per_order_max", "most")
+    .replace("gate_note", "note");
 
 /**
  * The form of a stored event.
@@ -215,37 +257,59 @@ export function formOf(event, layout, policies = event.pricing ?? []) {
   const before = event.date_unknown ? 3600 : (Date.parse(event.starts_at) - Date.parse(entry.doors_open_at)) / 1000;
   return {
     ...blank,
-    name: event.name, start: localOf(event.starts_at, zone), end: event.date_unknown ? "" : localOf(event.ends_at, zone),
-    description: event.description, category: event.category, performers: event.performers.map(({ name }) => name).join("\n"),
-    age: unscaled(event.min_age), images: event.images, organiser: event.organiser ?? blank.organiser,
+    name: event.name,
+    start: localOf(event.starts_at, zone),
+    end: event.date_unknown ? "" : localOf(event.ends_at, zone),
+    description: event.description,
+    category: event.category,
+    performers: event.performers.map(({ name }) => name).join("\n"),
+    age: unscaled(event.min_age),
+    images: event.images,
+    organiser: event.organiser ?? blank.organiser,
     venue: { ...blank.venue, id: venue.id, name: venue.name, city: venue.city },
     plan: { ...blank.plan, kind: isStanding ? "standing" : "kept", capacity: unscaled(capacity), stored },
     currency,
     prices: event.prices.map(({ amount }, at) => unscaled(policies[at]?.tiers?.[0].price ?? amount, decimals)),
     pricing: policies.map((policy) => policyForm(policy, decimals)),
     types: (event.ticket_types ?? []).map((type) => ({
-      name: type.name, unit: type.amount === undefined ? "percent" : "amount",
+      name: type.name,
+      unit: type.amount === undefined ? "percent" : "amount",
       value: type.amount === undefined ? unscaled(type.percent_bps, 2) : unscaled(type.amount, decimals),
-      most: unscaled(type.per_order_max), note: type.gate_note, accompanied: type.accompanied, active: type.active,
+      most: unscaled(type.per_order_max),
+      note: type.gate_note,
+      accompanied: type.accompanied,
+      active: type.active,
     })),
     tax: unscaled(event.tax_bps, 2),
     sale: {
-      opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand", opens: localOf(event.on_sale_at, zone),
+      opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand",
+      opens: localOf(event.on_sale_at, zone),
       ends: event.sales_end_at === event.starts_at || event.date_unknown ? "" : localOf(event.sales_end_at, zone),
-      limit: unscaled(event.per_user_limit || null), minutes: minutes(event.hold_ttl_s), orphans: event.orphan_rule,
+      limit: unscaled(event.per_user_limit || null),
+      minutes: minutes(event.hold_ttl_s),
+      orphans: event.orphan_rule,
     },
     refunds: {
-      who: refunds.who, hours: unscaled(refunds.until_hours_before || null), percent: unscaled(refunds.keep_bps || null, 2),
+      who: refunds.who,
+      hours: unscaled(refunds.until_hours_before || null),
+      percent: unscaled(refunds.keep_bps || null, 2),
       fixed: unscaled(refunds.keep_fixed.amount || null, decimals),
     },
     entry: {
-      before: minutes(before), after: minutes(entry.doors_after_s), reentry: entry.reentry, times: String(entry.times ?? 2),
+      before: minutes(before),
+      after: minutes(entry.doors_after_s),
+      reentry: entry.reentry,
+      times: String(entry.times ?? 2),
       transfer: entry.transfer,
     },
   };
 }
 
-/** The fields of a body that differ from an earlier one, also within objects. @param {Record<string, any>} body @param {typeof body} before */
+/**
+ * The fields of a body that differ from an earlier one, also within objects.
+ * @param {Record<string, any>} body
+ * @param {Record<string, any>} before
+ */
 export function changesOf(body, before) {
   const differs = (/** @type {[string, unknown]} */ [name, value]) => JSON.stringify(value) !== JSON.stringify(before[name]);
   const changes = Object.fromEntries(Object.entries(body).filter(differs));

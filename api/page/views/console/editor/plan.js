@@ -62,14 +62,18 @@ export function PlanFields({ binding, venuePlan }) {
   const needsButton = !stored && ["rows", "hall", "bowl"].includes(kind);
   return html`<div class="fields" data-lasting>
     <${Choices} label=${t("c-plan")} options=${kinds} value=${kind} set=${choose} />
-    ${["standing", "hall", "bowl"].includes(kind) &&
-    field("plan/capacity", "c-capacity", { inputmode: "numeric", hint: t(kind === "standing" ? "c-capacity-text" : "c-generated-text") })}
+    ${
+      ["standing", "hall", "bowl"].includes(kind) &&
+      field("plan/capacity", "c-capacity", { inputmode: "numeric", hint: t(kind === "standing" ? "c-capacity-text" : "c-generated-text") })
+    }
     ${kind === "rows" && html`<${Rows} binding=${binding} />`}
     ${kind === "file" && html`<${PlanFile} binding=${binding} />`}
-    ${needsButton &&
-    html`<p class="is-wide"><button type="button" class="button outline" aria-disabled=${isBusy} onClick=${finish}>
+    ${
+      needsButton &&
+      html`<p class="is-wide"><button type="button" class="button outline" aria-disabled=${isBusy} onClick=${finish}>
       ${t(kind === "rows" ? "c-use-plan" : "c-generate")}
-    </button></p>`}
+    </button></p>`
+    }
     ${error && html`<div class="is-wide"><${Failure} error=${error} /></div>`}
     ${stored && kind !== "standing" && kind !== "rows" && html`<${StoredPlan} key=${stored.id} id=${stored.id} />`}
     <${Problems} items=${stored?.warnings ?? []} />
@@ -95,11 +99,14 @@ function PlanFile({ binding: { set } }) {
     });
   const { errors, fix } = error instanceof ApiError ? error.problem : /** @type {ApiError["problem"]} */ ({});
   return html`<${Drop} label=${t("c-drop-plan")} accept=".json,application/json" take=${upload} isBusy=${isBusy} />
-    ${error &&
-    html`<div class="stack is-wide">
+    ${
+      error &&
+      html`<div class="stack is-wide">
       <${Failure} error=${errors ? t("c-plan-refused") : error} /><${Problems} items=${errors ?? []} isError />
-      ${fix && html`<p><button type="button" class="button outline" onClick=${() => upload(last.current, fix)}>${t("c-renumber")}</button></p>`}
-    </div>`}`;
+      ${fix && html`<p><button type="button" class="button outline"
+        onClick=${() => upload(last.current, fix)}>${t("c-renumber")}</button></p>`}
+    </div>`
+    }`;
 }
 
 /** @param {{id: string}} props */
@@ -146,13 +153,16 @@ function Rows({ binding }) {
     </td>`;
   };
   const remove = (/** @type {number} */ at) =>
-    html`<button type="button" aria-label=${t("c-remove-line", { line: at + 1 })} onClick=${() => set("plan/lines", lines.toSpliced(at, 1))}>×</button>`;
+    html`<button type="button" aria-label=${t("c-remove-line", { line: at + 1 })}
+      onClick=${() => set("plan/lines", lines.toSpliced(at, 1))}>×</button>`;
   return html`<div class="stack is-wide">
     <p class="hint">${t("c-rows-text")}</p>
     <div class="table">
       <table class="lines">
         <thead><tr>${COLUMNS.map((column) => html`<th scope="col">${t(`c-column-${column}`)}</th>`)}<td /></tr></thead>
-        <tbody>${lines.map((_, at) => html`<tr>${COLUMNS.map((column) => cell(at, column))}<td>${lines.length > 1 && remove(at)}</td></tr>`)}</tbody>
+        <tbody>
+          ${lines.map((_, at) => html`<tr>${COLUMNS.map((column) => cell(at, column))}<td>${lines.length > 1 && remove(at)}</td></tr>`)}
+        </tbody>
       </table>
     </div>
     <p><button type="button" class="link" onClick=${() => set("plan/lines", [...lines, nextLine(lines[lines.length - 1])])}>
@@ -186,7 +196,9 @@ function Drawing({ binding: { form, set } }) {
     else /** @type {SVGElement | undefined} */ (event.currentTarget.querySelectorAll("[role=button]")[active + step])?.focus();
   };
   const drawn = seats.map(({ row, name, level, x, y, kind }, at) => {
-    const label = [row.section, t("row", { row: row.name }), t("seat", { seat: name }), kind && t(`kind-${kind}`)].filter(Boolean).join(", ");
+    const label = [row.section, t("row", { row: row.name }), t("seat", { seat: name }), kind && t(`kind-${kind}`)]
+      .filter(Boolean)
+      .join(", ");
     return html`<g role="button" tabindex=${at === Math.min(active, seats.length - 1) ? 0 : -1} aria-label=${label} class=${kind}
       style=${{ color: colors[level] }} onClick=${() => mark(at)} onFocus=${() => setActive(at)}>
       <rect x=${x - 19} y=${y - 19} width="38" height="38" rx=${kind ? 0 : 19} />

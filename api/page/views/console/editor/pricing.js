@@ -15,7 +15,9 @@ import { policyForm } from "./form.js";
 /** The points of a chart, and the most steps that a simulation may take. */
 const [POINTS, STEPS] = [60, 400];
 
-/** @param {{binding: import("./binding.js").Binding<any>, path: string, policy?: import("./form.js").PolicyForm, currency: string}} props */
+/**
+ * @param {{binding: import("./binding.js").Binding<any>, path: string, policy?: import("./form.js").PolicyForm, currency: string}} props
+ */
 export function PolicyFields({ binding: { set, field }, path, policy: given, currency }) {
   const policy = given ?? policyForm(undefined, 0);
   const { type, steps } = policy;
@@ -27,14 +29,17 @@ export function PolicyFields({ binding: { set, field }, path, policy: given, cur
     <${Choices} label=${t("c-fold-pricing")} options=${options} value=${type}
       set=${(/** @type {string} */ chosen) => set(path, { ...policy, type: chosen })} />
     ${type !== "fixed" && html`<p class="hint is-wide">${t(`c-policy-${type}-text`)}</p>`}
-    ${type === "tiers" &&
-    html`${steps.map((_, at) => [
+    ${
+      type === "tiers" &&
+      html`${steps.map((_, at) => [
         field(`${path}/steps/${at}/after`, "c-step-after", { inputmode: "numeric" }),
         field(`${path}/steps/${at}/price`, "c-step-price", amount),
       ])}
       <p class="actions is-wide">
-        ${button(t("c-add-step"), [...steps, { after: "", price: "" }])} ${steps.length > 1 && button(t("c-remove-step"), steps.slice(0, -1))}
-      </p>`}
+        ${button(t("c-add-step"), [...steps, { after: "", price: "" }])}
+        ${steps.length > 1 && button(t("c-remove-step"), steps.slice(0, -1))}
+      </p>`
+    }
     ${type === "demand" && [field(`${path}/floor`, "c-floor", amount), field(`${path}/ceiling`, "c-ceiling", amount)]}
   </div>`;
 }
@@ -64,7 +69,13 @@ export function PolicyChart({ question, currency, zone }) {
   const [state, setState] = useState(/** @type {{chart?: Awaited<ReturnType<typeof simulate>>, error?: unknown}} */ ({}));
   useEffect(() => {
     let isCurrent = true;
-    const ask = () => simulate(question).then((chart) => ({ chart }), (error) => ({ error })).then((next) => isCurrent && setState(next));
+    const ask = () =>
+      simulate(question)
+        .then(
+          (chart) => ({ chart }),
+          (error) => ({ error }),
+        )
+        .then((next) => isCurrent && setState(next));
     const timer = setTimeout(ask, 300);
     return () => ((isCurrent = false), clearTimeout(timer));
   }, [JSON.stringify(question)]);

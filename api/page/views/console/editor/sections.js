@@ -43,10 +43,12 @@ export function About({ binding: { form, field, set } }) {
   return html`<div class="fields">
     <${Drop} label=${t("c-drop-picture")} accept="image/jpeg,image/png,image/webp" take=${take} isBusy=${isBusy} />
     ${error && html`<div class="is-wide"><${Failure} error=${error} /></div>`}
-    ${form.images.length > 0 &&
-    html`<p class="is-wide"><button type="button" class="link" onClick=${() => set("images", form.images.slice(1))}>
+    ${
+      form.images.length > 0 &&
+      html`<p class="is-wide"><button type="button" class="link" onClick=${() => set("images", form.images.slice(1))}>
       ${t("c-remove-picture")}
-    </button></p>`}
+    </button></p>`
+    }
     ${field("category", "c-category", { options: categories })}
     <fieldset><legend>${t("c-colours")}</legend><div class="swatches">${Object.keys(PALETTES).map(swatch)}</div></fieldset>
     ${field("description", "c-description", { rows: 4, wide: true })}
@@ -67,7 +69,10 @@ function Types({ binding: { form, field, set }, fixed }) {
     other: blank,
   };
   const offered = Object.entries(presets).filter(([, { name }]) => types.length < TYPES_MAX && !types.some((type) => type.name === name));
-  const units = [["percent", t("c-unit-percent")], ["amount", t("c-unit-amount")]];
+  const units = [
+    ["percent", t("c-unit-percent")],
+    ["amount", t("c-unit-amount")],
+  ];
   const one = (/** @type {TypeForm} */ type, /** @type {number} */ at) =>
     html`<div class="fields type" role="group" aria-label=${type.name || t("c-type")}>
       ${field(`types/${at}/name`, "field-name", { readonly: at < fixed })} ${field(`types/${at}/unit`, "c-type-unit", { options: units })}
@@ -75,15 +80,19 @@ function Types({ binding: { form, field, set }, fixed }) {
       ${field(`types/${at}/most`, "c-type-most", WHOLE)}
       ${field(`types/${at}/note`, "c-type-note", { wide: true, placeholder: t("c-type-note-example") })}
       ${field(`types/${at}/accompanied`, "c-type-accompanied", { type: "checkbox" })}
-      ${at < fixed
-        ? field(`types/${at}/active`, "c-type-active", { type: "checkbox" })
-        : html`<p><button type="button" class="link" onClick=${() => set("types", types.toSpliced(at, 1))}>${t("c-remove")}</button></p>`}
+      ${
+        at < fixed
+          ? field(`types/${at}/active`, "c-type-active", { type: "checkbox" })
+          : html`<p><button type="button" class="link" onClick=${() => set("types", types.toSpliced(at, 1))}>${t("c-remove")}</button></p>`
+      }
     </div>`;
   return html`${types.map(one)}
     <p class="actions">
-      ${offered.map(([name, type]) => html`<button key=${name} type="button" class="button outline" onClick=${() => set("types", [...types, type])}>
+      ${offered.map(
+        ([name, type]) => html`<button key=${name} type="button" class="button outline" onClick=${() => set("types", [...types, type])}>
         ${t(`c-add-${name}`)}
-      </button>`)}
+      </button>`,
+      )}
     </p>`;
 }
 
@@ -119,18 +128,22 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
     <${Fold} name="refunds" text=${t(`c-who-${refunds.who}-text`)}>
       <div class="fields">
         ${field("refunds/who", "c-who", { options: optionsOf("who", ["staff", "buyer", "nobody"]), hint: t("c-who-hint") })}
-        ${refunds.who === "buyer" && [
-          field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-ends-text") }),
-          field("refunds/percent", "c-keep-share", { ...DECIMAL, unit: "%" }),
-          field("refunds/fixed", "c-keep-fixed", { ...DECIMAL, unit: form.currency }),
-        ]}
+        ${
+          refunds.who === "buyer" && [
+            field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-ends-text") }),
+            field("refunds/percent", "c-keep-share", { ...DECIMAL, unit: "%" }),
+            field("refunds/fixed", "c-keep-fixed", { ...DECIMAL, unit: form.currency }),
+          ]
+        }
       </div>
     <//>
     <${Fold} name="entry" text=${`${t("c-doors-text", { minutes: entry.before })} ${t(`c-reentry-${body.entry.reentry}`)}.`}>
       <div class="fields">
-        ${field("entry/before", "c-doors-before", WHOLE)} ${field("entry/after", "c-doors-after", { ...WHOLE, hint: t("c-doors-after-text") })}
+        ${field("entry/before", "c-doors-before", WHOLE)}
+        ${field("entry/after", "c-doors-after", { ...WHOLE, hint: t("c-doors-after-text") })}
         ${field("entry/reentry", "c-reentry", { options: reentries, value: body.entry.reentry, wide: true })}
-        ${entry.reentry === "times" && field("entry/times", "c-times", WHOLE)} ${field("entry/transfer", "c-transfer", { type: "checkbox" })}
+        ${entry.reentry === "times" && field("entry/times", "c-times", WHOLE)}
+        ${field("entry/transfer", "c-transfer", { type: "checkbox" })}
       </div>
     <//>
   `;
@@ -146,10 +159,12 @@ export function BuyersView({ form }) {
   const price = (/** @type {number | null} */ amount) => (amount === null ? "–" : money(moneyOf(amount, form.currency)));
   const line = (/** @type {string | null} */ label, /** @type {string} */ value) => html`<li><span>${label}</span><b>${value}</b></li>`;
   const levels = levelsOf(form.plan);
-  const types = body.ticket_types.filter((type) => type.name && type.active).map((type) => {
-    if ("amount" in type) return line(type.name, price(type.amount));
-    return line(type.name, type.percent_bps ? t("c-percent", { percent: type.percent_bps / 100 }) : t("free"));
-  });
+  const types = body.ticket_types
+    .filter((type) => type.name && type.active)
+    .map((type) => {
+      if ("amount" in type) return line(type.name, price(type.amount));
+      return line(type.name, type.percent_bps ? t("c-percent", { percent: type.percent_bps / 100 }) : t("free"));
+    });
   const doors = start && timeOf(Date.parse(start) - ((body.entry.doors_before_s ?? 0) / 60) * MINUTE, zone);
   return html`<section class="buyers-view" aria-label=${t("c-buyers-view")}>
     <p class="hint">${t("c-buyers-view")}</p>

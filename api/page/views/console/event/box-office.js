@@ -59,7 +59,9 @@ function Choice({ sale, held }) {
     held(await write("POST", `/event/${event.id}/hold`, { ...choice, in_person: true }, QUIET));
   };
   const line = (/** @type {string} */ label, /** @type {string} */ note, /** @type {object} */ stepper) =>
-    html`<div class="quantity"><p><b>${label}</b><br /><span class="soft">${note}</span></p><${Stepper} label=${label} ...${stepper} /></div>`;
+    html`<div class="quantity">
+      <p><b>${label}</b><br /><span class="soft">${note}</span></p><${Stepper} label=${label} ...${stepper} />
+    </div>`;
   return html`${selection.chosen.size > 0 ? html`<${Chosen} sale=${sale} />` : html`<h2>${t("c-sell-tickets")}</h2>`}
     ${model.count > 0 && picked === 0 && line(t("c-best-seats"), t("c-or-on-map"), { value: best, max: TICKETS_MAX, set: setBest })}
     ${model.areas.map(({ name, level }, area) =>

@@ -65,11 +65,18 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
   const { code, uses, active, until, percent_bps: share } = promo;
   const change = (/** @type {Values} */ values) => {
     const parse = new Parser(currency, zone);
-    return write("PATCH", `/event/${id}/promo/${encodeURIComponent(code)}`, parse.done({ ...limitsOf(values, parse), active: "active" in values }));
+    return write(
+      "PATCH",
+      `/event/${id}/promo/${encodeURIComponent(code)}`,
+      parse.done({ ...limitsOf(values, parse), active: "active" in values }),
+    );
   };
   const used = (/** @type {number} */ part, /** @type {number | undefined} */ most) =>
     most === undefined ? count(part) : t("c-of", { part: count(part), whole: count(most) });
-  const fields = [...limitFields(promo, currency, zone), { name: "active", type: "checkbox", label: t("c-code-active"), defaultChecked: active }];
+  const fields = [
+    ...limitFields(promo, currency, zone),
+    { name: "active", type: "checkbox", label: t("c-code-active"), defaultChecked: active },
+  ];
   const discount = share ? t("c-percent", { percent: share / 100 }) : money(promo.amount);
   return [
     html`<b>${code}</b>`,
@@ -96,7 +103,8 @@ function Allocations({ id, list }) {
     return [html`<b>${name}</b>`, count(left), left > 0 && button];
   });
   return html`<${Section} title=${t("c-allocations")} text=${t("c-allocations-text")}>
-    ${rows.length > 0 && html`<${Table} label=${t("c-allocations")} head=${[t("field-name"), t("c-available"), ""]} right=${[1, 2]} rows=${rows} />`}
+    ${rows.length > 0 && html`<${Table} label=${t("c-allocations")} head=${[t("field-name"), t("c-available"), ""]} right=${[1, 2]}
+      rows=${rows} />`}
     <${ListEnd} list=${list} />
     <p><a class="link" href="/console/e/${id}/seats">${t("c-allocate-on-map")}</a></p>
   <//>`;

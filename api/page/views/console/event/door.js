@@ -26,11 +26,17 @@ export function Door({ event }) {
     ...[counts.in, counts.out, counts.refused].map(count),
     html`<div class="actions" key=${gate}>
       <${Action} look="link" run=${() => connect(gate)}>${t(isClosed ? "c-reopen-gate" : "c-connect")}<//>
-      ${!isClosed &&
-      html`<${Ask} look="link" label=${t("c-close-gate")} send=${() => write("DELETE", path(gate))}><p>${t("c-close-gate-text", { gate })}</p><//>`}
+      ${
+        !isClosed &&
+        html`<${Ask} look="link" label=${t("c-close-gate")} send=${() => write("DELETE", path(gate))}>
+          <p>${t("c-close-gate-text", { gate })}</p>
+        <//>`
+      }
     </div>`,
   ]);
-  const doors = event.date_unknown ? "" : t("c-doors-times", { open: shortDate(entry.doors_open_at, zone), close: shortDate(entry.doors_close_at, zone) });
+  const doors = event.date_unknown
+    ? ""
+    : t("c-doors-times", { open: shortDate(entry.doors_open_at, zone), close: shortDate(entry.doors_close_at, zone) });
   const figures = [
     [t("c-admitted"), t("c-of", { part: count(report.admitted), whole: count(report.issued) })],
     [t("c-inside"), count(report.inside)],
@@ -39,8 +45,11 @@ export function Door({ event }) {
   const fields = [{ name: "name", label: t("c-gate-name"), placeholder: t("c-gate-example"), required: true, maxlength: 40 }];
   return html`<${Figures} items=${figures} />${failure}
     <${Section} title=${t("c-gates")} text=${`${t("c-gates-text")} ${doors}`}>
-      ${rows.length > 0 &&
-      html`<${Table} label=${t("c-gates")} head=${[t("c-gate"), t("c-in"), t("c-out"), t("c-refused"), ""]} right=${[1, 2, 3, 4]} rows=${rows} />`}
+      ${
+        rows.length > 0 &&
+        html`<${Table} label=${t("c-gates")} head=${[t("c-gate"), t("c-in"), t("c-out"), t("c-refused"), ""]} right=${[1, 2, 3, 4]}
+          rows=${rows} />`
+      }
       <${Fields} look="button" submit=${t("c-add-gate")} fields=${fields} send=${(/** @type {any} */ { name }) => connect(name)} clears />
     <//>
     ${report.conflict_count > 0 && html`<${Conflicts} event=${event} report=${report} />`}
@@ -53,7 +62,8 @@ function Access({ access, close }) {
   return html`<${Dialog} title=${access.gate} close=${close}>
     <p>${t("c-access-text")}</p>
     <${QrCode} text=${url} label=${t("c-access-code")} />
-    <${Input} name="link" label=${t("c-access-link")} value=${url} readonly onFocus=${(/** @type {any} */ event) => event.target.select()} />
+    <${Input} name="link" label=${t("c-access-link")} value=${url} readonly
+      onFocus=${(/** @type {any} */ event) => event.target.select()} />
     ${location.protocol !== "https:" && html`<p class="notice">${t("c-needs-https")}</p>`}
   <//>`;
 }
@@ -73,6 +83,8 @@ function Conflicts({ event, report }) {
   ]);
   return html`<${Section} title=${t("c-conflicts")} text=${t("c-conflicts-text")}>
     <${Table} label=${t("c-conflicts")} head=${[t("c-date"), t("c-gate"), t("c-reason"), ""]} right=${[3]} rows=${rows} />
-    ${report.conflicts.has_more && html`<p class="hint">${t("c-of", { part: count(rows.length), whole: count(report.conflict_count) })}</p>`}
+    ${report.conflicts.has_more && html`<p class="hint">
+      ${t("c-of", { part: count(rows.length), whole: count(report.conflict_count) })}
+    </p>`}
   <//>`;
 }

@@ -75,7 +75,13 @@ function Tickets({ event, order, tickets }) {
   const chosen = valid.filter(({ id }) => ticked.includes(id));
   const affected = chosen.length > 0 ? chosen : valid;
   const left = order.total.amount - order.refunded.amount - (order.charged_back?.amount ?? 0);
-  const amount = sum(Math.min(left, affected.reduce((all, { price }) => all + price.amount, 0)), order.total.currency);
+  const amount = sum(
+    Math.min(
+      left,
+      affected.reduce((all, { price }) => all + price.amount, 0),
+    ),
+    order.total.currency,
+  );
   const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
     await write("POST", `/order/${order.id}/refund`, { tickets: affected.map(({ id }) => id), reason, block: Boolean(block) });
     setTicked([]);
@@ -85,7 +91,8 @@ function Tickets({ event, order, tickets }) {
     const toggle = () => setTicked(ticked.includes(id) ? ticked.filter((other) => other !== id) : [...ticked, id]);
     return [
       html`<label class="check">
-        <input type="checkbox" disabled=${state === "void"} checked=${chosen.includes(ticket)} onChange=${toggle} />${at + 1}. ${placeOf(ticket)}
+        <input type="checkbox" disabled=${state === "void"} checked=${chosen.includes(ticket)}
+          onChange=${toggle} />${at + 1}. ${placeOf(ticket)}
       </label>`,
       ticket.ticket_type ?? t("c-full-price"),
       ticket.name,
@@ -93,24 +100,31 @@ function Tickets({ event, order, tickets }) {
       scan &&
         html`<div class="actions">
           ${t(scan.by_hand ? "c-scanned-by-hand" : "c-scanned", { date: shortDate(scan.at, event.time_zone), gate: scan.gate })}
-          ${state.startsWith("checked") &&
-          html`<${Action} look="link" run=${() => write("POST", `/event/${event.id}/scan/undo`, { ticket: id })}>${t("c-undo-scan")}<//>`}
+          ${
+            state.startsWith("checked") &&
+            html`<${Action} look="link" run=${() => write("POST", `/event/${event.id}/scan/undo`, { ticket: id })}>${t("c-undo-scan")}<//>`
+          }
         </div>`,
       exact(ticket.price),
     ];
   });
-  const fields = [{ ...reasonField(), required: false }, { name: "block", type: "checkbox", label: t("c-keep-off-sale") }];
+  const fields = [
+    { ...reasonField(), required: false },
+    { name: "block", type: "checkbox", label: t("c-keep-off-sale") },
+  ];
   const head = [t("c-ticket"), t("c-type"), t("c-holder"), t("c-state"), t("c-last-scan"), t("c-price")];
   return html`<div class="stack">
     ${rows.length > 0 && html`<${Table} label=${t("nav-tickets")} head=${head} right=${[5]} rows=${rows} />`}
-    ${valid.length > 0 &&
-    html`<div class="actions">
+    ${
+      valid.length > 0 &&
+      html`<div class="actions">
       <${Ask} label=${chosen.length > 0 ? t("c-refund-some", { count: chosen.length }) : t("c-refund-all")}
         submit=${t("c-refund-amount", { amount })} fields=${fields} send=${refund}>
         <p>${t(order.in_person ? "c-refund-by-hand" : "c-refund-text", { amount, count: affected.length })}</p>
       <//>
       ${valid.length > 1 && chosen.length === 0 && html`<p class="hint">${t("c-tick-text")}</p>`}
-    </div>`}
+    </div>`
+    }
   </div>`;
 }
 
@@ -118,11 +132,25 @@ function Tickets({ event, order, tickets }) {
 function Movements({ order, zone }) {
   const { attempts = [], refunds = [], disputes = [] } = order;
   const lines = [
-    ...attempts.map((one) => [one.begun_at, t(`c-attempt-${one.state}`), one.decline_code ?? one.error_code, one.provider_id, exact(order.total)]),
-    ...refunds.map((one) => [one.requested_at, t(`c-refund-${one.state}`), one.failure_code ?? one.reason, one.provider_id, `−${exact(one.amount)}`]),
+    ...attempts.map((one) => [
+      one.begun_at,
+      t(`c-attempt-${one.state}`),
+      one.decline_code ?? one.error_code,
+      one.provider_id,
+      exact(order.total),
+    ]),
+    ...refunds.map((one) => [
+      one.requested_at,
+      t(`c-refund-${one.state}`),
+      one.failure_code ?? one.reason,
+      one.provider_id,
+      `−${exact(one.amount)}`,
+    ]),
     ...disputes.map((one) => [one.opened_at, t(`c-dispute-${one.state}`), "", one.id, exact(one.amount)]),
   ];
-  const rows = lines.sort(([a = ""], [b = ""]) => Date.parse(a) - Date.parse(b)).map(([at = "", ...rest]) => [shortDate(at, zone), ...rest]);
+  const rows = lines
+    .sort(([a = ""], [b = ""]) => Date.parse(a) - Date.parse(b))
+    .map(([at = "", ...rest]) => [shortDate(at, zone), ...rest]);
   const head = [t("c-date"), t("c-movements"), t("c-reason"), t("c-provider-id"), t("c-amount")];
   return rows.length > 0 && html`<${Table} label=${t("c-movements")} head=${head} right=${[4]} rows=${rows} />`;
 }

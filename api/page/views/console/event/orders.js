@@ -44,10 +44,22 @@ function Search({ event }) {
   ]);
   const save = (/** @type {string} */ kind) => async () =>
     download(await api.file(`/event/${event.id}/${kind}`, "text/csv", EXPORT_TIMEOUT_MS), `${event.name} ${kind}s.csv`);
-  const bind = (/** @type {"q" | "state"} */ name) =>
-    ({ name, value: typed[name], onInput: (/** @type {any} */ input) => setTyped({ ...typed, [name]: input.target.value }) });
+  const bind = (/** @type {"q" | "state"} */ name) => ({
+    name,
+    value: typed[name],
+    onInput: (/** @type {any} */ input) => setTyped({ ...typed, [name]: input.target.value }),
+  });
   const states = [["", t("c-all-orders")], ...STATES.map((state) => [state, t(`c-order-${state}`)])];
-  const head = [t("c-number"), t("field-name"), t("field-email"), t("c-date"), t("c-state"), t("c-by-payment"), t("nav-tickets"), t("c-total")];
+  const head = [
+    t("c-number"),
+    t("field-name"),
+    t("field-email"),
+    t("c-date"),
+    t("c-state"),
+    t("c-by-payment"),
+    t("nav-tickets"),
+    t("c-total"),
+  ];
   return html`<div class="stack">
     <div class="toolbar">
       <${Input} type="search" label=${t("c-find-order")} placeholder=${t("c-find-order-text")} maxlength="254" ...${bind("q")} />

@@ -25,7 +25,10 @@ export function Overview({ event, status }) {
   const { data: report, error, reload } = useRead(`/event/${event.id}/report`, 30_000);
   const { currency, takings, refunds } = status;
   const { gross, refunded, charged_back: lost, disputed, discounts, net, tax } = takings;
-  const back = [lost > 0 && t("c-charged-back", { amount: sum(lost, currency) }), disputed > 0 && t("c-disputed", { amount: sum(disputed, currency) })];
+  const back = [
+    lost > 0 && t("c-charged-back", { amount: sum(lost, currency) }),
+    disputed > 0 && t("c-disputed", { amount: sum(disputed, currency) }),
+  ];
   const figures = [
     [t("c-sold"), count(status.sold), t("c-sold-note", { capacity: count(status.capacity), held: status.held, waiting: status.waiting })],
     [t("c-gross"), sum(gross, currency), discounts > 0 && t("c-after-discounts", { amount: sum(discounts, currency) })],
@@ -48,9 +51,11 @@ function Incidents({ event, incidents }) {
   const kinds = /** @type {const} */ (["refund_failed", "disputed"]).filter((kind) => incidents[kind].count > 0);
   const link = (/** @type {string} */ order, /** @type {number} */ at) =>
     html`<a class="link" href="/console/e/${event}/orders/${order}">${t("c-open-order", { number: at + 1 })}</a>`;
-  return kinds.map((kind) => html`<p class="notice error actions">
+  return kinds.map(
+    (kind) => html`<p class="notice error actions">
     ${t(`c-incident-${kind}`, { count: incidents[kind].count })} ${incidents[kind].orders.slice(0, 10).map(link)}
-  </p>`);
+  </p>`,
+  );
 }
 
 /** @param {{report: Report, zone: string}} props */
@@ -69,7 +74,12 @@ function DailyChart({ report: { by_day: lines, currency }, zone }) {
 
 /** @param {{report: Report}} props */
 function Breakdowns({ report }) {
-  const columns = /** @type {("gross" | "refunded" | "net" | "tax")[]} */ (["gross", "refunded", "net", ...(report.tax_bps ? ["tax"] : [])]);
+  const columns = /** @type {("gross" | "refunded" | "net" | "tax")[]} */ ([
+    "gross",
+    "refunded",
+    "net",
+    ...(report.tax_bps ? ["tax"] : []),
+  ]);
   /** @param {string} name @param {[string, Schema<"Takings">][]} lines */
   const table = (name, lines) =>
     lines.length > 0 &&
@@ -82,13 +92,28 @@ function Breakdowns({ report }) {
       ])} />`;
   const tills = report.by_seller.toReversed();
   return html`<div class="breakdowns">
-    ${table("level", report.by_level.map(({ key, takings }) => [key ?? "", takings]))}
-    ${table("type", report.by_ticket_type.map(({ key, takings }) => [key ?? t("c-full-price"), takings]))}
-    ${table("payment", report.by_payment.map(({ key, takings }) => [t(`c-payment-${key}`), takings]))}
-    ${table("seller", tills.map(({ day, seller, payment, takings }) => [
-      `${seller.name || seller.id}, ${dayText(day)}, ${t(`c-payment-${payment}`)}`,
-      takings,
-    ]))}
-    ${table("day", report.by_day.toReversed().map(({ key, takings }) => [dayText(key ?? ""), takings]))}
+    ${table(
+      "level",
+      report.by_level.map(({ key, takings }) => [key ?? "", takings]),
+    )}
+    ${table(
+      "type",
+      report.by_ticket_type.map(({ key, takings }) => [key ?? t("c-full-price"), takings]),
+    )}
+    ${table(
+      "payment",
+      report.by_payment.map(({ key, takings }) => [t(`c-payment-${key}`), takings]),
+    )}
+    ${table(
+      "seller",
+      tills.map(({ day, seller, payment, takings }) => [
+        `${seller.name || seller.id}, ${dayText(day)}, ${t(`c-payment-${payment}`)}`,
+        takings,
+      ]),
+    )}
+    ${table(
+      "day",
+      report.by_day.toReversed().map(({ key, takings }) => [dayText(key ?? ""), takings]),
+    )}
   </div>`;
 }

@@ -108,7 +108,8 @@ function Rectangle({ sale: { model, selection }, control }) {
       const seat = model.seatAt(x1, y1, model.pitch * 0.55);
       return seat >= 0 && selection.toggle(seat);
     }
-    const isInside = (/** @type {number} */ seat) => (model.x[seat] - x0) * (model.x[seat] - x1) <= 0 && (model.y[seat] - y0) * (model.y[seat] - y1) <= 0;
+    const isInside = (/** @type {number} */ seat) =>
+      (model.x[seat] - x0) * (model.x[seat] - x1) <= 0 && (model.y[seat] - y0) * (model.y[seat] - y1) <= 0;
     selection.add([...model.names.keys()].filter(isInside));
   };
   const [left, top, right, bottom] = drag ? [Math.min, Math.max].flatMap((pick) => [pick(drag[0], drag[2]), pick(drag[1], drag[3])]) : [];

@@ -28,8 +28,11 @@ export async function printTickets(event, order) {
   const { data } = await write("POST", `/order/${order.id}/print`, undefined, { isQuiet: true });
   if (data.length === 0) throw new Error(t("c-nothing-to-print"));
   const { time_zone: zone } = event;
-  const when = event.date_unknown ? t("c-no-date") : `${longDate(event.starts_at, zone)}. ${t("c-doors")} ${timeOf(event.entry.doors_open_at, zone)}`;
-  const tickets = data.map((ticket) => html`<article>
+  const when = event.date_unknown
+    ? t("c-no-date")
+    : `${longDate(event.starts_at, zone)}. ${t("c-doors")} ${timeOf(event.entry.doors_open_at, zone)}`;
+  const tickets = data.map(
+    (ticket) => html`<article>
     <div>
       <h2>${event.name}</h2>
       <p>${when}<br />${venueText(event.venue)}</p>
@@ -37,7 +40,8 @@ export async function printTickets(event, order) {
       <p>${ticket.ticket_type ?? t("c-full-price")}, ${money(ticket.price)}. ${t("c-order", { receipt: String(order.receipt) })}</p>
     </div>
     <${QrCode} text=${ticket.code ?? ""} label=${t("c-ticket")} />
-  </article>`);
+  </article>`,
+  );
   document.querySelector(".printout")?.remove();
   const sheet = document.body.appendChild(Object.assign(document.createElement("div"), { className: "printout" }));
   render(tickets, sheet);

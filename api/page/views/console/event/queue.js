@@ -39,8 +39,14 @@ function Creation({ event }) {
   const send = (/** @type {unknown} */ _, /** @type {FormData} */ data) =>
     write("POST", `/event/${event.id}/queue/create`, termsOf(data, event.time_zone));
   const end = useRef(proposedEnd(event, api.now())).current;
-  const fields = [term("closes_at", { type: "datetime-local", defaultValue: end, wide: true }), ...paceFields({}), choice("beacon", { defaultChecked: true })];
-  const proofs = Object.entries(PROOFS).map(([name, isUsual]) => choice(name, { name: "identities", value: name, defaultChecked: isUsual }));
+  const fields = [
+    term("closes_at", { type: "datetime-local", defaultValue: end, wide: true }),
+    ...paceFields({}),
+    choice("beacon", { defaultChecked: true }),
+  ];
+  const proofs = Object.entries(PROOFS).map(([name, isUsual]) =>
+    choice(name, { name: "identities", value: name, defaultChecked: isUsual }),
+  );
   return html`<${Section} title=${t("creation")} text=${t("creation-text")}>
     <${Fields} look="button" submit=${t("creation-submit")} fields=${fields} send=${send}>
       <p class="notice">${t("creation-warning")}</p>
@@ -62,7 +68,11 @@ function Control({ event: { id, time_zone: zone }, draw }) {
   const failure = html`<${Failure} error=${error ?? status.error} retry=${() => (reload(), status.reload())} />`;
   if (!queue || !status.data) return failure;
 
-  const command = (/** @type {string} */ verb, /** @type {object[]} */ fields, /** @type {unknown} */ about = t(`command-${verb}-text`)) => {
+  const command = (
+    /** @type {string} */ verb,
+    /** @type {object[]} */ fields,
+    /** @type {unknown} */ about = t(`command-${verb}-text`),
+  ) => {
     const send = async (/** @type {Record<string, string>} */ { sure, ...values }) => {
       await write("POST", `/event/${id}/queue/${verb}`, values);
       // Only this form is still there afterwards.
@@ -83,9 +93,17 @@ function Control({ event: { id, time_zone: zone }, draw }) {
   // The nodes fetch the number themselves, if they know the source.
   const needsBeacon = state === "drawing" && draw.beacon && (queue.beacon_late || !round);
   const source = round
-    ? html`${t("beacon-known")} <a class="link" href=${url} target="_blank" rel="noreferrer">${t("beacon-round", { round: String(round) })}</a>`
+    ? html`${t("beacon-known")} <a class="link" href=${url} target="_blank" rel="noreferrer">
+      ${t("beacon-round", { round: String(round) })}
+    </a>`
     : t("beacon-unknown", { beacon: draw.beacon ?? "" });
-  const numbers = { joined: queue.count, entered: status.data.entered, rate: queue.per_minute, free: queue.free, holding: status.data.holding };
+  const numbers = {
+    joined: queue.count,
+    entered: status.data.entered,
+    rate: queue.per_minute,
+    free: queue.free,
+    holding: status.data.holding,
+  };
   return html`<div class="stack">
       <div>
         <h2 ref=${heading} tabindex="-1">${title}</h2>
@@ -94,15 +112,19 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       <${Figures} items=${Object.entries(numbers).map(([name, value]) => [t(`number-${name}`), count(value)])} />${failure}
     </div>
     ${needsBeacon && command("beacon", [field("value")], source)}
-    ${state !== "drained" &&
-    html`<${Section} id="pace" title=${t("c-pace")} text=${t("c-pace-text")}>
+    ${
+      state !== "drained" &&
+      html`<${Section} id="pace" title=${t("c-pace")} text=${t("c-pace-text")}>
       <${Fields} submit=${t("c-save")} fields=${paceFields(draw)} send=${setPace} />
-    <//>`}
-    ${(state === "ready" || state === "open") && command("pause", [reasonField()])} ${state === "paused" && command("resume", [reasonField()])}
+    <//>`
+    }
+    ${(state === "ready" || state === "open") && command("pause", [reasonField()])}
+    ${state === "paused" && command("resume", [reasonField()])}
     ${state !== "drained" && command("bypass", [field("email", "email"), reasonField()])}
     ${state !== "drained" && command("drain", [choice("sure", { required: true }), reasonField()])}
     <${Section} title=${t("keys")}>
       <p>${t("keys-commitment")}<br /><code>${draw.commitment}</code></p>
-      ${draw.identities.includes("partner") && html`<details><summary>${t("keys-partner")}</summary><code>${status.data.partner_key}</code></details>`}
+      ${draw.identities.includes("partner") &&
+      html`<details><summary>${t("keys-partner")}</summary><code>${status.data.partner_key}</code></details>`}
     <//>`;
 }

@@ -20,7 +20,9 @@ const allocationField = () => ({ name: "name", label: t("c-allocation-name"), hi
 export function Seats({ event, status }) {
   const { sale, error, load } = useStaffSale(event);
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
-  return html`${sale.model.count > 0 && html`<div class="with-side"><${Picker} sale=${sale} tool="rectangle" /><${Selected} sale=${sale} /></div>`}
+  return html`${sale.model.count > 0 && html`<div class="with-side">
+    <${Picker} sale=${sale} tool="rectangle" /><${Selected} sale=${sale} />
+  </div>`}
     ${sale.model.areas.length > 0 && html`<${Areas} sale=${sale} />`}
     <${Waiting} event=${event} waiting=${status.waiting} />`;
 }
@@ -35,21 +37,27 @@ function Selected({ sale }) {
     seats: own.map(({ index }) => index).filter((seat) => selection.chosen.has(seat)),
   }));
   const isAllocated = new Set(allocated.flatMap((one) => one.seats));
-  const inState = (/** @type {number} */ state) => [...selection.chosen].filter((seat) => seats.states[seat] === state && !isAllocated.has(seat));
+  const inState = (/** @type {number} */ state) =>
+    [...selection.chosen].filter((seat) => seats.states[seat] === state && !isAllocated.has(seat));
   const [free, blocked] = [inState(FREE), inState(BLOCKED)];
+  const send = (/** @type {string} */ route, /** @type {object} */ body) =>
+    write("POST", `/event/${event.id}/${route}`, body).then(() => selection.clear());
   /** @param {string} label @param {string} route @param {{seats: number[]} & Record<string, unknown>} body @param {object[]} fields */
   const command = (label, route, body, fields) =>
     body.seats.length > 0 &&
     html`<${Ask} key=${body.action + route + body.name} label=${label} fields=${fields}
-      send=${async (/** @type {Values} */ values) => (await write("POST", `/event/${event.id}/${route}`, { ...body, ...values }), selection.clear())} />`;
+      send=${(/** @type {Values} */ values) => send(route, { ...body, ...values })} />`;
   return html`<div class="stack side-panel">
     <${Chosen} sale=${sale} />
     ${selection.chosen.size === 0 && html`<p class="soft">${t("c-select-text")}</p>`}
     ${command(t("c-block", { count: free.length }), "block", { action: "block", seats: free }, [reasonField()])}
     ${command(t("c-allocate", { count: free.length }), "allocation", { action: "add", seats: free }, [allocationField()])}
     ${command(t("c-unblock", { count: blocked.length }), "block", { action: "unblock", seats: blocked }, [reasonField()])}
-    ${allocated.map((one) => command(t("c-release", { count: one.seats.length, name: one.name }), "allocation", { action: "remove", ...one }, []))}
-    ${selection.chosen.size > 0 && html`<p><button type="button" class="link" onClick=${() => selection.clear()}>${t("c-clear")}</button></p>`}
+    ${allocated.map((one) =>
+      command(t("c-release", { count: one.seats.length, name: one.name }), "allocation", { action: "remove", ...one }, []),
+    )}
+    ${selection.chosen.size > 0 && html`<p><button type="button" class="link"
+      onClick=${() => selection.clear()}>${t("c-clear")}</button></p>`}
   </div>`;
 }
 
@@ -92,7 +100,9 @@ function Waiting({ event, waiting }) {
     buyer.name,
     buyer.email,
     quantity,
-    until ? html`<span class="good">${t("c-offered", { date: shortDate(until, event.time_zone) })}</span>` : t("c-position", { position: position ?? 0 }),
+    until
+      ? html`<span class="good">${t("c-offered", { date: shortDate(until, event.time_zone) })}</span>`
+      : t("c-position", { position: position ?? 0 }),
   ]);
   const head = [t("field-name"), t("field-email"), t("nav-tickets"), t("c-state")];
   return html`<${Section} title=${t("c-waiting")} text=${t("c-waiting-text", { waiting })}>

@@ -17,9 +17,19 @@ import { Prices } from "./prices.js";
 /** @import { EventForm } from "../editor/form.js" */
 
 /** What staff can do with a sale, by its state. */
-const MOVES = { published: ["open"], scheduled: ["open"], on_sale: ["pause", "close"], paused: ["resume", "close"], closed: ["reopen"], cancelled: [] };
+const MOVES = {
+  published: ["open"],
+  scheduled: ["open"],
+  on_sale: ["pause", "close"],
+  paused: ["resume", "close"],
+  closed: ["reopen"],
+  cancelled: [],
+};
 
-/** Corrections that are typed but not saved, by event. They survive a visit to another tab. @type {Map<string, {form: EventForm, base: EventForm}>} */
+/**
+ * Corrections that are typed but not saved, by event. They survive a visit to another tab.
+ * @type {Map<string, {form: EventForm, base: EventForm}>}
+ */
 const unsaved = new Map();
 
 /** @param {import("../event.js").TabProps} props */
@@ -37,7 +47,8 @@ export function Settings({ event, status: { state }, isFresh }) {
     <${Prices} event=${event} />
     <${Section} title=${t("c-details")} text=${t("c-details-text")}>
       <${Failure} error=${layout.error} retry=${layout.reload} />
-      ${isFresh && layout.data && html`<${Details} event=${event} layout=${layout.data} hasOpened=${!["published", "scheduled"].includes(state)} />`}
+      ${isFresh && layout.data && html`<${Details} event=${event} layout=${layout.data}
+        hasOpened=${!["published", "scheduled"].includes(state)} />`}
     <//>
     <${CallOff} event=${event} />`;
 }
@@ -133,7 +144,9 @@ function Affected({ id, isCancelled }) {
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   const { orders, total, currency } = report;
   const paid = report.by_payment.filter(({ takings }) => takings.net > 0);
-  return html`<p><b>${t("c-affected", { orders, tickets: total.tickets - total.refunded_tickets, amount: sum(total.net, currency) })}</b></p>
-    ${isCancelled && paid.map(({ key, takings }) => html`<p class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>`)}
+  const tickets = total.tickets - total.refunded_tickets;
+  return html`<p><b>${t("c-affected", { orders, tickets, amount: sum(total.net, currency) })}</b></p>
+    ${isCancelled && paid.map(({ key, takings }) => html`<p
+      class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>`)}
     <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>`;
 }
