@@ -43,6 +43,11 @@ impl Account {
         let good = |reset: &Reset| reset.token == token && at < reset.asked_at.plus(GUEST_LINK_TTL);
         self.role == Role::Guest && self.resets.iter().any(good)
     }
+
+    /// Whether this is a guest whose tickets are reached by e-mail. Guests of the box office may have no address.
+    fn is_mailed_guest(&self) -> bool {
+        self.role == Role::Guest && self.heir.is_none() && !self.email.is_empty()
+    }
 }
 
 impl AccountLedger {
@@ -221,9 +226,9 @@ impl AccountLedger {
         with_events.filter(|(_, events)| !events.is_empty())
     }
 
-    /// Whether this is a guest with orders or tickets that were not moved to another account.
+    /// Whether this is a guest with an address, and with orders or tickets that were not moved to another account.
     fn is_buyer(&self, user: UserId) -> bool {
-        self.user(user).is_some_and(|account| account.role == Role::Guest && account.heir.is_none()) && self.holdings.contains(&user)
+        self.user(user).is_some_and(Account::is_mailed_guest) && self.holdings.contains(&user)
     }
 
     /// Adds a guest to the buyers of an address, or removes them.
@@ -247,7 +252,7 @@ impl AccountLedger {
 
     /// Whether a guest has orders that no e-mail covers yet.
     fn has_unmailed_orders(&self, account: &Account) -> bool {
-        account.role == Role::Guest && account.heir.is_none() && self.order_count(account.id) > account.invited
+        account.is_mailed_guest() && self.order_count(account.id) > account.invited
     }
 
     /// Checks the indexes of guests against the accounts.
