@@ -18,7 +18,12 @@ pub fn entry(view: &EventView) -> String {
     let mut out = String::with_capacity(1024);
     let venue = [view.venue.name.as_str(), &view.venue.city, &view.venue.country];
     let place = venue.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ");
-    let status = if event.status == EventStatus::Cancelled { "CANCELLED" } else { "CONFIRMED" };
+    // An entry needs a start, so one without a date keeps its old start. Many calendars do not show the status.
+    let (status, note) = match event.status {
+        EventStatus::Cancelled => ("CANCELLED", ""),
+        _ if event.is_undated => ("TENTATIVE", "Postponed: "),
+        _ => ("CONFIRMED", ""),
+    };
     for line in
         ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//boxoffice//events//EN", "CALSCALE:GREGORIAN", "METHOD:PUBLISH", "BEGIN:VEVENT"]
     {
@@ -31,7 +36,7 @@ pub fn entry(view: &EventView) -> String {
     fold(&mut out, &format!("DTSTART:{}", utc(event.starts_at)));
     fold(&mut out, &format!("DTEND:{}", utc(event.ends_at().unwrap_or_else(|| event.starts_at.plus(USUAL_DURATION)))));
     fold(&mut out, &format!("STATUS:{status}"));
-    fold(&mut out, &format!("SUMMARY:{}", escape(&event.name)));
+    fold(&mut out, &format!("SUMMARY:{note}{}", escape(&event.name)));
     for (name, text) in [("DESCRIPTION", &event.description), ("LOCATION", &place), ("CATEGORIES", &event.category)] {
         if !text.is_empty() {
             fold(&mut out, &format!("{name}:{}", escape(text)));

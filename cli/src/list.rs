@@ -33,7 +33,7 @@ pub fn print_list(output: Output, value: &Value, columns: Columns) {
     if output == Output::Table {
         let head: Vec<&str> = columns.iter().map(|(head, _)| *head).collect();
         let row = |item: &Value| columns.iter().map(|(_, pointer)| item.pointer(pointer).map_or_else(|| "-".to_owned(), cell)).collect();
-        let rows: Vec<Vec<String>> = value["data"].as_array().into_iter().flatten().map(row).collect();
+        let rows: Vec<Vec<String>> = without_unknown_dates(value)["data"].as_array().into_iter().flatten().map(row).collect();
         print!("{}", table(&head, &rows));
     } else {
         output.print_json(value);
@@ -45,8 +45,31 @@ pub fn print_list(output: Output, value: &Value, columns: Columns) {
 
 pub fn print_object(output: Output, value: &Value) {
     match output {
-        Output::Table => print_fields(value),
+        Output::Table => print_fields(&without_unknown_dates(value)),
         Output::Json | Output::Jsonl => output.print_json(value),
+    }
+}
+
+/// An event that is postponed without a date has its old start, and deadlines around the year 9000. People must see neither.
+fn without_unknown_dates(value: &Value) -> Value {
+    let mut shown = value.clone();
+    replace_unknown_dates(&mut shown, "", false);
+    shown
+}
+
+fn replace_unknown_dates(value: &mut Value, name: &str, is_undated: bool) {
+    let is_undated = is_undated || value.get("date_unknown") == Some(&Value::Bool(true));
+    match value {
+        Value::Object(members) => members.iter_mut().for_each(|(name, member)| replace_unknown_dates(member, name, is_undated)),
+        Value::Array(items) => items.iter_mut().for_each(|item| replace_unknown_dates(item, name, is_undated)),
+        Value::String(text) => {
+            let is_unknown =
+                matches!(name, "starts_at" | "starts_local" | "ends_at") || matches!(text.get(..5), Some("8998-" | "8999-" | "9000-"));
+            if is_undated && is_unknown {
+                *text = "to be announced".to_owned();
+            }
+        }
+        _ => {}
     }
 }
 

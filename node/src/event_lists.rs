@@ -153,16 +153,18 @@ impl Orders {
         let summary = catalog.summary(event.id);
         let lowest = event.terms.prices.iter().min().copied().unwrap_or(0);
         let zone = catalog.venue(event.venue).map_or("", |venue| &venue.time_zone);
+        // An event without a date comes last, and is not found under its old one.
+        let start = event.expected_start();
         let line = FilterFields {
-            popular: (u64::MAX - catalog.demand(event.id).0, event.starts_at.0, String::new(), event.id),
-            soonest: (event.starts_at.0, 0, String::new(), event.id),
+            popular: (u64::MAX - catalog.demand(event.id).0, start.0, String::new(), event.id),
+            soonest: (start.0, 0, String::new(), event.id),
             named: (0, 0, name_rank(&event.name), event.id),
             city: self.word(catalog.venue(event.venue).map_or("", |venue| &venue.city)),
             category: self.word(&event.category),
             venue: event.venue,
             performers: event.performers.clone(),
-            starts_at: event.starts_at,
-            starts_local: local_time(event.starts_at, zone),
+            starts_at: start,
+            starts_local: local_time(start, zone),
             over_at: event.over_at(),
             // An event without sales figures has sold nothing.
             available: summary.is_none_or(|summary| summary.available > 0),

@@ -49,7 +49,7 @@ const KEPT: Millis = Millis::from_mins(90 * 24 * 60);
 
 /// Whether the list of an event is still kept.
 pub fn is_kept(event: &Event, now: Timestamp) -> bool {
-    now < event.starts_at.plus(KEPT)
+    now < event.expected_start().plus(KEPT)
 }
 
 /// The join lists of a node.

@@ -83,6 +83,8 @@ fn kind(category: &str) -> &'static str {
 fn status(view: &EventView) -> &'static str {
     match view.event.status {
         EventStatus::Cancelled => "https://schema.org/EventCancelled",
+        // With this status, `startDate` is the old start.
+        _ if view.event.is_undated => "https://schema.org/EventPostponed",
         _ if view.event.previous_start.is_some() => "https://schema.org/EventRescheduled",
         _ => "https://schema.org/EventScheduled",
     }

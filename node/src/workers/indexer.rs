@@ -236,6 +236,8 @@ fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
     let venue = catalog.venue(event.venue);
     let summary = catalog.summary(event.id);
     let text = |of: fn(&boxoffice_ledger::command::Venue) -> &String| venue.map(of).cloned().unwrap_or_default();
+    // An event without a date comes last, and is not found under its old one.
+    let start = event.expected_start();
     EventDoc {
         id: event.id.0,
         name: event.name.clone(),
@@ -247,10 +249,10 @@ fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
         city: text(|venue| &venue.city),
         country: text(|venue| &venue.country),
         category: event.category.clone(),
-        starts_at_us: event.starts_at.0,
-        starts_local_us: venue.map_or(event.starts_at, |venue| local_time(event.starts_at, &venue.time_zone)).0,
+        starts_at_us: start.0,
+        starts_local_us: venue.map_or(start, |venue| local_time(start, &venue.time_zone)).0,
         over_at_us: event.over_at().0,
-        day: venue.map_or_else(LocalDay::default, |venue| local_day(event.starts_at.0, &venue.time_zone)),
+        day: venue.filter(|_| !event.is_undated).map_or_else(LocalDay::default, |venue| local_day(start.0, &venue.time_zone)),
         currency: event.terms.currency.letters(),
         from_price: summary.and_then(|summary| summary.from_price),
         availability: summary
