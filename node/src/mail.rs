@@ -31,7 +31,7 @@ pub struct Email {
     pub text: String,
     /// The link in the text that the HTML form shows as a button.
     pub button: Option<Button>,
-    /// Tickets whose codes the HTML form shows.
+    /// Tickets whose codes the HTML form shows, and whose pages are attached.
     pub tickets: Vec<MailedTicket>,
 }
 
@@ -47,10 +47,12 @@ pub struct MailedTicket {
     pub event: String,
     /// The start and the venue.
     pub when_and_where: String,
-    /// Section, row and seat.
+    /// Section, row, seat and ticket type.
     pub place: String,
     pub colors: Colors,
     pub code: String,
+    /// Its page for printers; `None` if the fonts lack some of its letters.
+    pub pdf: Option<Vec<u8>>,
 }
 
 impl Email {

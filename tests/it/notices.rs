@@ -38,6 +38,7 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
 
     let order = shop::id(&order);
     says(&ordered, &[&format!("Order number: {order}"), "text/html", "Content-Type: image/png"]);
+    says(&ordered, &["Receipt number: 1\r\n", "Content-Type: application/pdf", "ticket-1.pdf"]);
     let _ = staff.post(&format!("/order/{order}/refund"), &json!({"amount": 500, "reason": "The queue was long."})).await.expect(201);
     let goodwill = cluster.email_with(&email, "Your refund for Tosca").await.expect("an e-mail about the money");
     says(&goodwill, &["refunding 5.00 EUR", "Your tickets stay valid"]);
@@ -53,6 +54,31 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
     assert!(matches!(cancelled.status, 200 | 202), "{}", cancelled.text);
     let over = cluster.email_with(&email, "Cancelled: Tosca").await.expect("an e-mail about the cancellation");
     says(&over, &["refunding 20.50 EUR", "Sunday, 8 June 2031, 19:00"]);
+}
+
+#[tokio::test]
+async fn buyers_at_the_box_office_get_e_mails_that_name_no_card() {
+    let (cluster, staff, email) = (cluster(), coordinator(), new_email("ada"));
+    let more = json!({"tax_bps": 1900, "organiser": {"name": "The Opera", "email": "help@example.org"}});
+    let event = shop::put_on_sale(&staff, &Terms { name: "Elektra".into(), more, ..Terms::free(4).priced(1190) }).await;
+    let held = staff.post(&format!("/event/{event}/hold"), &json!({"seats": [0], "in_person": true})).await.expect(201);
+    let path = format!("/event/{event}/hold/{}/pay", shop::id(&held));
+    let order = shop::id(&staff.post(&path, &json!({"in_person": "cash", "email": email})).await.expect(200));
+    let details = ["including 1.90 EUR tax (19%)", "Receipt number: 1", "Organiser: The Opera, help@example.org", "ticket-1.pdf"];
+    says(&cluster.email_with(&email, "Thank you for your order").await.expect("an e-mail about the order"), &details);
+    let resent = staff.post(&format!("/order/{order}/resend"), &json!({})).await;
+    assert_eq!(resent.status, 202, "{}", resent.text);
+    says(&cluster.email_with(&email, "Your tickets for Elektra").await.expect("the order once more"), &details);
+
+    let _ = staff.post(&format!("/event/{event}/postpone"), &json!({})).await.expect(200);
+    let postponed = cluster.email_with(&email, "Postponed: Elektra").await.expect("an e-mail about the date");
+    says(&postponed, &["does not take place on Thursday, 1 May 2031", "new date to be announced"]);
+
+    let cancelled = staff.post(&format!("/event/{event}/cancel"), &json!({"reason": "No date was found."})).await;
+    assert!(matches!(cancelled.status, 200 | 202), "{}", cancelled.text);
+    let over = cluster.email_with(&email, "Cancelled: Elektra").await.expect("an e-mail about the cancellation");
+    says(&over, &["The box office hands 11.90 EUR back"]);
+    assert!(!over.contains("payment method"), "{over}");
 }
 
 #[tokio::test]

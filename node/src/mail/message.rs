@@ -48,7 +48,7 @@ impl Sender {
         }
         let text = SinglePart::builder().header(ContentType::TEXT_PLAIN).body(body(&email.text, allows_8bit));
         let forms = MultiPart::alternative().singlepart(text).multipart(self.html(email)?);
-        Ok(message.multipart(forms).map_err(undeliverable)?.formatted())
+        Ok(message.multipart(with_attachments(forms, email)?).map_err(undeliverable)?.formatted())
     }
 
     /// The HTML form, with the codes of its tickets as inline images.
@@ -62,6 +62,20 @@ impl Sender {
         }
         Ok(parts)
     }
+}
+
+/// Attaches the pages of an e-mail's tickets. Each is a file, so that buyers can pass them on one by one.
+fn with_attachments(forms: MultiPart, email: &Email) -> Result<MultiPart, SendError> {
+    let pages: Vec<&Vec<u8>> = email.tickets.iter().filter_map(|ticket| ticket.pdf.as_ref()).collect();
+    if pages.is_empty() {
+        return Ok(forms);
+    }
+    let mut parts = MultiPart::mixed().multipart(forms);
+    for (at, page) in pages.into_iter().enumerate() {
+        let kind = ContentType::parse("application/pdf").map_err(undeliverable)?;
+        parts = parts.singlepart(Attachment::new(format!("ticket-{}.pdf", at + 1)).body(page.clone(), kind));
+    }
+    Ok(parts)
 }
 
 /// The address of an e-mail's recipient, as mail servers need it.

@@ -3,32 +3,41 @@
 use boxoffice_api::backend::{EventView, SaleStage, TicketView};
 use boxoffice_api::palette::{self, Colors};
 use boxoffice_ledger::accounts::{AccountLedger, News, Notice};
-use boxoffice_ledger::command::{EventStatus, OrderRecord, Role};
+use boxoffice_ledger::command::{EventStatus, OrderRecord};
 use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::HoldInfo;
+use boxoffice_ledger::plan::Plan;
 use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
 
 use super::{Email, MailedTicket};
+use crate::tickets::{NO_DATE, Printed, pdf, type_name, with_tax};
+
+/// How the money of a refund reaches the buyer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RefundedBy {
+    Provider,
+    BoxOffice,
+}
 
 /// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has the same news. `tickets` is the link to
 /// their tickets.
-pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, tickets: &str) -> Option<Email> {
+pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, tickets: &str, by: RefundedBy) -> Option<Email> {
     let account = ledger.user(notice.user)?;
     let (name, is_cancelled) = (&event.event.name, is_cancelled(event));
     let order = |order: OrderId| ledger.order(notice.user, order);
-    let ticket = |id| format!("{}{}\n", facts(event), ledger.ticket(notice.user, id).as_ref().map(place).unwrap_or_default());
+    let ticket =
+        |id| format!("{}{}\n", facts(event), ledger.ticket(notice.user, id).map(|ticket| place(event, &ticket)).unwrap_or_default());
     let (subject, text) = match notice.news {
-        // A guest gets the same content in the e-mail with the link to their tickets.
-        News::Ordered(_) if account.role == Role::Guest => return None,
         News::Ordered(id) => {
             (format!("Your tickets for {name}"), format!("Thank you for your order.\n\n{}", ordered(ledger, event, &order(id)?)))
         }
         News::Refunded { order: id, amount } => {
             let subject = if is_cancelled { format!("Cancelled: {name}") } else { format!("Your refund for {name}") };
             let why = if is_cancelled { format!("{name} is cancelled. ") } else { String::new() };
-            (subject, format!("{why}{}\n\n{}", refunded(ledger, &order(id)?, amount), facts(event)))
+            let text = refunded(event, &order(id)?, &ledger.tickets_in(notice.user, id), amount, by);
+            (subject, format!("{why}{text}\n\n{}", facts(event)))
         }
         News::RefundFailed { order: id, amount } => {
             let money = Money { amount, currency: order(id)?.currency };
@@ -65,17 +74,7 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
         }
         // The event changed again since, and a later notice covers it; or it is cancelled, which has its own notice.
         News::Changed { starts_at, .. } if is_cancelled || starts_at != event.event.starts_at => return None,
-        News::Changed { known_start, starts_at } if known_start != starts_at => {
-            let before = date(event, known_start);
-            let text = format!("{name} has a new date. It was previously {before}. Your tickets stay valid.");
-            (format!("New date: {name}"), format!("{text}\n\n{}", facts(event)))
-        }
-        News::Changed { .. } => {
-            let with: Vec<&str> = event.performers.iter().map(|performer| performer.name.as_str()).collect();
-            let with = if with.is_empty() { String::new() } else { format!("With {}\n", with.join(", ")) };
-            let text = "The organiser changed an event that you have tickets for. Your tickets stay valid. These are the current details:";
-            (format!("Changed: {name}"), format!("{text}\n\n{}{with}", facts(event)))
-        }
+        News::Changed { known_start, .. } => changed(event, known_start),
         // The other e-mails are in `templates`.
         _ => return None,
     };
@@ -112,15 +111,32 @@ fn is_cancelled(event: &EventView) -> bool {
     event.event.status == EventStatus::Cancelled || event.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::Cancelled)
 }
 
+/// The subject and text about a change of an event. `known_start` is the start that ticket holders knew.
+fn changed(event: &EventView, known_start: Timestamp) -> (String, String) {
+    let (name, before) = (&event.event.name, date(event, known_start));
+    let (subject, text) = if event.event.is_undated {
+        let next = "Your tickets stay valid. You will get another e-mail when the new date is known.";
+        ("Postponed", format!("{name} is postponed, and does not take place on {before}. {next}"))
+    } else if known_start != event.event.starts_at {
+        ("New date", format!("{name} has a new date. It was previously {before}. Your tickets stay valid."))
+    } else {
+        let text = "The organiser changed an event that you have tickets for. Your tickets stay valid. These are the current details:";
+        ("Changed", text.to_owned())
+    };
+    let with: Vec<&str> = event.performers.iter().map(|performer| performer.name.as_str()).collect();
+    let with = if with.is_empty() { String::new() } else { format!("With {}\n", with.join(", ")) };
+    (format!("{subject}: {name}"), format!("{text}\n\n{}{with}", facts(event)))
+}
+
 /// What happens to the buyer's money, and which of the order's tickets are still valid.
-fn refunded(ledger: &AccountLedger, order: &OrderRecord, amount: u64) -> String {
+fn refunded(event: &EventView, order: &OrderRecord, tickets: &[TicketRecord], amount: u64, by: RefundedBy) -> String {
     let money = Money { amount, currency: order.currency };
     let back = match amount {
         0 if order.total == 0 => "The tickets were free, so there is nothing to refund.".to_owned(),
         0 => "The tickets are not refundable under the terms of sale.".to_owned(),
+        _ if by == RefundedBy::BoxOffice => format!("The box office hands {money} back to you, if it has not done so already."),
         _ => format!("We are refunding {money} to your payment method."),
     };
-    let tickets = ledger.tickets_in(order.user, order.id);
     let (void, moved) = (tickets.iter().filter(|ticket| ticket.void).count(), tickets.iter().any(|ticket| ticket.moved));
     match void {
         0 if !moved => return format!("{back} Your tickets stay valid."),
@@ -133,28 +149,33 @@ fn refunded(ledger: &AccountLedger, order: &OrderRecord, amount: u64) -> String 
             (false, true) => "transferred to someone else",
             (false, false) => "stays valid",
         };
-        format!("{}: {stands}\n", place(ticket))
+        format!("{}: {stands}\n", place(event, ticket))
     };
     format!("{back} Your tickets:\n\n{}", tickets.iter().map(line).collect::<String>())
 }
 
-/// An order with its event, seats and total.
+/// An order with its event, tickets, total and numbers, and the organiser's contact.
 pub fn ordered(ledger: &AccountLedger, event: &EventView, order: &OrderRecord) -> String {
     let tickets = ledger.tickets_in(order.user, order.id);
-    let places: String = tickets.iter().map(|ticket| format!("{}\n", place(ticket))).collect();
-    let total = Money { amount: order.total, currency: order.currency };
-    format!("{}{places}Total: {total}\nOrder number: {}\n", facts(event), order.id)
+    let places: String = tickets.iter().map(|ticket| format!("{}\n", place(event, ticket))).collect();
+    let total = with_tax(Money { amount: order.total, currency: order.currency }, &event.event);
+    let receipt = if order.receipt == 0 { String::new() } else { format!("Receipt number: {}\n", order.receipt) };
+    let contact = event.event.organiser.as_ref().map(|organiser| format!("Organiser: {}, {}\n", organiser.name, organiser.email));
+    format!("{}{places}Total: {total}\nOrder number: {}\n{receipt}{}", facts(event), order.id, contact.unwrap_or_default())
 }
 
-/// A ticket for an e-mail; `None` if it has no code.
-pub fn mailed(view: TicketView) -> Option<MailedTicket> {
-    let event = view.event?;
+/// A ticket for an e-mail; `None` if it has no code. Drawing its page reads the whole plan, so call this on a thread that may block.
+pub fn mailed(view: TicketView, plan: Option<&Plan>) -> Option<MailedTicket> {
+    let (event, code) = (view.event?, view.code?);
+    let page =
+        plan.and_then(|plan| pdf::draw(&Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan, code: &code }));
     Some(MailedTicket {
         event: event.event.name.clone(),
-        when_and_where: format!("{}, {}", date(&event, event.event.starts_at), event.venue.name),
-        place: place(&view.ticket),
+        when_and_where: format!("{}, {}", start(&event), event.venue.name),
+        place: place(&event, &view.ticket),
         colors: Colors::of(palette::of(&event.event)),
-        code: view.code?,
+        code,
+        pdf: page,
     })
 }
 
@@ -163,7 +184,12 @@ pub fn facts(event: &EventView) -> String {
     let venue = &event.venue;
     let city = if venue.city.is_empty() { String::new() } else { format!(", {}", venue.city) };
     let address = venue.address.as_ref().map(|address| format!("{address}\n")).unwrap_or_default();
-    format!("{}\n{}\n{}{city}\n{address}", event.event.name, date(event, event.event.starts_at), venue.name)
+    format!("{}\n{}\n{}{city}\n{address}", event.event.name, start(event), venue.name)
+}
+
+/// When an event starts. A cancelled one gets no new date, so people recognise it by its old one.
+fn start(event: &EventView) -> String {
+    if event.event.is_undated && !is_cancelled(event) { NO_DATE.to_owned() } else { date(event, event.event.starts_at) }
 }
 
 /// A moment in the local time of the event's venue.
@@ -173,7 +199,48 @@ fn date(event: &EventView, at: Timestamp) -> String {
     at.map_or_else(String::new, |at| at.to_zoned(zone).strftime("%A, %-d %B %Y, %H:%M").to_string())
 }
 
-fn place(ticket: &TicketRecord) -> String {
+/// Section, row and seat of a ticket, and its type.
+fn place(event: &EventView, ticket: &TicketRecord) -> String {
     let parts = [("", &ticket.section), (", row ", &ticket.row), (", seat ", &ticket.seat_name)];
-    parts.into_iter().filter(|(_, part)| !part.is_empty()).map(|(before, part)| format!("{before}{part}")).collect()
+    let parts = parts.into_iter().filter(|(_, part)| !part.is_empty()).map(|(before, part)| format!("{before}{part}"));
+    parts.chain(type_name(ticket, &event.event).map(|name| format!(" ({name})"))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use boxoffice_ledger::command::Event;
+
+    use super::*;
+    use crate::tickets::tests::{child_ticket, venue};
+
+    fn view(event: Event) -> EventView {
+        EventView { event: Arc::new(event), venue: Arc::new(venue()), performers: Vec::new(), sale: None, media_base: "".into() }
+    }
+
+    #[test]
+    fn a_ticket_is_named_with_its_type() {
+        let (ticket, event) = child_ticket();
+        let event = view(event);
+        assert_eq!(place(&event, &ticket), "Stalls, row 12, seat 7 (Child)");
+        assert_eq!(place(&event, &TicketRecord { ticket_type: None, ..ticket }), "Stalls, row 12, seat 7");
+    }
+
+    #[test]
+    fn an_event_without_a_date_is_postponed_and_later_has_a_new_date() {
+        let (_, mut event) = child_ticket();
+        let known_start = event.starts_at;
+        event.is_undated = true;
+        let undated = view(event.clone());
+        let (subject, text) = changed(&undated, known_start);
+        assert_eq!(subject, "Postponed: Tosca");
+        assert!(text.contains("does not take place on Thursday, 1 July 2027, 21:30"), "{text}");
+        assert!(facts(&undated).contains(NO_DATE) && !facts(&undated).contains("2027"));
+
+        event.move_start(Timestamp(known_start.0 + 86_400_000_000));
+        let (subject, text) = changed(&view(event), known_start);
+        assert_eq!(subject, "New date: Tosca");
+        assert!(text.contains("Friday, 2 July 2027, 21:30") && !text.contains(NO_DATE), "{text}");
+    }
 }

@@ -143,7 +143,7 @@ impl Service {
     pub(super) async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
         let (text, orders) = self.orders_after(guest, after)?;
-        let tickets = self.mailed_tickets(guest.id, &orders)?;
+        let tickets = self.mailed_tickets(guest.id, &orders).await?;
         Ok(Email { tickets, ..templates::guest_tickets(guest.email.to_string(), reason, &link, &text) })
     }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::{BackendResult, Context, EventView};
+use boxoffice_api::backend::{BackendResult, Context, EventView, Failure, TicketView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, News, Notice};
@@ -10,11 +10,14 @@ use boxoffice_ledger::command::{Event, EventStatus, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::members::MemberState;
+use boxoffice_ledger::plan::Plan;
 use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::webhooks::Webhook;
 
 use super::{Service, context_of_system};
+use crate::blocking::blocking;
+use crate::mail::notices::RefundedBy;
 use crate::mail::{Email, MailedTicket, SendError, incidents, notices, templates};
 
 /// Maximum number of items in an e-mail about what was set up with an account.
@@ -25,6 +28,16 @@ const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
     pub async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
+        let is_guest = self.accounts(group)?.read().user(notice.user).is_some_and(|account| account.role == Role::Guest);
+        // A guest gets the same content in the e-mail with the link to their tickets.
+        if is_guest && matches!(notice.news, News::Ordered(_)) {
+            return Ok(false);
+        }
+        self.send_notice(group, notice).await
+    }
+
+    /// Like [`Service::mail_notice`], even if another e-mail has the same news.
+    pub(super) async fn send_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
         let Some(message) = self.render(group, notice).await? else { return Ok(false) };
         self.mailer.send(message).await?;
         Ok(true)
@@ -77,9 +90,10 @@ impl Service {
                     Role::Guest => self.guest_link(cx, account).await?,
                     _ => format!("{}/tickets", self.links),
                 };
-                let email = notices::render(notice, &accounts.read(), event, &tickets);
+                let by = self.refunded_by(cx, event.event.id, notice).await?;
+                let email = notices::render(notice, &accounts.read(), event, &tickets, by);
                 let tickets = match notice.news {
-                    News::Ordered(order) => self.mailed_tickets(notice.user, &[order])?,
+                    News::Ordered(order) => self.mailed_tickets(notice.user, &[order]).await?,
                     _ => Vec::new(),
                 };
                 Ok(email.map(|email| Email { tickets, ..email }))
@@ -87,14 +101,34 @@ impl Service {
         }
     }
 
-    /// The tickets of these orders that admit, with their codes. Browsers may delete the shop's copy before the event.
-    pub(super) fn mailed_tickets(&self, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
+    /// Who pays the refund of a notice. Only the event's group knows where an order was sold.
+    async fn refunded_by(&self, cx: Context, event: EventId, notice: &Notice) -> BackendResult<RefundedBy> {
+        let News::Refunded { order, .. } = notice.news else { return Ok(RefundedBy::Provider) };
+        let found = Box::pin(self.order_of_event(cx, event, order)).await?;
+        Ok(if found.is_some_and(|found| found.order.in_person.is_some()) { RefundedBy::BoxOffice } else { RefundedBy::Provider })
+    }
+
+    /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the shop's copy before the event.
+    pub(super) async fn mailed_tickets(&self, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
         let tickets: Vec<TicketRecord> = {
             let accounts = self.accounts(self.user_group(user))?.read();
             orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
         };
+        let views = self.views_with_plans(tickets);
+        let drawn =
+            blocking(move || Ok(views.into_iter().filter_map(|(view, plan)| notices::mailed(view, plan.as_deref())).collect::<Vec<_>>()));
+        drawn.await.map_err(|_| Failure::Overloaded(1_000))
+    }
+
+    /// The first [`MAILED_TICKETS_MAX`] tickets that have a code, each with the plan of its event.
+    fn views_with_plans(&self, tickets: Vec<TicketRecord>) -> Vec<(TicketView, Option<Arc<Plan>>)> {
+        let with_plan = |view: TicketView| {
+            let catalog = self.catalog.read();
+            let plan = view.event.as_ref().and_then(|event| catalog.plan(event.event.plan)).map(|index| Arc::clone(index.plan()));
+            (view, plan)
+        };
         let views = tickets.into_iter().map(|ticket| self.with_code(self.ticket_view(ticket, false)));
-        Ok(views.filter_map(notices::mailed).take(MAILED_TICKETS_MAX).collect())
+        views.filter(|view| view.code.is_some()).take(MAILED_TICKETS_MAX).map(with_plan).collect()
     }
 
     /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or offered again, or the event has started.

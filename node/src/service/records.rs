@@ -130,7 +130,7 @@ impl Records for Service {
         }
         if self.catalog.read().first_reply(write.request).is_none() {
             let notice = Notice { user, event: Some(found.event), news: News::Ordered(order), to: None };
-            let sent = self.mail_notice(self.user_group(user), &notice).await;
+            let sent = self.send_notice(self.user_group(user), &notice).await;
             // Without an e-mail, the order is still on its way to the buyer's group.
             sent.ok().filter(|is_sent| *is_sent).ok_or(Failure::NotReady("the e-mail could not be sent".into()))?;
         }

@@ -18,8 +18,12 @@ pub mod svg;
 mod text;
 
 use boxoffice_ledger::command::{Event, Venue};
+use boxoffice_ledger::money::Money;
 use boxoffice_ledger::plan::Plan;
 use boxoffice_ledger::tickets::TicketRecord;
+
+/// What stands in for the start of an event that is postponed without a date.
+pub const NO_DATE: &str = "Postponed, new date to be announced";
 
 /// Everything that a printed ticket shows.
 pub struct Printed<'a> {
@@ -44,8 +48,21 @@ impl Printed<'_> {
 
     /// The start in the venue's local time.
     fn starts(&self) -> String {
-        moment(self.event.starts_at, &self.venue.time_zone)
+        if self.event.is_undated { NO_DATE.to_owned() } else { moment(self.event.starts_at, &self.venue.time_zone) }
     }
+}
+
+/// The name of a ticket's type; `None` for the full price.
+pub fn type_name<'a>(ticket: &TicketRecord, event: &'a Event) -> Option<&'a str> {
+    Some(event.terms.ticket_type(ticket.ticket_type?)?.name.as_str())
+}
+
+/// An amount with the tax that it includes, such as "25.50 EUR, including 4.07 EUR tax (19%)".
+pub fn with_tax(paid: Money, event: &Event) -> String {
+    let Some(bps) = event.tax_bps.filter(|_| paid.amount > 0) else { return paid.to_string() };
+    let tax = Money { amount: event.tax_in(paid.amount), currency: paid.currency };
+    let rate = format!("{}.{:02}", bps / 100, bps % 100);
+    format!("{paid}, including {tax} tax ({}%)", rate.trim_end_matches('0').trim_end_matches('.'))
 }
 
 /// A moment in the local time of the venue.
@@ -56,4 +73,4 @@ fn moment(at: boxoffice_ledger::time::Timestamp, time_zone: &str) -> String {
 }
 
 #[cfg(test)]
-mod tests;
+pub mod tests;

@@ -9,7 +9,7 @@ use pdf_writer::{Content, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 use super::map::{Excerpt, around};
 use super::qr::Symbol;
 use super::text::{encode, is_printable, width};
-use super::{Printed, moment};
+use super::{Printed, moment, type_name, with_tax};
 
 const PAGE: (f32, f32) = (595.0, 842.0);
 const LEFT: f32 = 56.0;
@@ -28,7 +28,7 @@ const TERMS: [&str; 5] = [
 /// Whether the fonts can show all texts of a ticket. Browsers print the others, with their own fonts.
 pub fn can_print(ticket: &TicketRecord, event: &Event, venue: &Venue) -> bool {
     let texts: [&str; 6] = [&event.name, &venue.name, &venue.city, &ticket.section, &ticket.row, &ticket.seat_name];
-    texts.into_iter().all(is_printable)
+    texts.into_iter().chain(type_name(ticket, event)).all(is_printable)
 }
 
 /// The PDF; `None` if the code is too long for a symbol, or [`can_print`] is false.
@@ -131,21 +131,10 @@ impl Page {
     }
 
     fn footer(&mut self, printed: &Printed<'_>) {
-        let ticket = printed.ticket;
-        let (open, close) = printed.event.doors();
-        let zone = &printed.venue.time_zone;
         self.rule(326.0);
         self.content.set_fill_gray(0.1);
-        let paid =
-            if ticket.price == 0 { "free".to_owned() } else { Money { amount: ticket.price, currency: ticket.currency }.to_string() };
         let mut y = 304.0;
-        for text in [
-            format!("Doors open: {}", moment(open, zone)),
-            format!("Doors close: {}", moment(close, zone)),
-            format!("Price: {paid}"),
-            format!("Ticket {} (issue {})", ticket.id, ticket.epoch),
-            format!("Order {}", ticket.order),
-        ] {
+        for text in details(printed) {
             self.line(PLAIN, 10.5, LEFT, y, &text);
             y -= 16.0;
         }
@@ -194,6 +183,23 @@ impl Page {
             .creator(TextStr("boxoffice"));
         pdf.finish()
     }
+}
+
+/// The lines below the code.
+fn details(printed: &Printed<'_>) -> Vec<String> {
+    let (ticket, event, zone) = (printed.ticket, printed.event, &printed.venue.time_zone);
+    let mut lines = Vec::new();
+    if !event.is_undated {
+        let (open, close) = event.doors();
+        lines.push(format!("Doors open: {}", moment(open, zone)));
+        lines.push(format!("Doors close: {}", moment(close, zone)));
+    }
+    lines.extend(type_name(ticket, event).map(|name| format!("Ticket type: {name}")));
+    let paid = Money { amount: ticket.price, currency: ticket.currency };
+    lines.push(format!("Price: {}", if paid.amount == 0 { "free".to_owned() } else { with_tax(paid, event) }));
+    lines.push(format!("Ticket {} (issue {})", ticket.id, ticket.epoch));
+    lines.push(format!("Order {}", ticket.order));
+    lines
 }
 
 /// Approximates a circle with four Bezier curves.

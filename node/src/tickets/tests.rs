@@ -5,15 +5,16 @@ use std::collections::BTreeSet;
 use boxoffice_cluster_config::file::TicketKeys;
 use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, Slot, TicketId, UserId, VenueId};
-use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::plan::{Area, AreaIndex, Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
+use boxoffice_ledger::ticket_types::{TicketType, TypeNumber, TypePrice};
 use boxoffice_ledger::tickets::{EntryTerms, TicketRecord};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use super::keys::{Keyring, from_keyboard_input};
 use super::pass::Pass;
 use super::qr::Symbol;
-use super::{Printed, base45, pdf, svg};
+use super::{NO_DATE, Printed, base45, pdf, svg, with_tax};
 
 const STARTS: Timestamp = Timestamp(1_814_470_200_000_000);
 
@@ -94,7 +95,21 @@ fn event() -> Event {
     }
 }
 
-fn venue() -> Venue {
+/// A child's ticket, and its event, whose prices include a tax of 19%.
+pub fn child_ticket() -> (TicketRecord, Event) {
+    let mut event = Event { name: "Tosca".into(), tax_bps: Some(1_900), ..event() };
+    event.terms.ticket_types.push(TicketType {
+        name: "Child".into(),
+        price: TypePrice::Percent(5_000),
+        per_order_max: None,
+        is_accompanied: false,
+        gate_note: String::new(),
+        is_active: true,
+    });
+    (TicketRecord { section: "Stalls".into(), price: 1_190, ticket_type: TypeNumber::at(0), ..ticket() }, event)
+}
+
+pub fn venue() -> Venue {
     Venue {
         id: VenueId(1),
         name: "Elbphilharmonie, Gro\u{df}er Saal".into(),
@@ -238,6 +253,31 @@ fn a_page_is_drawn_only_if_no_letter_is_lost() {
     ticket.area = Some(AreaIndex(9));
     ticket.epoch = 4;
     page(&ticket, &Event { name: "W".repeat(200), ..event });
+}
+
+#[test]
+fn a_page_has_the_type_and_the_tax_and_no_date_that_is_unknown() {
+    let ((ticket, event), venue, plan) = (child_ticket(), venue(), plan());
+    let code = keyring(1, 1).sign(&pass());
+    let page = |event: &Event| {
+        let page = pdf::draw(&Printed { ticket: &ticket, event, venue: &venue, plan: &plan, code: &code }).unwrap();
+        String::from_utf8_lossy(&page).into_owned()
+    };
+    let dated = page(&event);
+    for words in ["Ticket type: Child", "Price: 11.90 EUR, including 1.90 EUR tax", "Doors open", "July 2027"] {
+        assert!(dated.contains(words), "{words} is missing");
+    }
+    let undated = page(&Event { is_undated: true, ..event });
+    assert!(undated.contains(NO_DATE) && !undated.contains("July 2027") && !undated.contains("Doors open"));
+}
+
+#[test]
+fn a_tax_rate_has_no_needless_digits() {
+    let text = |amount, tax_bps| with_tax(Money { amount, currency: ticket().currency }, &Event { tax_bps, ..event() });
+    assert_eq!(text(1_100, Some(1_000)), "11.00 EUR, including 1.00 EUR tax (10%)");
+    assert_eq!(text(1_055, Some(550)), "10.55 EUR, including 0.55 EUR tax (5.5%)");
+    assert_eq!(text(1_100, None), "11.00 EUR");
+    assert_eq!(text(0, Some(1_000)), "0.00 EUR");
 }
 
 #[test]

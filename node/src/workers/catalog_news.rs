@@ -25,24 +25,33 @@ const QUIET: Duration = Duration::from_secs(600);
 /// The same before a notice of a new date, which people must know before they set out. It doubles with each notice.
 const QUIET_FOR_DATES: Duration = Duration::from_secs(10);
 
+/// The last notice about an event.
+struct LastNotice {
+    at: Instant,
+    /// The time that must pass before a notice of a new date.
+    quiet: Duration,
+    was_undated: bool,
+}
+
 pub async fn run(service: Arc<Service>) {
-    let mut told = BTreeMap::<EventId, (Instant, Duration)>::new();
+    let mut told = BTreeMap::<EventId, LastNotice>::new();
     loop {
         tokio::time::sleep(PAUSE).await;
         wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
         let changed: Vec<Event> =
             if leads_catalog(&service) { service.catalog.read().unannounced_events().cloned().collect() } else { Vec::new() };
-        told.retain(|_, (at, _)| at.elapsed() < QUIET);
+        told.retain(|_, last| last.at.elapsed() < QUIET);
         for event in changed {
             let Some(known_start) = event.known_start else { continue };
-            if told.get(&event.id).is_some_and(|(at, quiet)| known_start == event.starts_at || at.elapsed() < *quiet) {
+            let has_same_date = |last: &LastNotice| known_start == event.starts_at && last.was_undated == event.is_undated;
+            if told.get(&event.id).is_some_and(|last| has_same_date(last) || last.at.elapsed() < last.quiet) {
                 continue;
             }
             if tell(&service, &event, known_start).await.is_none() {
                 tracing::warn!(event = %event.id, "some ticket holders cannot be notified of a change yet, retrying");
             } else {
-                let quiet = told.get(&event.id).map_or(QUIET_FOR_DATES, |(_, quiet)| *quiet * 2);
-                told.insert(event.id, (Instant::now(), quiet));
+                let quiet = told.get(&event.id).map_or(QUIET_FOR_DATES, |last| last.quiet * 2);
+                told.insert(event.id, LastNotice { at: Instant::now(), quiet, was_undated: event.is_undated });
             }
         }
         let disabled: Vec<Arc<Webhook>> =
