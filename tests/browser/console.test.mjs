@@ -156,11 +156,16 @@ scenario("a stadium comes from a seats.io file, and is duplicated", async (devic
   await page.getByLabel("File", { exact: true }).check();
   await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithErrors.json"));
   await page.locator(".problems.error li").first().waitFor();
-  await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithSections.json"));
-  await see(page, /^[\d,]+ places$/);
+  const twice = { sections: [{ name: "A", rows: [{ name: "1", seats: [0, 50].map((x) => ["1", 0, x, 100]) }] }] };
+  const file = { name: "twice.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify(twice)) };
+  await page.setInputFiles("input[accept^='.json']", file);
+  await press(page, "Renumber these seats for me");
+  await see(page, /^2 places$/);
+  await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithZones.json"));
+  await see(page, /^\d+,\d+ places$/);
   for (const input of await page.locator("[name^='prices/']").all()) await input.fill("55");
   await assertAccessible(page);
-  assert.ok((await publish(page)).sale.seats > 100);
+  assert.ok((await publish(page)).sale.seats > 10_000);
 
   await press(page, "Duplicate");
   await fill(page, "dates/0", `${DAY}T15:00`);
@@ -294,6 +299,7 @@ scenario("a colleague joins the team, and finds nothing of another's event", asy
   await press(page, "Give access");
   await see(page, "not confirmed yet");
   await assertAccessible(page);
+  await call("POST", "/user/email", { ...colleague, body: { email: colleague.email, password: PASSWORD } });
   const token = (await mailedLink(colleague.email, "email")).split("/").pop();
   await call("POST", "/user/email/confirm", { ...colleague, body: { token } });
   await press(page, "Give access");

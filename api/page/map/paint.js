@@ -1,6 +1,6 @@
 // Draws single seats at any size. The colour shows the price, the shape the state.
 
-import { FREE, HELD, SOLD } from "./state.js";
+import { BLOCKED, FREE, HELD, SOLD } from "./state.js";
 
 /** The map's colours. `ramp` has those of the prices, from cheap to expensive. */
 export const INKS = {
@@ -16,7 +16,7 @@ export const INKS = {
 
 /**
  * @typedef {typeof INKS.light} Ink
- * @typedef {{ink: Ink, colors: string[], dimmed: boolean[]}} Look `colors` and `dimmed` are by price level
+ * @typedef {{ink: Ink, colors: string[], dimmed: boolean[], marksBlocked?: boolean}} Look `colors` and `dimmed` are by price level
  */
 
 /**
@@ -42,8 +42,9 @@ export function levelColors(amounts, ramp) {
 export function paintSeat(ctx, x, y, r, { state, level, kind }, look) {
   const square = kind === 1 || kind === 2;
   if (state !== FREE && state !== HELD) {
-    ctx.fillStyle = look.ink.taken;
-    blob(ctx, x, y, r * (state === SOLD ? 0.42 : 0.25), false);
+    const isMarked = state === BLOCKED && look.marksBlocked === true;
+    ctx.fillStyle = isMarked ? look.ink.text : look.ink.taken;
+    blob(ctx, x, y, r * (isMarked ? 0.55 : state === SOLD ? 0.42 : 0.25), isMarked);
     return;
   }
   ctx.globalAlpha = look.dimmed[level] ? 0.18 : 1;

@@ -61,7 +61,7 @@ c-selected = { $count ->
     [one] 1 Platz
    *[other] { $count } Plätze
 } ausgewählt
-c-select-text = Ziehe über Plätze, oder klicke sie an. Dann kannst du sie sperren oder für einen Code zurücklegen. Gesperrte Plätze sind die kleinsten Punkte.
+c-select-text = Ziehe über Plätze, oder klicke sie an. Dann kannst du sie sperren oder für einen Code zurücklegen. Solche Plätze werden zu kleinen Quadraten.
 c-clear = Auswahl aufheben
 c-block = { $count ->
     [one] 1 Platz
@@ -233,7 +233,7 @@ c-gates-text = Jeder Eingang bekommt einen QR-Code, der ein Handy zum Scanner ma
 c-doors-times = Tickets gelten von { $open } bis { $close }.
 c-gate = Eingang
 c-gate-name = Name eines neuen Eingangs
-c-gate-example = Haupteingang
+c-gate-example = Etwa „Haupteingang“
 c-add-gate = Eingang hinzufügen
 c-in = Hinein
 c-out = Hinaus

@@ -61,7 +61,7 @@ c-selected = { $count ->
     [one] 1 seat
    *[other] { $count } seats
 } selected
-c-select-text = Drag over seats, or click them. Then block them, or set them aside for a code. Blocked seats are the smallest dots.
+c-select-text = Drag over seats, or click them. Then block them, or set them aside for a code. Such seats become small squares.
 c-clear = Clear the selection
 c-block = Block { $count ->
     [one] 1 seat
@@ -233,7 +233,7 @@ c-gates-text = Each gate gets a QR code that turns a steward’s phone into a sc
 c-doors-times = Tickets admit from { $open } until { $close }.
 c-gate = Gate
 c-gate-name = Name of a new gate
-c-gate-example = Main entrance
+c-gate-example = Such as “Main entrance”
 c-add-gate = Add gate
 c-in = In
 c-out = Out

@@ -1,7 +1,9 @@
 // A chart over time, drawn by uPlot in the page's colours. The library is loaded with the first chart.
 
 import { datePart } from "../../format.js";
+import { t } from "../../texts.js";
 import { html, useEffect, useRef } from "../../vendor/preact.js";
+import { DAY } from "./values.js";
 
 const HEIGHT = 220;
 
@@ -36,7 +38,9 @@ export function Chart(props) {
 /** @param {typeof import("uplot")} uPlot @param {HTMLElement} box @param {ChartProps} props @returns {import("uplot").Options} */
 function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
   const color = (/** @type {string} */ name) => () => getComputedStyle(box).getPropertyValue(name);
-  const day = (/** @type {number} */ at) => datePart(at, zone, { day: "numeric", month: "short" });
+  const isShort = times[times.length - 1] - times[0] < 5 * DAY;
+  const day = (/** @type {number} */ at) =>
+    datePart(at, zone, isShort ? { weekday: "short", hour: "2-digit", minute: "2-digit" } : { day: "numeric", month: "short" });
   const axis = { stroke: color("--soft"), font: "13px Archivo, sans-serif", ticks: { show: false } };
   const paths = isBars ? uPlot.paths.bars?.({ size: [0.7, 48] }) : uPlot.paths.stepped?.({ align: 1 });
   const pad = isBars ? (times[1] - times[0]) / 2 : 0;
@@ -50,11 +54,11 @@ function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
       y: { range: (_, low, high) => [Math.min(0, low), Math.max(high, 1000) * 1.1] },
     },
     axes: [
-      { ...axis, size: 30, grid: { show: false }, splits, values: (_, shown) => shown.map(day) },
-      { ...axis, size: 76, grid: { stroke: color("--line"), width: 1 }, values: (_, shown) => shown.map(format) },
+      { ...axis, size: 34, gap: 10, grid: { show: false }, splits, values: (_, shown) => shown.map(day) },
+      { ...axis, size: 76, grid: { stroke: color("--line"), width: 1 }, values: (_, shown) => shown.map((value) => (value === 0 ? "0" : format(value))) },
     ],
     series: [
-      { label: " ", value: (_, at) => (at === null ? "" : day(at)) },
+      { label: t("c-date"), value: (_, at) => (at === null ? "" : day(at)) },
       ...series.map(({ label }, at) => ({
         label,
         paths,

@@ -82,7 +82,7 @@ function Health({ status: { verdict, nodes, groups, backup, node: asked } }) {
     </div>
     <p>${last ? t("c-last-backup", { date: shortDate(last) }) : t(backup.enabled ? "c-no-backup-yet" : "c-no-backups")}</p>
     ${backup.failure && html`<p class="notice error">${backup.failure}</p>`}
-    <${Table} label=${t("c-nodes")} head=${[t("c-nodes"), t("c-address"), t("c-state"), t("c-version")]} rows=${nodeRows} />
+    <${Table} label=${t("c-nodes")} main=${0} head=${[t("c-nodes"), t("c-address"), t("c-state"), t("c-version")]} rows=${nodeRows} />
     <${Table} label=${t("c-groups")} head=${[t("c-groups"), ...names]} rows=${groupRows} />
   </div>`;
 }

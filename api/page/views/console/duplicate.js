@@ -3,10 +3,10 @@
 import { navigate } from "../../router.js";
 import { t } from "../../texts.js";
 import { Failure, useAction } from "../../ui.js";
-import { html } from "../../vendor/preact.js";
+import { html, useRef } from "../../vendor/preact.js";
 import { read, write } from "./data.js";
 import { useBinding } from "./editor/binding.js";
-import { bodyOf, formOf } from "./editor/form.js";
+import { beginningNow, bodyOf, formOf } from "./editor/form.js";
 import { fieldErrors, Opens, reasonOf } from "./parts.js";
 import { DAY, Parser } from "./values.js";
 
@@ -39,9 +39,12 @@ async function originalOf(id) {
 function Dates({ id, before }) {
   const { form, set, field, refuse, root, unplaced } = useBinding(() => ({ dates: [""], publish: false }));
   const { isBusy, error, run } = useAction();
+  const pricing = useRef(/** @type {ReturnType<typeof beginningNow> | null} */ (null));
   const copy = async () => {
     await before?.();
     const { event, form: original } = await originalOf(id);
+    // Another attempt must send the same bodies, which then keep their keys.
+    original.pricing = pricing.current ??= beginningNow(original.pricing);
     const parse = new Parser("", event.time_zone);
     form.dates.forEach((date, at) => parse.time(`dates/${at}`, date, true));
     if (Object.keys(parse.errors).length > 0) return refuse(parse.errors);

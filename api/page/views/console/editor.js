@@ -10,7 +10,7 @@ import { useList, write } from "./data.js";
 import { Duplicate } from "./duplicate.js";
 import { useBinding } from "./editor/binding.js";
 import { Draft, keptForm } from "./editor/draft.js";
-import { blankForm, bodyOf, fieldFor, formOf, levelsOf, PALETTES, storedPlan } from "./editor/form.js";
+import { beginningNow, blankForm, bodyOf, fieldFor, formOf, levelsOf, PALETTES, storedPlan } from "./editor/form.js";
 import { PlanFields, takeVenuePlan } from "./editor/plan.js";
 import { PolicyChart, PolicyFields } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
@@ -41,7 +41,9 @@ function useAutosave(binding, draft) {
     if (binding.form === first) return;
     draft.keep();
     const save = () => {
-      if (document.activeElement?.matches("[data-lasting] :is(input, textarea, select):not([type=radio], [type=file])")) return;
+      if (document.activeElement?.matches("[data-lasting] :is(input, textarea, select):not([type=radio], [type=file])")) {
+        return setStatus((last) => (last === "saving" ? "kept" : last));
+      }
       draft.save(false).then(
         (wrong) => (setStatus(wrong ? "kept" : "saved"), wrong || binding.refuse({}, false)),
         (error) => (setStatus("kept"), error instanceof ApiError && showRefusal(binding, error, false)),
@@ -50,7 +52,7 @@ function useAutosave(binding, draft) {
     const timer = setTimeout(save, TYPING_PAUSE);
     return () => clearTimeout(timer);
   }, [binding.form, visits]);
-  useLayoutEffect(() => void (binding.form !== first && setStatus("kept")), [binding.form]);
+  useLayoutEffect(() => void (binding.form !== first && setStatus(status.startsWith("sav") ? "saving" : "kept")), [binding.form]);
   return { status, onFocusOut: () => setVisits(visits + 1) };
 }
 
@@ -66,6 +68,7 @@ export function Editor({ event, layout }) {
   const { status, onFocusOut } = useAutosave(binding, draft);
   const { isBusy, run } = useAction();
   const publish = async () => {
+    if (form.pricing.some((policy) => policy?.type === "demand")) binding.set("pricing", beginningNow(form.pricing));
     const wrong = await draft.save(true);
     if (wrong) return binding.refuse(wrong);
     await write("POST", `/event/${draft.event?.id}/publish`, {});
@@ -103,7 +106,7 @@ export function Editor({ event, layout }) {
         <div>
           <${Fold} name="about" text=${t(form.images.length > 0 ? "c-about-picture" : "c-about-text")}><${About} binding=${binding} /><//>
           <${Terms} binding=${binding} />
-          <${Pricing} binding=${binding} id=${status === "saved" || draft.saved ? draft.event?.id : undefined} />
+          <${Pricing} binding=${binding} id=${draft.event?.id} />
         </div>
         <div class="save-bar">
           <${Failure} error=${binding.unplaced.join(" ")} />

@@ -32,14 +32,19 @@ export const Section = ({ title, text, id, children }) =>
     <div class="stack">${children}</div>
   </section>`;
 
-/** @param {{label: string, head: string[], rows: unknown[][], right?: number[]}} props `right` lists the columns with numbers */
-export function Table({ label, head, rows, right = [] }) {
+/**
+ * `right` lists the columns with numbers. On phones, a table with a `main` column becomes a list, so that nothing is out of sight.
+ * @param {{label: string, head: string[], rows: unknown[][], right?: number[], main?: number}} props
+ */
+export function Table({ label, head, rows, right = [], main }) {
   const align = (/** @type {number} */ column) => (right.includes(column) ? "number" : undefined);
   const title = (/** @type {string} */ text) => text || html`<span class="hidden">${t("c-actions")}</span>`;
-  return html`<div class="table" role="group" tabindex="0" aria-label=${label}>
+  const cell = (/** @type {unknown} */ content, /** @type {number} */ column) =>
+    html`<td class=${column === main ? "main" : align(column)} data-label=${align(column) && head[column]}>${content}</td>`;
+  return html`<div class=${main === undefined ? "table" : "table is-list"} role="group" tabindex="0" aria-label=${label}>
     <table>
       <thead><tr>${head.map((text, column) => html`<th scope="col" class=${align(column)}>${title(text)}</th>`)}</tr></thead>
-      <tbody>${rows.map((cells) => html`<tr>${cells.map((cell, column) => html`<td class=${align(column)}>${cell}</td>`)}</tr>`)}</tbody>
+      <tbody>${rows.map((cells) => html`<tr>${cells.map(cell)}</tr>`)}</tbody>
     </table>
   </div>`;
 }

@@ -42,7 +42,7 @@ export function Team() {
   const fields = [{ name: "email", type: "email", label: t("input-email"), required: true, wide: true }, roleField("coordinator", ROLES)];
   return html`<${Head} title=${t("c-nav-team")} />
     <div class="stack">
-      <${Table} label=${t("c-nav-team")} head=${[t("field-name"), t("field-email"), t("c-role"), ""]} right=${[3]} rows=${rows} />
+      <${Table} label=${t("c-nav-team")} main=${0} head=${[t("field-name"), t("field-email"), t("c-role"), ""]} right=${[3]} rows=${rows} />
       <${ListEnd} list=${list} />
     </div>
     <${Section} title=${t("c-add-colleague")} text=${t("c-add-colleague-text", { url: `${location.origin}/login#register` })}>

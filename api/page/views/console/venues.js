@@ -36,7 +36,7 @@ export function Venues() {
         send=${(/** @type {object} */ values) => write("POST", "/venue", values)} />
     <//>
     <div class="stack">
-      ${rows.length > 0 && html`<${Table} label=${t("c-nav-venues")} head=${head} right=${[3, 4]} rows=${rows} />`}
+      ${rows.length > 0 && html`<${Table} label=${t("c-nav-venues")} main=${0} head=${head} right=${[3, 4]} rows=${rows} />`}
       <${ListEnd} list=${list} empty=${t("c-no-venues")} />
     </div>`;
 }

@@ -107,6 +107,9 @@ export function policyForm(policy, decimals) {
   };
 }
 
+/** The policies of a sale that begins now. @param {EventForm["pricing"]} pricing */
+export const beginningNow = (pricing) => pricing.map((policy) => policy && { ...policy, since: new Date().toISOString() });
+
 /**
  * By demand, the price rises when tickets sell faster than evenly from the opening to the start, and falls when they sell more slowly.
  * @param {PolicyForm | null | undefined} form @param {number | null} price @param {{opens: string | null, start: string | null}} times

@@ -28,7 +28,7 @@ const NEXT_KIND = /** @type {Record<string, string>} */ ({ "": "accessible", acc
 /** The colours of the map, for prices by level. @param {number[]} amounts */
 export function lookOf(amounts) {
   const ink = matchMedia("(prefers-color-scheme: dark)").matches ? INKS.dark : INKS.light;
-  return { ink, colors: levelColors(amounts, ink.ramp), dimmed: amounts.map(() => false) };
+  return { ink, colors: levelColors(amounts, ink.ramp), dimmed: amounts.map(() => false), marksBlocked: true };
 }
 
 /** Uploads the plan that the form describes, unless that is done. A plan can never be deleted. @param {Binding} binding */

@@ -3,7 +3,7 @@
 import { count, money, shortDate } from "../../../format.js";
 import { t } from "../../../texts.js";
 import { html } from "../../../vendor/preact.js";
-import { useList, write } from "../data.js";
+import { useList, useRead, write } from "../data.js";
 import { Ask, ListEnd, Section, Table } from "../parts.js";
 import { decimalsOf, Invalid, localOf, Parser, unscaled } from "../values.js";
 
@@ -33,8 +33,8 @@ export function Codes({ event, status: { currency } }) {
   const { id, time_zone: zone } = event;
   /** @type {ReturnType<typeof useList<Schema<"Promo">>>} */
   const codes = useList(`/event/${id}/promo`);
-  /** @type {ReturnType<typeof useList<Schema<"Allocation">>>} */
-  const allocations = useList(`/event/${id}/allocation`);
+  /** @type {import("../data.js").Read<Schema<"ListOfAllocation">>} */
+  const allocations = useRead(`/event/${id}/allocation`);
   const names = (allocations.data?.data ?? []).map(({ name }) => [name]);
   const create = (/** @type {Values} */ values) => {
     const parse = new Parser(currency, zone);
@@ -53,7 +53,7 @@ export function Codes({ event, status: { currency } }) {
   const rows = (codes.data?.data ?? []).map((promo) => cellsOf(promo, event, currency));
   const head = [t("c-code"), t("c-gives"), t("c-state"), t("c-tab-orders"), t("nav-tickets"), ""];
   return html`<${Section} title=${t("c-tab-codes")} text=${t("c-codes-text")}>
-      ${rows.length > 0 && html`<${Table} label=${t("c-tab-codes")} head=${head} right=${[3, 4, 5]} rows=${rows} />`}
+      ${rows.length > 0 && html`<${Table} label=${t("c-tab-codes")} main=${0} head=${head} right=${[3, 4, 5]} rows=${rows} />`}
       <${ListEnd} list=${codes} />
       <div><${Ask} look="button" label=${t("c-create-code")} fields=${fields} send=${create} /></div>
     <//>
@@ -90,7 +90,7 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
   ];
 }
 
-/** @param {{id: string, list: ReturnType<typeof useList<Schema<"Allocation">>>}} props */
+/** @param {{id: string, list: import("../data.js").Read<Schema<"ListOfAllocation">>}} props */
 function Allocations({ id, list }) {
   const rows = (list.data?.data ?? []).map(({ name, seats, seats_available: free, areas }) => {
     const places = areas.filter(({ available }) => available > 0).map(({ index, available }) => ({ area: index, quantity: available }));
@@ -103,7 +103,7 @@ function Allocations({ id, list }) {
     return [html`<b>${name}</b>`, count(left), left > 0 && button];
   });
   return html`<${Section} title=${t("c-allocations")} text=${t("c-allocations-text")}>
-    ${rows.length > 0 && html`<${Table} label=${t("c-allocations")} head=${[t("field-name"), t("c-available"), ""]} right=${[1, 2]}
+    ${rows.length > 0 && html`<${Table} label=${t("c-allocations")} main=${0} head=${[t("field-name"), t("c-available"), ""]} right=${[1, 2]}
       rows=${rows} />`}
     <${ListEnd} list=${list} />
     <p><a class="link" href="/console/e/${id}/seats">${t("c-allocate-on-map")}</a></p>

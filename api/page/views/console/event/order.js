@@ -33,7 +33,8 @@ export function Order({ event, id }) {
   };
   const figures = [
     [t("c-total"), exact(order.total), order.tax && t("c-with-tax", { amount: exact(order.tax), percent: (order.tax_bps ?? 0) / 100 })],
-    [t("c-refunded"), exact(order.refunded), t(`c-order-${order.state}`)],
+    [t("c-refunded"), exact(order.refunded)],
+    [t("c-state"), t(`c-order-${order.state}`)],
     [t("c-by-payment"), t(`c-payment-${order.in_person ?? "online"}`), order.promo && `${order.promo}: −${exact(order.discount)}`],
   ];
   return html`<div class="stack roomy">
@@ -114,7 +115,7 @@ function Tickets({ event, order, tickets }) {
   ];
   const head = [t("c-ticket"), t("c-type"), t("c-holder"), t("c-state"), t("c-last-scan"), t("c-price")];
   return html`<div class="stack">
-    ${rows.length > 0 && html`<${Table} label=${t("nav-tickets")} head=${head} right=${[5]} rows=${rows} />`}
+    ${rows.length > 0 && html`<${Table} label=${t("nav-tickets")} main=${0} head=${head} right=${[5]} rows=${rows} />`}
     ${
       valid.length > 0 &&
       html`<div class="actions">
@@ -152,5 +153,5 @@ function Movements({ order, zone }) {
     .sort(([a = ""], [b = ""]) => Date.parse(a) - Date.parse(b))
     .map(([at = "", ...rest]) => [shortDate(at, zone), ...rest]);
   const head = [t("c-date"), t("c-movements"), t("c-reason"), t("c-provider-id"), t("c-amount")];
-  return rows.length > 0 && html`<${Table} label=${t("c-movements")} head=${head} right=${[4]} rows=${rows} />`;
+  return rows.length > 0 && html`<${Table} label=${t("c-movements")} main=${1} head=${head} right=${[4]} rows=${rows} />`;
 }

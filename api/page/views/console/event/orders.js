@@ -69,7 +69,7 @@ function Search({ event }) {
       </div>
     </div>
     <p class="hidden" role="status">${list.data && t("c-orders-found", { count: rows.length })}</p>
-    ${rows.length > 0 && html`<${Table} label=${t("c-tab-orders")} head=${head} right=${[6, 7]} rows=${rows} />`}
+    ${rows.length > 0 && html`<${Table} label=${t("c-tab-orders")} main=${1} head=${head} right=${[6, 7]} rows=${rows} />`}
     <${ListEnd} list=${list} empty=${t(query ? "c-no-match" : "c-no-orders")} />
   </div>`;
 }

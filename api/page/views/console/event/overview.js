@@ -64,7 +64,7 @@ function DailyChart({ report: { by_day: lines, currency }, zone }) {
   const last = Math.min(Date.parse(isoDay(api.now(), zone)), Math.max(...nets.keys()) + DAYS_MIN * DAY);
   const first = Math.min(...nets.keys(), last - (DAYS_MIN - 1) * DAY);
   const times = Array.from({ length: (last - first) / DAY + 1 }, (_, at) => first + at * DAY);
-  const format = (/** @type {number} */ amount) => (amount === 0 ? "0" : money(moneyOf(Math.round(amount), currency)));
+  const format = (/** @type {number} */ amount) => money(moneyOf(Math.round(amount), currency), { exact: amount === 0 });
   const series = [{ label: t("c-net"), values: times.map((day) => nets.get(day) ?? 0) }];
   return html`<section>
     <h2>${t("c-daily")}</h2>
@@ -83,7 +83,7 @@ function Breakdowns({ report }) {
   /** @param {string} name @param {[string, Schema<"Takings">][]} lines */
   const table = (name, lines) =>
     lines.length > 0 &&
-    html`<${Table} label=${t(`c-by-${name}`)} right=${[1, 2, 3, 4, 5]}
+    html`<${Table} label=${t(`c-by-${name}`)} main=${0} right=${[1, 2, 3, 4, 5]}
       head=${[t(`c-by-${name}`), t("nav-tickets"), ...columns.map((column) => t(`c-${column}`))]}
       rows=${lines.map(([label, takings]) => [
         label,

@@ -74,10 +74,10 @@ export function Chosen({ sale: { model, selection } }) {
   </div>`;
 }
 
-/** @param {{sale: StaffSale, tool?: string}} props `tool` is what dragging does at first */
+/** @param {{sale: StaffSale, tool?: string}} props `tool` is what dragging a mouse does at first */
 export function Picker({ sale, tool: first = "move" }) {
   const control = useRef(/** @type {MapInput | null} */ (null));
-  const [tool, setTool] = useState(first);
+  const [tool, setTool] = useState(matchMedia("(pointer: coarse)").matches ? "move" : first);
   const look = lookOf(sale.amounts());
   const tools = ["move", "rectangle"].map((name) => [name, t(`c-tool-${name}`)]);
   return html`<div class="staff-map">

@@ -28,7 +28,7 @@ export function Prices({ event }) {
   ]);
   const head = [t("c-by-level"), t("c-fold-pricing"), t("c-sold"), t("c-price"), ""];
   return html`<${Section} title=${t("c-prices")} text=${t("c-correct-text")}>
-    <${Table} label=${t("c-prices")} head=${head} right=${[2, 3, 4]} rows=${rows} /><${Failure} error=${error} retry=${reload} />
+    <${Table} label=${t("c-prices")} main=${0} head=${head} right=${[2, 3, 4]} rows=${rows} /><${Failure} error=${error} retry=${reload} />
   <//>`;
 }
 
@@ -56,7 +56,9 @@ function Correction({ event, level, close }) {
     if (Object.keys(parse.errors).length > 0) return;
     if (needsPause && !hasPaused.current) (await move("pause"), (hasPaused.current = true));
     try {
-      await write("PATCH", `/event/${event.id}/price`, { level: level.level, price, policy, reason });
+      // With steps, the number of sold tickets decides the price.
+      const body = { level: level.level, price: policy.type === "tiers" ? undefined : price, policy, reason };
+      await write("PATCH", `/event/${event.id}/price`, body);
     } finally {
       if (hasPaused.current) (await move("resume"), (hasPaused.current = false));
     }

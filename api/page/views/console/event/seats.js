@@ -30,8 +30,8 @@ export function Seats({ event, status }) {
 /** @param {{sale: StaffSale}} props */
 function Selected({ sale }) {
   const { selection, seats, event } = sale;
-  /** @type {ReturnType<typeof useList<Schema<"Allocation">>>} */
-  const allocations = useList(`/event/${event.id}/allocation`);
+  /** @type {import("../data.js").Read<Schema<"ListOfAllocation">>} */
+  const allocations = useRead(`/event/${event.id}/allocation`);
   const allocated = (allocations.data?.data ?? []).map(({ name, seats: own }) => ({
     name,
     seats: own.map(({ index }) => index).filter((seat) => selection.chosen.has(seat)),
@@ -87,7 +87,7 @@ function Areas({ sale: { event, model } }) {
   });
   const head = [t("c-area"), t("c-places"), t("c-sold"), t("c-available"), ""];
   return html`<${Section} title=${t("c-areas")} text=${t("c-areas-text")}>
-    ${data && html`<${Table} label=${t("c-areas")} head=${head} right=${[1, 2, 3, 4]} rows=${rows} />`}
+    ${data && html`<${Table} label=${t("c-areas")} main=${0} head=${head} right=${[1, 2, 3, 4]} rows=${rows} />`}
     <${Failure} error=${error} retry=${reload} />
   <//>`;
 }
@@ -106,7 +106,7 @@ function Waiting({ event, waiting }) {
   ]);
   const head = [t("field-name"), t("field-email"), t("nav-tickets"), t("c-state")];
   return html`<${Section} title=${t("c-waiting")} text=${t("c-waiting-text", { waiting })}>
-    ${rows.length > 0 && html`<${Table} label=${t("c-waiting")} head=${head} rows=${rows} />`}
+    ${rows.length > 0 && html`<${Table} label=${t("c-waiting")} main=${0} head=${head} rows=${rows} />`}
     <${ListEnd} list=${list} empty=${t("c-nobody-waits")} />
   <//>`;
 }
