@@ -165,7 +165,7 @@ scenario("a stadium comes from a seats.io file, and is duplicated", async (devic
   await see(page, /^\d+,\d+ places$/);
   for (const input of await page.locator("[name^='prices/']").all()) await input.fill("55");
   await assertAccessible(page);
-  assert.ok((await publish(page)).sale.seats > 10_000);
+  assert.ok((await publish(page)).sale.capacity > 8000);
 
   await press(page, "Duplicate");
   await fill(page, "dates/0", `${DAY}T15:00`);

@@ -55,7 +55,12 @@ function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
     },
     axes: [
       { ...axis, size: 34, gap: 10, grid: { show: false }, splits, values: (_, shown) => shown.map(day) },
-      { ...axis, size: 76, grid: { stroke: color("--line"), width: 1 }, values: (_, shown) => shown.map((value) => (value === 0 ? "0" : format(value))) },
+      {
+        ...axis,
+        size: 76,
+        grid: { stroke: color("--line"), width: 1 },
+        values: (_, shown) => shown.map((value) => (value === 0 ? "0" : format(value))),
+      },
     ],
     series: [
       { label: t("c-date"), value: (_, at) => (at === null ? "" : day(at)) },

@@ -9,8 +9,7 @@ import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
 import { Fields, Head, Section, Table } from "./parts.js";
 import { Invalid } from "./values.js";
 
-/** @import { Schema } from "../../types.js" */
-/** @typedef {Schema<"ClusterStatus">} Status */
+/** @typedef {import("openapi").operations["getClusterStatus"]["responses"][200]["content"]["application/json"]} Status */
 
 const REFRESH_MS = 3000;
 

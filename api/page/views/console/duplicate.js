@@ -72,9 +72,12 @@ function Dates({ id, before }) {
       <button type="button" class="link" onClick=${() => set("dates", [...dates, later(dates[dates.length - 1], DAY)])}>
         ${t("c-add-date")}
       </button>
-      ${dates.length > 1 && html`<button type="button" class="link" onClick=${() => set("dates", dates.slice(0, -1))}>
+      ${
+        dates.length > 1 &&
+        html`<button type="button" class="link" onClick=${() => set("dates", dates.slice(0, -1))}>
         ${t("c-remove-date")}
-      </button>`}
+      </button>`
+      }
     </p>
     ${field("publish", "c-publish-copies", { type: "checkbox" })}
     <${Failure} error=${error ?? unplaced.join(" ")} />

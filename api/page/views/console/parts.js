@@ -58,8 +58,10 @@ export const ListEnd = ({ list, empty }) =>
 /** @param {{items: (string | false | undefined)[][]}} props each has a label, a value, and optionally a note */
 export const Figures = ({ items }) =>
   html`<dl class="key-figures">
-    ${items.map(([label, value, note]) => html`<div><dt>${label}</dt><dd
-      class="headline">${value}</dd>${note && html`<dd>${note}</dd>`}</div>`)}
+    ${items.map(
+      ([label, value, note]) => html`<div><dt>${label}</dt><dd
+      class="headline">${value}</dd>${note && html`<dd>${note}</dd>`}</div>`,
+    )}
   </dl>`;
 
 /** The state of an event in one word. @param {Omit<Schema<"Event">, "venue" | "performers">} event */

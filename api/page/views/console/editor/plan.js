@@ -103,8 +103,11 @@ function PlanFile({ binding: { set } }) {
       error &&
       html`<div class="stack is-wide">
       <${Failure} error=${errors ? t("c-plan-refused") : error} /><${Problems} items=${errors ?? []} isError />
-      ${fix && html`<p><button type="button" class="button outline"
-        onClick=${() => upload(last.current, fix)}>${t("c-renumber")}</button></p>`}
+      ${
+        fix &&
+        html`<p><button type="button" class="button outline"
+        onClick=${() => upload(last.current, fix)}>${t("c-renumber")}</button></p>`
+      }
     </div>`
     }`;
 }

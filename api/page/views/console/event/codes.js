@@ -103,8 +103,11 @@ function Allocations({ id, list }) {
     return [html`<b>${name}</b>`, count(left), left > 0 && button];
   });
   return html`<${Section} title=${t("c-allocations")} text=${t("c-allocations-text")}>
-    ${rows.length > 0 && html`<${Table} label=${t("c-allocations")} main=${0} head=${[t("field-name"), t("c-available"), ""]} right=${[1, 2]}
-      rows=${rows} />`}
+    ${
+      rows.length > 0 &&
+      html`<${Table} label=${t("c-allocations")} main=${0} head=${[t("field-name"), t("c-available"), ""]} right=${[1, 2]}
+      rows=${rows} />`
+    }
     <${ListEnd} list=${list} />
     <p><a class="link" href="/console/e/${id}/seats">${t("c-allocate-on-map")}</a></p>
   <//>`;

@@ -47,7 +47,8 @@ export function Door({ event }) {
     <${Section} title=${t("c-gates")} text=${`${t("c-gates-text")} ${doors}`}>
       ${
         rows.length > 0 &&
-        html`<${Table} label=${t("c-gates")} main=${0} head=${[t("c-gate"), t("c-in"), t("c-out"), t("c-refused"), ""]} right=${[1, 2, 3, 4]}
+        html`<${Table} label=${t("c-gates")} main=${0} head=${[t("c-gate"), t("c-in"), t("c-out"), t("c-refused"), ""]}
+          right=${[1, 2, 3, 4]}
           rows=${rows} />`
       }
       <${Fields} look="button" submit=${t("c-add-gate")} fields=${fields} send=${(/** @type {any} */ { name }) => connect(name)} clears />
@@ -83,8 +84,11 @@ function Conflicts({ event, report }) {
   ]);
   return html`<${Section} title=${t("c-conflicts")} text=${t("c-conflicts-text")}>
     <${Table} label=${t("c-conflicts")} main=${2} head=${[t("c-date"), t("c-gate"), t("c-reason"), ""]} right=${[3]} rows=${rows} />
-    ${report.conflicts.has_more && html`<p class="hint">
+    ${
+      report.conflicts.has_more &&
+      html`<p class="hint">
       ${t("c-of", { part: count(rows.length), whole: count(report.conflict_count) })}
-    </p>`}
+    </p>`
+    }
   <//>`;
 }

@@ -124,7 +124,9 @@ function Control({ event: { id, time_zone: zone }, draw }) {
     ${state !== "drained" && command("drain", [choice("sure", { required: true }), reasonField()])}
     <${Section} title=${t("keys")}>
       <p>${t("keys-commitment")}<br /><code>${draw.commitment}</code></p>
-      ${draw.identities.includes("partner") &&
-      html`<details><summary>${t("keys-partner")}</summary><code>${status.data.partner_key}</code></details>`}
+      ${
+        draw.identities.includes("partner") &&
+        html`<details><summary>${t("keys-partner")}</summary><code>${status.data.partner_key}</code></details>`
+      }
     <//>`;
 }

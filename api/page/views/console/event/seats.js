@@ -20,9 +20,12 @@ const allocationField = () => ({ name: "name", label: t("c-allocation-name"), hi
 export function Seats({ event, status }) {
   const { sale, error, load } = useStaffSale(event);
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
-  return html`${sale.model.count > 0 && html`<div class="with-side">
+  return html`${
+    sale.model.count > 0 &&
+    html`<div class="with-side">
     <${Picker} sale=${sale} tool="rectangle" /><${Selected} sale=${sale} />
-  </div>`}
+  </div>`
+  }
     ${sale.model.areas.length > 0 && html`<${Areas} sale=${sale} />`}
     <${Waiting} event=${event} waiting=${status.waiting} />`;
 }
@@ -56,8 +59,11 @@ function Selected({ sale }) {
     ${allocated.map((one) =>
       command(t("c-release", { count: one.seats.length, name: one.name }), "allocation", { action: "remove", ...one }, []),
     )}
-    ${selection.chosen.size > 0 && html`<p><button type="button" class="link"
-      onClick=${() => selection.clear()}>${t("c-clear")}</button></p>`}
+    ${
+      selection.chosen.size > 0 &&
+      html`<p><button type="button" class="link"
+      onClick=${() => selection.clear()}>${t("c-clear")}</button></p>`
+    }
   </div>`;
 }
 

@@ -47,8 +47,12 @@ export function Settings({ event, status: { state }, isFresh }) {
     <${Prices} event=${event} />
     <${Section} title=${t("c-details")} text=${t("c-details-text")}>
       <${Failure} error=${layout.error} retry=${layout.reload} />
-      ${isFresh && layout.data && html`<${Details} event=${event} layout=${layout.data}
-        hasOpened=${!["published", "scheduled"].includes(state)} />`}
+      ${
+        isFresh &&
+        layout.data &&
+        html`<${Details} event=${event} layout=${layout.data}
+        hasOpened=${!["published", "scheduled"].includes(state)} />`
+      }
     <//>
     <${CallOff} event=${event} />`;
 }
@@ -146,7 +150,12 @@ function Affected({ id, isCancelled }) {
   const paid = report.by_payment.filter(({ takings }) => takings.net > 0);
   const tickets = total.tickets - total.refunded_tickets;
   return html`<p><b>${t("c-affected", { orders, tickets, amount: sum(total.net, currency) })}</b></p>
-    ${isCancelled && paid.map(({ key, takings }) => html`<p
-      class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>`)}
+    ${
+      isCancelled &&
+      paid.map(
+        ({ key, takings }) => html`<p
+      class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>`,
+      )
+    }
     <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>`;
 }
