@@ -34,8 +34,11 @@ export function Events() {
           <${Attention} events=${all} />
           <${Choices} label=${t("c-nav-events")} options=${Object.keys(lists).map((name) => [name, t(`c-when-${name}`)])}
             value=${when} set=${setWhen} />
-          ${events.length > 0 && html`<${Table} label=${t("c-nav-events")} main=${1} head=${head} right=${[4, 5]}
-            rows=${events.map(cellsOf)} />`}
+          ${
+            events.length > 0 &&
+            html`<${Table} label=${t("c-nav-events")} main=${1} head=${head} right=${[4, 5]}
+            rows=${events.map(cellsOf)} />`
+          }
           <${ListEnd} list=${lists[when]} empty=${t(`c-none-${when}`)} />
         </div>`
     }`;

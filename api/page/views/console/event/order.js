@@ -73,7 +73,8 @@ function Owed({ id, owed }) {
 function Tickets({ event, order, tickets }) {
   const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
   const valid = tickets.filter(({ state }) => state !== "void");
-  const chosen = valid.filter(({ id }) => ticked.includes(id));
+  // A ticked ticket stays chosen when it turns out to be refunded. Otherwise, a retry would refund all the others.
+  const chosen = tickets.filter(({ id }) => ticked.includes(id));
   const affected = chosen.length > 0 ? chosen : valid;
   const left = order.total.amount - order.refunded.amount - (order.charged_back?.amount ?? 0);
   const amount = sum(

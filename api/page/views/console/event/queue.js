@@ -83,10 +83,6 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       <${Fields} submit=${t(`command-${verb}`)} fields=${fields} send=${send} clears />
     <//>`;
   };
-  const setPace = async (/** @type {Record<string, string>} */ values) => {
-    await write("PATCH", `/event/${id}/queue`, { active_max: Number(values.active_max), rate_max: Number(values.rate_max) });
-    return t("c-saved");
-  };
   const field = (/** @type {string} */ name, type = "text") => ({ name, type, label: t(`input-${name}`), required: true, wide: true });
   const { state } = queue;
   const { beacon_round: round, beacon_url: url } = draw.closing ?? {};
@@ -112,12 +108,7 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       <${Figures} items=${Object.entries(numbers).map(([name, value]) => [t(`number-${name}`), count(value)])} />${failure}
     </div>
     ${needsBeacon && command("beacon", [field("value")], source)}
-    ${
-      state !== "drained" &&
-      html`<${Section} id="pace" title=${t("c-pace")} text=${t("c-pace-text")}>
-      <${Fields} submit=${t("c-save")} fields=${paceFields(draw)} send=${setPace} />
-    <//>`
-    }
+    ${state !== "drained" && html`<${Pace} id=${id} draw=${draw} />`}
     ${(state === "ready" || state === "open") && command("pause", [reasonField()])}
     ${state === "paused" && command("resume", [reasonField()])}
     ${state !== "drained" && command("bypass", [field("email", "email"), reasonField()])}
@@ -129,4 +120,15 @@ function Control({ event: { id, time_zone: zone }, draw }) {
         html`<details><summary>${t("keys-partner")}</summary><code>${status.data.partner_key}</code></details>`
       }
     <//>`;
+}
+
+/** @param {{id: string, draw: Schema<"QueueDraw">}} props */
+function Pace({ id, draw }) {
+  const setPace = async (/** @type {Record<string, string>} */ values) => {
+    await write("PATCH", `/event/${id}/queue`, { active_max: Number(values.active_max), rate_max: Number(values.rate_max) });
+    return t("c-saved");
+  };
+  return html`<${Section} id="pace" title=${t("c-pace")} text=${t("c-pace-text")}>
+    <${Fields} submit=${t("c-save")} fields=${paceFields(draw)} send=${setPace} />
+  <//>`;
 }
