@@ -93,7 +93,7 @@ function Tickets({ event, order, tickets }) {
     const toggle = () => setTicked(ticked.includes(id) ? ticked.filter((other) => other !== id) : [...ticked, id]);
     return [
       html`<label class="check">
-        <input type="checkbox" disabled=${state === "void"} checked=${chosen.includes(ticket)}
+        <input type="checkbox" disabled=${state === "void" && !ticked.includes(id)} checked=${chosen.includes(ticket)}
           onChange=${toggle} />${at + 1}. ${placeOf(ticket)}
       </label>`,
       ticket.ticket_type ?? t("c-full-price"),
