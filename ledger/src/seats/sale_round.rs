@@ -186,7 +186,8 @@ impl SeatLedger {
         now: Now,
     ) -> Option<Reply<SeatOutcome>> {
         let sale = self.event(event)?;
-        let is_final = matches!(sale.head.state, SaleState::Closed | SaleState::Cancelled);
+        // A closed sale is not final: it can reopen before another copy of the hold reaches the log.
+        let is_final = sale.head.state == SaleState::Cancelled;
         let is_over = named.is_some_and(|named| sale.round.is_over(named)) && sale.has_ordinary(choice);
         (is_final || is_over).then(|| self.first_reply_or(request, || sale.refusal(now)))
     }
