@@ -89,6 +89,7 @@ impl Transaction<'_> {
         if self.sale.orders.contains(&order) {
             return Err(wrong("an order with this id exists"));
         }
+        self.check_code_for(&hold, buyer)?;
         self.sell(&hold, order, Payment::InPerson(buyer, sale))
     }
 

@@ -131,6 +131,15 @@ impl Transaction<'_> {
         }
     }
 
+    /// Refuses to sell another account's hold to a buyer who has used its code as often as one account may.
+    pub(crate) fn check_code_for(&self, hold: &Hold, buyer: UserId) -> Result<(), Rejection> {
+        let book = &self.sale.promos;
+        let Some(number) = hold.promo.as_ref().and_then(|applied| book.number(&applied.code)) else { return Ok(()) };
+        let own = book.users.get(&(number as u16, buyer)).copied().unwrap_or(0);
+        let is_used_up = book.codes.get(number).and_then(|promo| promo.terms.per_user_max).is_some_and(|most| own >= most);
+        if is_used_up && buyer != hold.user { Err(refused(PromoReason::UsedUp)) } else { Ok(()) }
+    }
+
     /// Counts the use of a code by an order instead of by its hold.
     pub(crate) fn count_sale(&mut self, hold: &Hold, buyer: UserId) {
         if let Some(applied) = &hold.promo {
