@@ -163,9 +163,10 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
+    /// Adds an account to a gate. If the gate was closed, its earlier accounts do not get their access back.
     pub(crate) fn add_scanner(&mut self, name: &str, user: UserId) -> Result<SeatOutcome, Rejection> {
         let known = self.sale.book.gate(name).map(|number| &self.sale.book.gates[usize::from(number)]);
-        let others = known.iter().flat_map(|gate| &gate.users).copied().filter(|other| *other != user);
+        let others = known.iter().filter(|gate| !gate.is_closed).flat_map(|gate| &gate.users).copied().filter(|other| *other != user);
         let users: Vec<UserId> = others.chain([user]).collect();
         if users.len() > GATE_USERS_MAX {
             return Err(wrong(&alloc::format!("a gate has at most {GATE_USERS_MAX} scanners: close it to remove them")));
