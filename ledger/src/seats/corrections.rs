@@ -52,8 +52,11 @@ impl Transaction<'_> {
             _ => state,
         };
         self.set_terms(terms);
-        if has_moved {
+        // Only a scheduled sale announces a new opening. Any other state would be reported as if it had just begun.
+        if has_moved && (next != state || next == SaleState::OnSale) {
             self.set_sale(next);
+        }
+        if has_moved {
             self.start_prices();
         }
         self.sale.waitlist.is_outdated = true;
