@@ -54,7 +54,8 @@ pub struct EntryTerms {
     /// How long before the event's start the doors open; at most [`DOORS_MAX`].
     #[n(1)]
     pub doors_before: Millis,
-    /// How long after the event's start the doors close; at most [`DOORS_MAX`]. `None` = when the event ends, but not before [`DOORS_AFTER`].
+    /// How long after the event's start the doors close; at most [`DOORS_MAX`]. `None` = when the event ends, but not before
+    /// [`DOORS_AFTER`].
     #[n(2)]
     pub doors_after: Option<Millis>,
     /// Whether tickets may be transferred to other accounts.

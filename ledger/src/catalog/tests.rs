@@ -9,6 +9,7 @@ use crate::plan::encode_plan;
 use crate::plan::tests::small;
 use crate::tables::{self, Line};
 use crate::testing::{check_replay, check_round_trips, frames, ledger_after};
+use crate::ticket_types::{TicketType, TypePrice};
 use crate::tickets::EntryTerms;
 use crate::time::Millis;
 use alloc::string::ToString;
@@ -18,6 +19,7 @@ use proptest::prelude::*;
 mod audited;
 mod backups;
 mod demand;
+mod events;
 mod members;
 mod webhooks;
 
@@ -41,7 +43,7 @@ fn status(line: &Line<'_>) -> EventStatus {
 
 fn terms(line: &Line<'_>) -> SaleTerms {
     SaleTerms {
-        currency: Currency::parse("EUR").unwrap(),
+        currency: Currency::parse(line.text("currency").unwrap_or("EUR")).unwrap(),
         prices: numbers(line, "prices", "100,200"),
         per_user_limit: 8,
         lapses_max: 0,
@@ -52,8 +54,44 @@ fn terms(line: &Line<'_>) -> SaleTerms {
         refunds: crate::command::RefundPolicy::default(),
         entry: EntryTerms::default(),
         pricing: vec![],
-        ticket_types: Vec::new(),
-        version: 0,
+        ticket_types: line.text("types").map_or_else(Vec::new, |names| names.split(',').map(free_type).collect()),
+        version: line.number("terms", 0) as u32,
+    }
+}
+
+fn free_type(name: &str) -> TicketType {
+    let (name, price) = (name.into(), TypePrice::Fixed(0));
+    TicketType { name, price, per_order_max: None, is_accompanied: false, gate_note: String::new(), is_active: true }
+}
+
+fn event(line: &Line<'_>) -> Event {
+    Event {
+        id: EventId(line.number("id", 0).into()),
+        name: line.repeated("name", "Name"),
+        description: line.repeated("description", ""),
+        category: line.repeated("category", "concert"),
+        venue: VenueId(u128::from(line.number("venue", 1))),
+        performers: numbers(line, "performers", "").into_iter().map(|id| PerformerId(u128::from(id))).collect(),
+        starts_at: Timestamp(line.number("starts", 5)),
+        previous_start: line.text("before").map(|_| Timestamp(line.number("before", 0))),
+        sales_end: line.text("end").map(|_| Timestamp(line.number("end", 0))),
+        first_start: None,
+        news: 0,
+        known_start: None,
+        plan: PlanHash([line.number("plan", 1) as u8; 32]),
+        terms: terms(line),
+        owner: UserId(u128::from(line.number("owner", 1))),
+        status: status(line),
+        provisioned: true,
+        version: line.number("v", 0),
+        images: numbers(line, "images", "").into_iter().map(|image| MediaHash([image as u8; 32])).collect(),
+        duration: line.text("lasts").map(|_| Millis(line.number("lasts", 0))),
+        organiser: None,
+        palette: None,
+        min_age: line.text("age").map(|_| line.number("age", 0) as u8),
+        delivered_terms: 0,
+        is_undated: line.text("undated").is_some(),
+        tax_bps: line.text("tax").map(|_| line.number("tax", 0) as u32),
     }
 }
 
@@ -81,38 +119,10 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             let performer = Performer { id: PerformerId(id), name, genre: line.repeated("genre", ""), owner: None, version };
             CatalogCommand::PutPerformer { request, performer }
         }
-        "event" => {
-            let event = Event {
-                id: EventId(id),
-                name,
-                description: line.repeated("description", ""),
-                category: line.repeated("category", "concert"),
-                venue: VenueId(u128::from(line.number("venue", 1))),
-                performers: numbers(line, "performers", "").into_iter().map(|id| PerformerId(u128::from(id))).collect(),
-                starts_at: Timestamp(line.number("starts", 5)),
-                previous_start: line.text("before").map(|_| Timestamp(line.number("before", 0))),
-                sales_end: line.text("end").map(|_| Timestamp(line.number("end", 0))),
-                first_start: None,
-                news: 0,
-                known_start: None,
-                plan: hash("plan", 1),
-                terms: terms(line),
-                owner: UserId(u128::from(line.number("owner", 1))),
-                status: status(line),
-                provisioned: true,
-                version,
-                images: numbers(line, "images", "").into_iter().map(|image| MediaHash([image as u8; 32])).collect(),
-                duration: line.text("lasts").map(|_| Millis(line.number("lasts", 0))),
-                organiser: None,
-                palette: None,
-                min_age: line.text("age").map(|_| line.number("age", 0) as u8),
-                delivered_terms: 0,
-                is_undated: false,
-                tax_bps: None,
-            };
-            CatalogCommand::PutEvent { request, event }
-        }
-        "provisioned" => CatalogCommand::Provisioned { event: EventId(id), terms: 0 },
+        "event" => CatalogCommand::PutEvent { request, event: event(line) },
+        "provisioned" => CatalogCommand::Provisioned { event: EventId(id), terms: line.number("terms", 0) as u32 },
+        "delete" => CatalogCommand::DeleteEvent { request, event: EventId(id) },
+        "export" => CatalogCommand::Exported { request, event: EventId(id), what: "door list".into() },
         "told" => CatalogCommand::Told { event: EventId(id), news: line.number("news", 0) as u32 },
         "summary" => CatalogCommand::Summaries(vec![summary(id)]),
         "summaries" => CatalogCommand::Summaries((0..line.number("count", 0)).map(|id| summary(u128::from(id))).collect()),
@@ -146,6 +156,11 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
             return ledger.unannounced_events().filter_map(news).collect::<Vec<_>>().join(" ");
         }
         "show-first-start" => return ledger.event(EventId(id)).and_then(|event| event.first_start).unwrap().0.to_string(),
+        "show-terms" => {
+            return ledger
+                .event(EventId(id))
+                .map_or("none".into(), |event| format!("{} of {}", event.delivered_terms, event.terms.version));
+        }
         "show-capacity" => return ledger.venue(VenueId(id)).unwrap().capacity.to_string(),
         "show-available" => {
             return ledger.summary(EventId(id)).map_or("none".to_string(), |summary| summary.available.to_string());
@@ -188,12 +203,25 @@ const LINES: [&str; 14] = [
 /// Events with images and a duration.
 const DETAILED: [&str; 3] = ["event id=3 images=1,2,3,4,5,6,7,8", "event id=3 v=1 images=8 status=published", "event id=4 lasts=5400000"];
 
+/// Corrections, deletions and exports.
+const CORRECTIONS: [&str; 9] = [
+    "event id=3 v=2 status=published ttl=600 types=Child tax=1900",
+    "provisioned id=3 terms=1",
+    "event id=3 v=3 status=published ttl=600 types=Child,Senior undated",
+    "export id=3",
+    "summary id=4 available=3 sold=2",
+    "views id=4",
+    "provisioned id=4",
+    "delete id=4",
+    "delete id=1",
+];
+
 fn commands() -> Vec<CatalogCommand> {
     tables::commands(&LINES, command)
 }
 
 fn all_commands() -> Vec<CatalogCommand> {
-    tables::commands(&[&LINES[..], &DETAILED].concat(), command)
+    tables::commands(&[&LINES[..], &DETAILED, &CORRECTIONS].concat(), command)
 }
 
 fn full() -> CatalogLedger {
@@ -205,16 +233,17 @@ proptest! {
 
     #[test]
     fn random_commands_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..LINES.len() + DETAILED.len(), 0_u64..40, 0_u64..4_000_000_000), 1..120),
+        steps in proptest::collection::vec((0..all_commands().len(), 0_u64..200, 0_u64..4_000_000_000), 1..120),
         cut in 0_usize..120
     ) {
         let all = all_commands();
         let pick = |(choice, request, _): (usize, u64, u64)| {
             let mut command = all[choice].clone();
             if let CatalogCommand::PutVenue { request: id, .. } | CatalogCommand::PutPerformer { request: id, .. }
-                | CatalogCommand::PutEvent { request: id, .. } = &mut command
+                | CatalogCommand::PutEvent { request: id, .. } | CatalogCommand::DeleteEvent { request: id, .. }
+                | CatalogCommand::Exported { request: id, .. } = &mut command
             {
-                // One request in three is a repeat. If it repeats the id of another command, it is refused.
+                // Some requests are repeats. If one repeats the id of another command, it is refused.
                 *id = Request { id: RequestId(u128::from(request)), fingerprint: choice as u64 };
                 if request.is_multiple_of(3) {
                     return audited::asked(command);

@@ -1,4 +1,4 @@
-//! State transitions of a payment attempt.
+//! State transitions of a payment attempt, and the rounding of tax.
 
 use super::*;
 
@@ -75,4 +75,14 @@ fn every_repeat_is_harmless() {
 fn a_ticket_id_contains_its_order() {
     let order = OrderId::for_tickets(9, crate::ids::Slot::new(5), u128::MAX);
     assert_eq!(order_of(TicketId::of_order(order, 41)), (order, 41));
+}
+
+#[test]
+fn included_tax_rounds_half_a_unit_up() {
+    // (amount, rate in basis points, tax)
+    let cases = [(11_900, 1900, 1900), (2500, 1900, 399), (2500, 700, 164), (3, 2000, 1), (2, 2000, 0), (1, 10_000, 1), (2500, 0, 0)];
+    for (amount, bps, tax) in cases {
+        assert_eq!(included_tax(amount, bps), tax, "{amount} at {bps}");
+    }
+    assert_eq!(included_tax(u64::MAX, 10_000), 1 << 63);
 }

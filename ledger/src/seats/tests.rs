@@ -1,6 +1,7 @@
 //! Round trips of all commands, replies and snapshots, and how damaged snapshots and unknown bytes are refused.
 
 mod clocks;
+mod corrections;
 mod price;
 mod promo;
 mod queue;

@@ -6,13 +6,14 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::{commands, full};
-use crate::audit;
+use crate::audit::{self, AuditAction};
 use crate::catalog::CatalogLedger;
 use crate::codec::CodecError;
 use crate::command::{Audited, CatalogCommand};
 use crate::ids::UserId;
 use crate::machine::Machine;
 use crate::outcome::{CatalogOutcome, Rejection};
+use crate::tables;
 use crate::testing::check_round_trips;
 use crate::time::Timestamp;
 
@@ -43,6 +44,19 @@ fn changes_by_staff_are_in_the_audit_trail_once() {
     assert_eq!(ledger.check_invariants(), Ok(()));
     check_round_trips("audited", &[asked(commands()[4].clone())], &[], &ledger);
     assert_eq!(full().audit().range(), (0, 0), "the system's own steps are not noted");
+}
+
+#[test]
+fn exports_and_deletions_are_in_the_audit_trail_once() {
+    let mut ledger = full();
+    for command in
+        tables::commands(&["event id=4 r=1", "export id=4 r=2", "export id=4 r=2", "export id=9 r=3", "delete id=4 r=4"], super::command)
+    {
+        ledger.apply(Timestamp(99), &asked(command), &mut vec![]);
+    }
+    let noted = audit::page(ledger.audit(), None, 10);
+    let seen: Vec<_> = noted.iter().skip(1).map(|entry| (entry.action, &*entry.detail)).collect();
+    assert_eq!(seen, [(AuditAction::DataExported, "door list"), (AuditAction::EventChanged, "deleted: draft")]);
 }
 
 #[test]

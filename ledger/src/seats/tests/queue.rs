@@ -59,7 +59,9 @@ fn queues_survive_encoding() {
     let session = queue.session(USER, ledger.now()).unwrap();
     let refusal = Rejection::QueueRefused { reason: QueueReason::NotYourTurn };
     let outcomes = [SeatOutcome::Joined { first: 300, early: true }, SeatOutcome::Entered(session), SeatOutcome::Rejected(refusal)];
-    check_round_trips("queue", &queue_scenario(), &outcomes, &ledger);
+    let action = QueueAction::Limit { active_max: Some(900), rate_max: None };
+    let limit = SeatCommand::Queue(QueueCommand::Control { request: request(306), event: EVENT, action, reason: "test".into() });
+    check_round_trips("queue", &[queue_scenario(), vec![limit]].concat(), &outcomes, &ledger);
 }
 
 /// 16 bytes for each person, and a few for the command.

@@ -1,0 +1,65 @@
+//! The doors and deadlines of an event follow its start and its duration.
+
+use super::*;
+use crate::command::RefundPolicy;
+use crate::tickets::Reentry;
+
+fn hours(count: u64) -> Millis {
+    Millis::from_mins(count * 60)
+}
+
+fn hour(number: u64) -> Timestamp {
+    Timestamp(0).plus(hours(number))
+}
+
+/// A published event that starts at hour 100.
+fn published() -> Event {
+    let event = full().event(EventId(1)).cloned().unwrap();
+    Event { starts_at: hour(100), first_start: Some(hour(100)), ..event }
+}
+
+#[test]
+fn doors_stay_open_until_the_event_ends_unless_the_terms_close_them() {
+    let mut event = published();
+    assert_eq!(event.doors(), (hour(94), hour(112)));
+    event.set_duration(Some(hours(2)));
+    assert_eq!((event.doors().1, event.terms.entry.reentry), (hour(112), Reentry::None));
+    event.set_duration(Some(hours(72)));
+    assert_eq!((event.doors().1, event.terms.entry.reentry), (hour(172), Reentry::Daily));
+    (event.terms.entry.doors_after, event.terms.entry.reentry) = (Some(hours(1)), Reentry::None);
+    event.set_duration(Some(hours(96)));
+    assert_eq!((event.doors().1, event.terms.entry.reentry), (hour(101), Reentry::None), "the organiser's choices stay");
+}
+
+#[test]
+fn a_relative_deadline_follows_the_start_in_both_directions_and_a_fixed_one_only_forward() {
+    let relative = RefundPolicy { who: RefundWho::Buyer, before_start: Some(hours(24)), ..RefundPolicy::default() };
+    let fixed = RefundPolicy { until: Some(hour(70)), ..relative };
+    let mut event = published();
+    for (start, deadlines) in [(100, (76, 70)), (2260, (2236, 70)), (90, (66, 60))] {
+        event.move_start(hour(start));
+        assert_eq!((event.refunds_until(&relative), event.refunds_until(&fixed)), (Some(hour(deadlines.0)), Some(hour(deadlines.1))));
+    }
+}
+
+#[test]
+fn the_ends_of_the_sale_and_of_transfers_move_with_the_start() {
+    for (status, until, previous) in [(EventStatus::Published, 70, Some(hour(100))), (EventStatus::Draft, 120, None)] {
+        let mut event = Event { status, sales_end: Some(hour(101)), ..published() };
+        (event.terms.entry.transfer_until, event.terms.refunds.until) = (Some(hour(98)), Some(hour(70)));
+        event.move_start(hour(150));
+        assert_eq!((event.sales_end(), event.terms.entry.transfer_until), (hour(151), Some(hour(148))));
+        assert_eq!((event.terms.refunds.until, event.previous_start), (Some(hour(until)), previous));
+    }
+}
+
+#[test]
+fn no_deadline_passes_while_an_event_has_no_date() {
+    let policy = RefundPolicy { who: RefundWho::Buyer, before_start: Some(hours(24)), ..RefundPolicy::default() };
+    let mut event = Event { is_undated: true, sales_end: Some(hour(99)), ..published() };
+    let times = [event.sales_end(), event.over_at(), event.doors().0, event.refunds_until(&policy).unwrap()];
+    assert!(times.iter().all(|time| *time > hour(1000 * 365 * 24)), "{times:?}");
+    assert_eq!(Event { status: EventStatus::Cancelled, ..event.clone() }.over_at(), hour(100));
+    event.move_start(hour(200));
+    assert_eq!((event.is_undated, event.sales_end(), event.refunds_until(&policy)), (false, hour(199), Some(hour(176))));
+}
