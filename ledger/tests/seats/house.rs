@@ -14,7 +14,7 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::plan::encode_plan;
 use boxoffice_ledger::plan::{Area, Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::tickets::EntryTerms;
+use boxoffice_ledger::tickets::{EntryTerms, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 pub const SLOT: Slot = Slot::new(7);
@@ -122,13 +122,20 @@ pub fn by_staff(command: SeatCommand) -> SeatCommand {
         SeatCommand::SetSale { request, .. }
         | SeatCommand::Block { request, .. }
         | SeatCommand::Void { request, .. }
-        | SeatCommand::Money(MoneyCommand::Refund { request, .. }) => request.id.0,
+        | SeatCommand::SetCapacity { request, .. }
+        | SeatCommand::SetPolicy { request, .. }
+        | SeatCommand::Ticket { request, action: TicketAction::UndoScan { .. } | TicketAction::AddScanner { .. }, .. }
+        | SeatCommand::Money(MoneyCommand::Refund { request, .. } | MoneyCommand::SellInPerson { request, .. }) => request.id.0,
         _ => return command,
     };
     if request % 2 == 0 {
         return command;
     }
-    SeatCommand::Audited(Audited { actor: UserId(request), address: "192.0.2.7".into(), version: None, command: Box::new(command) })
+    audited(UserId(request), command)
+}
+
+pub fn audited(actor: UserId, command: SeatCommand) -> SeatCommand {
+    SeatCommand::Audited(Audited { actor, address: "192.0.2.7".into(), version: None, command: Box::new(command) })
 }
 
 /// The snapshot of a ledger.

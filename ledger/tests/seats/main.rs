@@ -2,12 +2,14 @@
 #![allow(clippy::unwrap_used)]
 
 mod archive;
+mod hostile;
 mod house;
 mod money;
 mod money_random;
 mod oracle;
 mod price;
 mod price_random;
+mod promises;
 mod promo;
 mod promo_random;
 mod queue;
@@ -17,5 +19,8 @@ mod render;
 mod retries;
 mod rounds;
 mod script;
+mod staff;
+mod staff_random;
 mod tables;
+mod terms;
 mod waitlist;

@@ -3,7 +3,7 @@
 //! Policies: `fixed`, `tiers:5=5000,3=6000,rest=7000`,
 //! `demand:0s=0,100s=10000/floor=100/ceiling=200/step=10/every=10/gain=10000/band=2000` (missing parts are as in [`demand`]).
 //!
-//! Commands: `reprice 0 [version=N] [from=N]` (default: the current version and price), `policy 0 fixed [reason=because]`.
+//! Commands: `reprice 0 [version=N] [from=N]` (default: the current version and price), `policy 0 fixed [price=N] [reason=because]`.
 
 use boxoffice_ledger::plan::LevelIndex;
 use boxoffice_ledger::pricing::{CurvePoint, Demand, Policy, PriceCause, PriceChange, Tier};

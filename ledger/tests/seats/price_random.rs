@@ -78,7 +78,10 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                 step: 0,
             }),
             28..=34 => SeatCommand::Reprice { event, level, version: u32::from(number == 6), from: 0 },
-            35 | 36 => SeatCommand::SetPolicy { request, event, level, policy: policy(number), reason: "why".into(), price: None },
+            35 | 36 => {
+                let price = flag.then_some(4000 + 500 * u64::from(places));
+                SeatCommand::SetPolicy { request, event, level, policy: policy(number), reason: "why".into(), price }
+            }
             37 if number == 6 => {
                 SeatCommand::SetSale { request, event, action: [SaleAction::Pause, SaleAction::Resume][usize::from(flag)] }
             }
@@ -253,7 +256,7 @@ proptest! {
         let level = LevelIndex(level % 3);
         let request = Request { id: RequestId(1), fingerprint: 1 };
         let commands = [
-            SeatCommand::SetPolicy { request, event: event(), level, policy, reason, price: None },
+            SeatCommand::SetPolicy { request, event: event(), level, policy, reason, price: (kind > 0).then_some(a >> (f % 64)) },
             SeatCommand::Reprice { event: event(), level, version, from: c },
             SeatCommand::Reprice { event: event(), level, version: 1, from: 5000 },
         ];

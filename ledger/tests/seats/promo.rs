@@ -1,5 +1,6 @@
 //! Commands about promo codes, as text:
 //! `code SUMMER percent=1000|fixed=500 [opens=Fans] [uses=N] [each=N] [budget=N] [since=10s] [until=20s] [currency=USD]`,
+//! also with `tickets=N`. `codeset` gives a code such terms instead of its own.
 //! `codeoff|codeon SUMMER`, `aside|putback Fans A1 A2 Floor*5`. `name=long50` is a name of 50 letters.
 
 use boxoffice_ledger::money::Currency;
@@ -10,7 +11,7 @@ use crate::script::{Words, moment, repeated};
 
 pub fn action(words: &Words<'_>) -> PromoAction {
     let code = words.get("name").map_or_else(|| words.plain[1].into(), repeated);
-    if words.plain[0] != "code" {
+    if matches!(words.plain[0], "codeon" | "codeoff") {
         return PromoAction::Change { code, active: Some(words.plain[0] == "codeon"), terms: None };
     }
     let discount = match (words.number("percent"), words.number("fixed")) {
@@ -27,8 +28,11 @@ pub fn action(words: &Words<'_>) -> PromoAction {
         budget: words.number("budget"),
         from: words.get("since").map(moment),
         until: words.get("until").map(moment),
-        tickets_max: None,
+        tickets_max: number("tickets"),
     };
+    if words.plain[0] == "codeset" {
+        return PromoAction::Change { code, active: None, terms: Some(terms) };
+    }
     PromoAction::Create { code, terms, currency: words.get("currency").and_then(Currency::parse) }
 }
 

@@ -31,7 +31,7 @@ fn terms_of(number: usize) -> PromoTerms {
         0 => PromoTerms { discount: Discount::Percent(1000), uses_max: Some(3), ..none },
         1 => PromoTerms { discount: Discount::Fixed(700), budget: Some(2000), ..none },
         2 => PromoTerms { allocation: Some(NAMES[0].into()), per_user_max: Some(1), ..none },
-        3 => PromoTerms { discount: Discount::Percent(10_000), per_user_max: Some(2), uses_max: Some(4), ..none },
+        3 => PromoTerms { discount: Discount::Percent(10_000), per_user_max: Some(2), uses_max: Some(4), tickets_max: Some(6), ..none },
         _ => PromoTerms { discount: Discount::Percent(3333), allocation: Some(NAMES[1].into()), budget: Some(30_000), ..none },
     }
 }
@@ -40,6 +40,10 @@ fn action(kind: u8, number: usize, seats: &[u32], places: u32, flag: bool) -> Pr
     let code = String::from(CODES[number]);
     match kind {
         0 => PromoAction::Create { code, terms: terms_of(number), currency: None },
+        1 if seats.len() > 1 => {
+            let (uses_max, per_user_max, tickets_max) = (Some(seats[1] / 2), flag.then_some(places), Some(seats[1]));
+            PromoAction::Change { code, active: None, terms: Some(PromoTerms { uses_max, per_user_max, tickets_max, ..terms_of(number) }) }
+        }
         1 => PromoAction::Change { code, active: Some(flag || places > 1), terms: None },
         _ => PromoAction::Allocate {
             name: NAMES[number % 2].into(),
@@ -139,6 +143,7 @@ impl Run {
     fn check_money(&self) -> Result<(), TestCaseError> {
         let sale = self.0.event(event()).unwrap();
         let (mut uses, mut spent) = ([0_u32; CODES.len()], [0_u64; CODES.len()]);
+        let mut tickets = [0; CODES.len()];
         for number in 0..7 {
             let Some(view) = sale.order(order_id(&format!("o{number}"))) else { continue };
             let order = view.order;
@@ -150,6 +155,7 @@ impl Run {
             if let Some(applied) = order.promo.as_ref().filter(|_| order.is_confirmed()) {
                 let code = CODES.iter().position(|code| *code == &*applied.code).unwrap();
                 uses[code] += 1;
+                tickets[code] += order.tickets.len();
                 spent[code] += applied.discount;
             }
         }
@@ -157,6 +163,7 @@ impl Run {
             let code = CODES.iter().position(|code| *code == &*promo.code).unwrap();
             prop_assert_eq!((tally.used, tally.spent), (uses[code], spent[code]), "{}", promo.code);
             prop_assert!(promo.terms.uses_max.is_none_or(|most| tally.held + tally.used <= most));
+            prop_assert!(promo.terms.tickets_max.is_none_or(|most| tickets[code] <= most as usize));
             prop_assert!(promo.terms.budget.is_none_or(|budget| tally.reserved + tally.spent <= budget));
         }
         Ok(())
@@ -215,12 +222,13 @@ proptest! {
         let terms = PromoTerms {
             discount, allocation: flag.then(|| text.clone()),
             uses_max: Some(b), per_user_max: flag.then_some(c), budget: Some(a), from: None,
-            until: None, tickets_max: None };
+            until: None, tickets_max: Some(c),
+        };
         let seats = seats.into_iter().map(SeatIndex).collect();
         let areas = vec![(AreaIndex(b as u16), c)];
         let action = match kind {
             0..=2 => PromoAction::Create { code: text, terms, currency: None },
-            3 => PromoAction::Change { code: text, active: Some(flag), terms: None },
+            3 => PromoAction::Change { code: text, active: Some(flag), terms: flag.then_some(terms) },
             _ => PromoAction::Allocate { name: text, put_back: flag, seats, areas },
         };
         let command = SeatCommand::Promo { request: Request { id: RequestId(1), fingerprint: 1 }, event: event(), action };

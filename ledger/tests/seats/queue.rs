@@ -1,7 +1,8 @@
 //! Commands about the queue, as text:
 //! `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand] [incarnation=1]`, `queue join p1 p2`,
 //! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=07ab]`, `queue enter p1 number=0 user=1`,
-//! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue restored incarnation=2`.
+//! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue limit [active=N] [rate=N]`,
+//! `queue restored incarnation=2`.
 //!
 //! Those about the waiting list: `queue wait user=1 best=2 [max=N] [position=N] [until=600s]`, `queue leave user=1`, `queue ends end=600s`.
 //!
@@ -69,6 +70,10 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
         "resume" => control(QueueAction::Resume),
         "drain" => control(QueueAction::Drain),
         "bypass" => control(QueueAction::Bypass(person(words.plain[2]))),
+        "limit" => {
+            let limit = |name| words.number(name).map(|limit| limit as u32);
+            control(QueueAction::Limit { active_max: limit("active"), rate_max: limit("rate") })
+        }
         "restored" => QueueCommand::Restored { event, commitment: promise(incarnation) },
         "wait" => QueueCommand::JoinWaitlist {
             request,

@@ -53,6 +53,9 @@ fn action() -> impl Strategy<Value = Action> {
             11..=17 => QueueCommand::Enter { event, person, number: number * if flag { 1 } else { 3 }, user },
             18 => control([QueueAction::Pause, QueueAction::Resume, QueueAction::Bypass(person)][number as usize % 3]),
             19 if number == 0 && flag => control(QueueAction::Drain),
+            19 if flag => {
+                control(QueueAction::Limit { active_max: (who > 2).then_some(seat), rate_max: (who < 6).then_some(number as u32 / 2) })
+            }
             19 => control(QueueAction::Resume),
             20 if flag && number < 2 => QueueCommand::Restored { event, commitment: promise(who % 3) },
             20 => return Action::Step { is_slow: true },

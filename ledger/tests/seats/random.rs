@@ -2,10 +2,8 @@
 //! ledger panic.
 
 use boxoffice_ledger::change::Change;
-use boxoffice_ledger::command::{
-    BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand,
-};
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
+use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::orders::{DisputeState, RefundReport};
@@ -18,73 +16,67 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-use crate::house::{self, SLOT, event};
+use crate::hostile::hostile;
+use crate::house::{self, event};
 use crate::money::refund_id;
 use crate::script::{attempt_id, hold_id, order_id, user_id};
+use crate::staff_random;
 
 pub const HOUSE: &str = "S A=7 B=.acr.ca C=4 | T/1 A=66 | Floor*9/1";
-const SEATS: u32 = 7 + 7 + 4 + 66;
+pub const SEATS: u32 = 7 + 7 + 4 + 66;
 
 /// A command with small numbers, so that many commands concern the same records.
 fn command() -> impl Strategy<Value = SeatCommand> {
     let small = (0_u64..8, 0_u64..5, 0_u64..6, 0_u32..SEATS, prop::collection::vec(0..SEATS, 1..6), 0_u8..3, any::<bool>());
     let request = (0_u128..200, 0_u64..12).prop_map(|(id, body)| Request { id: RequestId(id), fingerprint: body / 11 });
-    (0_u8..39, small, request)
-        .prop_map(|(kind, (hold, user, attempt, seat, seats, pick, flag), request)| {
-            let (event, id, order) = (event(), hold_id(&format!("h{hold}")), order_id(&format!("o{hold}")));
-            let attempt = attempt_id(&format!("p{attempt}"));
-            let user = user_id(user);
-            let actor = [Actor::User(user), Actor::Staff(user), Actor::System][usize::from(pick)];
-            let hold_of = |choice| hold_for(request, event, (id, user), choice, flag.then_some(9000));
-            match kind {
-                0..=3 => hold_of(Choice::Chosen { seats: vec![SeatIndex(seat)], areas: vec![] }),
-                4 => hold_of(Choice::Chosen { seats: seats.into_iter().map(SeatIndex).collect(), areas: vec![(AreaIndex(0), seat % 4)] }),
-                5 => hold_of(Choice::Chosen { seats: vec![], areas: vec![(AreaIndex(0), seat % 5)] }),
-                6..=8 => hold_of(Choice::Best {
-                    quantity: seat % 9,
-                    section: (pick == 1).then_some(SectionIndex(seat as u16 % 3)),
-                    max_price: (pick == 2).then_some(3000),
-                    split: flag,
-                    accessible: seat > 60,
-                }),
-                9 => SeatCommand::Extend { request, event, hold: id, actor },
-                10 => SeatCommand::Release { request, event, hold: id, actor },
-                11..=14 => {
-                    SeatCommand::PayBegin { request, event, hold: id, user, order, attempt, method: "tok".into(), card: card_of(user) }
-                }
-                15 | 16 => SeatCommand::Confirm {
-                    event,
-                    order,
-                    attempt,
-                    authorized: [5000, 3000, 6000][usize::from(pick)],
-                    reference: String::new(),
-                },
-                17 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
-                18 => SeatCommand::PayUnknown { event, order, attempt },
-                19 => SeatCommand::Captured { event, order, attempt },
-                20 => SeatCommand::Void {
-                    request,
-                    event,
-                    tickets: (0..u16::from(pick) + 1).map(|ordinal| TicketId::of_order(order, ordinal)).collect(),
-                    actor,
-                    reason: String::new(),
-                    block: flag,
-                },
-                21 => {
-                    let action = [BlockAction::Block, BlockAction::Unblock, BlockAction::Kill][usize::from(pick)];
-                    SeatCommand::Block { request, event, seats: seats.into_iter().map(SeatIndex).collect(), action, reason: String::new() }
-                }
-                22 => SeatCommand::SetSale { request, event, action: sale_action(pick, flag && seat > 70) },
-                23 => SeatCommand::OutboxAck { acks: vec![(hold as u32 % 5, u64::from(seat))] },
-                24..=32 => SeatCommand::Money(money(kind, request, hold, seat, pick, flag, (order, attempt, actor))),
-                _ => SeatCommand::Ticket {
-                    request,
-                    event,
-                    action: of_ticket(kind, TicketId::of_order(order, u16::from(pick)), user, seat, flag),
-                },
+    (0_u8..39, small, request).prop_map(|(kind, (hold, user, attempt, seat, seats, pick, flag), request)| {
+        let (event, id, order) = (event(), hold_id(&format!("h{hold}")), order_id(&format!("o{hold}")));
+        let attempt = attempt_id(&format!("p{attempt}"));
+        let user = user_id(user);
+        let actor = [Actor::User(user), Actor::Staff(user), Actor::System][usize::from(pick)];
+        let hold_of = |choice| hold_for(request, event, (id, user), choice, flag.then_some(9000));
+        match kind {
+            0..=3 => hold_of(Choice::Chosen { seats: vec![SeatIndex(seat)], areas: vec![] }),
+            4 => hold_of(Choice::Chosen { seats: seats.into_iter().map(SeatIndex).collect(), areas: vec![(AreaIndex(0), seat % 4)] }),
+            5 => hold_of(Choice::Chosen { seats: vec![], areas: vec![(AreaIndex(0), seat % 5)] }),
+            6..=8 => hold_of(Choice::Best {
+                quantity: seat % 9,
+                section: (pick == 1).then_some(SectionIndex(seat as u16 % 3)),
+                max_price: (pick == 2).then_some(3000),
+                split: flag,
+                accessible: seat > 60,
+            }),
+            9 => SeatCommand::Extend { request, event, hold: id, actor },
+            10 => SeatCommand::Release { request, event, hold: id, actor },
+            11..=14 => SeatCommand::PayBegin { request, event, hold: id, user, order, attempt, method: "tok".into(), card: card_of(user) },
+            15 | 16 => {
+                SeatCommand::Confirm { event, order, attempt, authorized: [5000, 3000, 6000][usize::from(pick)], reference: String::new() }
             }
-        })
-        .prop_map(house::by_staff)
+            17 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
+            18 => SeatCommand::PayUnknown { event, order, attempt },
+            19 => SeatCommand::Captured { event, order, attempt },
+            20 => SeatCommand::Void {
+                request,
+                event,
+                tickets: (0..u16::from(pick) + 1).map(|ordinal| TicketId::of_order(order, ordinal)).collect(),
+                actor,
+                reason: String::new(),
+                block: flag,
+            },
+            21 => {
+                let action = [BlockAction::Block, BlockAction::Unblock, BlockAction::Kill][usize::from(pick)];
+                SeatCommand::Block { request, event, seats: seats.into_iter().map(SeatIndex).collect(), action, reason: String::new() }
+            }
+            22 => SeatCommand::SetSale { request, event, action: sale_action(pick, flag && seat > 70) },
+            23 => SeatCommand::OutboxAck { acks: vec![(hold as u32 % 5, u64::from(seat))] },
+            24..=32 => SeatCommand::Money(money(kind, request, hold, seat, pick, flag, (order, attempt, actor))),
+            _ => SeatCommand::Ticket {
+                request,
+                event,
+                action: of_ticket(kind, TicketId::of_order(order, u16::from(pick)), user, seat, flag),
+            },
+        }
+    })
 }
 
 /// A new hold of one seat.
@@ -93,8 +85,19 @@ pub fn hold_of_seat(seat: u32) -> SeatCommand {
     hold_for(Request { id: RequestId(999), fingerprint: 0 }, event(), (hold_id("h99"), user_id(3)), choice, None)
 }
 
-fn hold_for(request: Request, event: EventId, (hold, user): (HoldId, UserId), choice: Choice, expect_total: Option<u64>) -> SeatCommand {
+pub fn hold_for(
+    request: Request,
+    event: EventId,
+    (hold, user): (HoldId, UserId),
+    choice: Choice,
+    expect_total: Option<u64>,
+) -> SeatCommand {
     SeatCommand::Hold { request, event, hold, user, choice, expect_total, promo: None, bounds: HoldBounds::default() }
+}
+
+/// Every other user pays with the same card.
+fn card_of(user: UserId) -> Option<u64> {
+    user.0.is_multiple_of(2).then_some(7)
 }
 
 /// Changes of the sale's state. Those that end the sale are rare.
@@ -119,8 +122,8 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             doors: (house::START, house::START.plus(Millis::from_secs(100_000))),
             offline_at: seat.is_multiple_of(5).then_some(house::START.plus(Millis::from_secs(u64::from(seat)))),
             by: None,
-            day_began: Timestamp(0),
-            is_by_hand: false,
+            day_began: house::START.plus(Millis::from_secs(u64::from(seat) * 1000)),
+            is_by_hand: seat.is_multiple_of(7),
         }),
         36 | 37 => TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: false },
         _ if flag => TicketAction::Withdraw { ticket, user },
@@ -176,15 +179,16 @@ fn money(
 }
 
 fn terms() -> impl Strategy<Value = SaleTerms> {
-    (0_u32..9, any::<bool>(), 0_u8..4, 0_u32..4).prop_map(|(limit, orphan_rule, free, times)| SaleTerms {
+    (0_u32..9, any::<bool>(), 0_u8..4, 0_u32..5).prop_map(|(limit, orphan_rule, free, times)| SaleTerms {
         refunds: RefundPolicy { keep_bps: limit * 500, keep_fixed: u64::from(limit), ..house::terms().refunds },
         per_user_limit: limit,
         lapses_max: [0, 0, 3][limit as usize % 3],
         orphan_rule,
         prices: if free == 0 { vec![0, 0] } else { vec![5000, 3000] },
         hold_ttl: Millis::from_mins(2),
+        ticket_types: staff_random::types(u64::from(limit)),
         entry: EntryTerms {
-            reentry: [Reentry::None, Reentry::OutThenIn, Reentry::Times(2), Reentry::Times(3)][times as usize],
+            reentry: [Reentry::None, Reentry::OutThenIn, Reentry::Times(2), Reentry::Times(3), Reentry::Daily][times as usize],
             ..EntryTerms::default()
         },
         ..house::terms()
@@ -194,7 +198,8 @@ fn terms() -> impl Strategy<Value = SaleTerms> {
 /// Commands, each with the number of seconds that pass before it.
 pub fn entries(count: usize) -> impl Strategy<Value = Vec<(u64, SeatCommand)>> {
     let pause = prop_oneof![6 => 0_u64..5, 2 => 5_u64..130, 1 => Just(40_000_u64)];
-    prop::collection::vec((pause, command()), 1..count)
+    let command = prop_oneof![4 => command(), 1 => staff_random::command()].prop_map(house::by_staff);
+    prop::collection::vec((pause, command), 1..count)
 }
 
 struct Run {
@@ -265,7 +270,7 @@ proptest! {
         prop_assert_eq!(through_snapshot(&live.ledger).digest(), live.ledger.digest());
     }
 
-    /// A scan admits only a valid ticket with its current epoch.
+    /// A scan admits only a valid ticket with its current epoch, which a scan by hand need not know.
     #[test]
     fn only_valid_codes_are_admitted(terms in terms(), entries in entries(200)) {
         let mut run = Run::new(&terms);
@@ -280,7 +285,7 @@ proptest! {
             }
             prop_assert_eq!(done.conflict, None);
             let record = before.ticket(event(), ticket).unwrap();
-            prop_assert!(!record.void && record.epoch == epoch, "{:?} let {:?} pass", record, scan);
+            prop_assert!(!record.void && (record.epoch == epoch || scan.is_by_hand), "{:?} let {:?} pass", record, scan);
             let state = run.ledger.event(event()).unwrap().ticket_state(ticket, run.at);
             let expected = if scan.direction == Direction::In { TicketState::CheckedIn } else { TicketState::CheckedOut };
             prop_assert_eq!(state, Some(expected), "after {:?}", scan);
@@ -335,135 +340,5 @@ proptest! {
         if let Ok(shorter) = SeatLedger::decode_command(&encoded) {
             prop_assert_ne!(shorter, command);
         }
-    }
-}
-
-/// Numbers at the limits of their types and of the plan.
-fn edge() -> impl Strategy<Value = u64> {
-    prop_oneof![0_u64..4, Just(u64::MAX), Just(u64::from(u32::MAX)), Just(1 << 31), Just(u64::from(SEATS)), any::<u64>()]
-}
-
-fn id() -> impl Strategy<Value = u128> {
-    let known = (0_u128..4).prop_flat_map(|number| {
-        let ids = [event().0, HoldId::new(1, SLOT, number).0, OrderId::for_tickets(1, SLOT, number << 16).0, number];
-        prop::sample::select(ids.to_vec())
-    });
-    prop_oneof![4 => known, 1 => any::<u128>(), 1 => Just(u128::MAX)]
-}
-
-/// Every other user pays with the same card.
-fn card_of(user: UserId) -> Option<u64> {
-    user.0.is_multiple_of(2).then_some(7)
-}
-
-fn hostile() -> impl Strategy<Value = SeatCommand> {
-    let numbers = prop::collection::vec(edge(), 0..70);
-    let text = prop_oneof![Just(String::new()), Just("\0\u{202e}\u{1F3AB}".repeat(90)), "[a-z]{0,300}"];
-    (0_u8..22, (id(), id(), id(), id(), id()), (edge(), edge(), edge()), numbers, text, any::<bool>())
-        .prop_map(|(kind, (event_id, hold, user, order, attempt), (a, b, c), numbers, text, flag)| {
-            let event = if flag { event() } else { EventId(event_id) };
-            let request = Request { id: RequestId(user), fingerprint: a };
-            let (hold, user, order, attempt) = (HoldId(hold), UserId(user), OrderId(order), AttemptId(attempt));
-            let seats: Vec<SeatIndex> = numbers.iter().map(|&number| SeatIndex(number as u32)).collect();
-            let actor = if flag { Actor::User(user) } else { Actor::System };
-            match kind {
-                0 => {
-                    let (hash, total, offset) = (PlanHash([a as u8; 32]), b as u32, c as u32);
-                    SeatCommand::PlanChunk(BlobChunk { hash, total, offset, bytes: text.into_bytes() })
-                }
-                1 => SeatCommand::CreateEvent {
-                    event: EventId(event_id),
-                    plan: PlanHash([1; 32]),
-                    terms: SaleTerms {
-                        prices: numbers.into_iter().take(2).collect(),
-                        per_user_limit: a as u32,
-                        lapses_max: c as u32,
-                        hold_ttl: Millis(b),
-                        opens_at: flag.then_some(Timestamp(c)),
-                        ..house::terms()
-                    },
-                },
-                2 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
-                3 | 4 => {
-                    let areas = numbers.iter().take(3).map(|&number| (AreaIndex(number as u16), a as u32)).collect();
-                    let choice = Choice::Chosen { seats: seats.into_iter().take(c as usize % 60).collect(), areas };
-                    hold_for(request, event, (hold, user), choice, flag.then_some(b))
-                }
-                5 => {
-                    let (section, max_price) = (flag.then_some(SectionIndex(b as u16)), Some(c));
-                    let choice = Choice::Best { quantity: a as u32, section, max_price, split: flag, accessible: !flag };
-                    hold_for(request, event, (hold, user), choice, None)
-                }
-                6 => SeatCommand::Extend { request, event, hold, actor },
-                7 => SeatCommand::Release { request, event, hold, actor },
-                8 => SeatCommand::PayBegin { request, event, hold, user, order, attempt, method: text, card: Some(c) },
-                9 => SeatCommand::Confirm { event, order, attempt, authorized: a, reference: text },
-                10 => SeatCommand::PayFail { event, order, attempt, code: text },
-                11 => SeatCommand::Captured { event, order, attempt },
-                12 => SeatCommand::Void {
-                    request,
-                    event,
-                    tickets: numbers.iter().map(|&number| TicketId(order.0 | u128::from(number))).collect(),
-                    actor,
-                    reason: text,
-                    block: flag,
-                },
-                13 => SeatCommand::Block { request, event, seats, action: BlockAction::Kill, reason: text },
-                14 => SeatCommand::Money(hostile_note(event, order, attempt, text, a)),
-                15 => {
-                    let tickets = numbers.iter().map(|&number| TicketId(order.0 | u128::from(number))).collect();
-                    SeatCommand::Money(hostile_refund((request, event, order), RefundId(user.0), tickets, actor, text, flag, (a, b, c)))
-                }
-                16 | 17 => SeatCommand::Money(MoneyCommand::RefundNext { event, limit: a as u32, step: b }),
-                18..=20 => {
-                    let action = hostile_action(kind, event, user, TicketId(order.0), (a, b, c), text, flag);
-                    SeatCommand::Ticket { request, event, action }
-                }
-                _ => SeatCommand::OutboxAck { acks: numbers.iter().map(|&number| (number as u32, a)).collect() },
-            }
-        })
-        .prop_map(house::by_staff)
-}
-
-fn hostile_note(event: EventId, order: OrderId, attempt: AttemptId, text: String, bank_time_ms: u64) -> MoneyCommand {
-    MoneyCommand::Note { event, order, attempt, reference: text.clone(), action: Some(text), bank_time_ms }
-}
-
-fn hostile_refund(
-    (request, event, order): (Request, EventId, OrderId),
-    refund: RefundId,
-    tickets: Vec<TicketId>,
-    actor: Actor,
-    reason: String,
-    flag: bool,
-    (a, b, step): (u64, u64, u64),
-) -> MoneyCommand {
-    let (amount, until) = (flag.then_some(a), Some(Timestamp(b)));
-    MoneyCommand::Refund { request, event, order, refund, tickets, amount, actor, reason, block: flag, until, step }
-}
-
-fn hostile_action(
-    kind: u8,
-    event: EventId,
-    user: UserId,
-    ticket: TicketId,
-    (a, b, c): (u64, u64, u64),
-    text: String,
-    flag: bool,
-) -> TicketAction {
-    match (kind, flag) {
-        (20, true) => TicketAction::Offer { ticket, user, to: text, is_silent: true },
-        (20, false) => TicketAction::Claim { ticket, user, email: text },
-        (_, flag) => TicketAction::Scan(Scan {
-            gate: text,
-            nonce: a,
-            direction: if flag { Direction::In } else { Direction::Out },
-            claim: flag.then_some(Claim { event, ticket, epoch: c as u32 }),
-            doors: (Timestamp(b), Timestamp(c)),
-            offline_at: flag.then_some(Timestamp(b)),
-            by: None,
-            day_began: Timestamp(0),
-            is_by_hand: false,
-        }),
     }
 }

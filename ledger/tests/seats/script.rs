@@ -4,16 +4,17 @@
 //! `extend|release h1 user=1`, `pay h1 user=1 [order=o1] [attempt=p1]`, `confirm o1 p1 N`, `fail|unknown|captured o1 p1`,
 //! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`, `ack 1=3`, `pulse`,
 //! `scan in|out o1/0 epoch=1 gate=North [nonce=n1] [doors=0s-100s] [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw o1/0 user=1`,
-//! `claim o1/0 user=2 email=b@x`, `handover o1/0 user=1 to=2`, and those of `money.rs`, `promo.rs`, `price.rs` and
-//! `queue.rs`.
+//! `claim o1/0 user=2 email=b@x`, `handover o1/0 user=1 to=2`, and those of `money.rs`, `promo.rs`, `price.rs`,
+//! `queue.rs` and `staff.rs`.
 //!
 //! In `scan`, `bad` instead of a ticket is an invalid code, and `elsewhere` makes it a code of another event. Without `nonce` the scan is
-//! a new one.
+//! a new one. `hand` is a scan without a code, and `day=100s` is when its day began.
 //!
 //! Every command takes `at=10s` (default: one second after the previous command), `key=k1` (default: a new key) and `body=2`. The actor
 //! is `user=1`, `staff=1`, or by default the system. `times=5` at the end of a line runs it five times; the last reply counts.
 //!
-//! `node hold ...` is a hold that arrives at a node: its reply, or `to the log`.
+//! `audited` before a command records it in the audit trail. `node hold ...` is a hold that arrives at a node: its reply, or
+//! `to the log`.
 //!
 //! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`, `area Floor`, `has user=1`, `see h1`,
 //! `promos`, `allocations`, `price 0`, `history 0`, `due`, `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`,
@@ -24,17 +25,21 @@ use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, Sea
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
+use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::promos::PromoAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::tickets::{Claim, Direction, Scan, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
-use crate::house::{SLOT, START, event};
-use crate::{money, price, promo, queue, render};
+use crate::house::{SLOT, START, audited, event};
+use crate::{price, promo, queue, render, staff};
 
+#[derive(Clone)]
 pub struct Script {
     pub ledger: SeatLedger,
+    /// That of the last command.
+    pub outcome: SeatOutcome,
     at: Timestamp,
     next_key: u128,
     changes: Vec<Change>,
@@ -43,7 +48,7 @@ pub struct Script {
 /// The words of a line: `name=value` pairs, and the rest in order.
 pub struct Words<'a> {
     pub plain: Vec<&'a str>,
-    named: Vec<(&'a str, &'a str)>,
+    pub named: Vec<(&'a str, &'a str)>,
 }
 
 impl<'a> Words<'a> {
@@ -100,7 +105,7 @@ fn seat(sale: &EventSale, name: &str) -> SeatIndex {
     sale.plan_index().find(&label).unwrap_or_else(|| panic!("no seat {label}"))
 }
 
-fn area(sale: &EventSale, name: &str) -> AreaIndex {
+pub fn area(sale: &EventSale, name: &str) -> AreaIndex {
     let place = sale.plan().areas.iter().position(|area| area.name == name);
     AreaIndex(place.map_or_else(|| name.trim_start_matches("area#").parse().unwrap(), |place| place as u16))
 }
@@ -112,10 +117,10 @@ fn section(sale: &EventSale, name: &str) -> SectionIndex {
 
 impl Script {
     pub fn new(ledger: SeatLedger) -> Self {
-        Self { ledger, at: START, next_key: 1000, changes: Vec::new() }
+        Self { ledger, outcome: SeatOutcome::Done, at: START, next_key: 1000, changes: Vec::new() }
     }
 
-    fn sale(&self) -> &EventSale {
+    pub fn sale(&self) -> &EventSale {
         self.ledger.event(event()).unwrap()
     }
 
@@ -127,7 +132,7 @@ impl Script {
         if let Some(hold) = line.strip_prefix("node ") {
             return self.at_node(&Words::of(hold));
         }
-        let words = Words::of(line);
+        let words = Words::of(line.trim_start_matches("audited "));
         if let Some(reply) = self.ask(&words) {
             return reply;
         }
@@ -137,12 +142,14 @@ impl Script {
         });
         self.at = at.unwrap_or_else(|| self.at.plus(Millis::from_secs(1)));
         let command = self.command(&words);
+        let command = if line.starts_with("audited ") { audited(user_id(9), command) } else { command };
         self.changes.clear();
         let bytes = SeatLedger::encode_command(&command);
         assert_eq!(SeatLedger::decode_command(&bytes), Ok(command.clone()));
         let reply = self.ledger.apply(self.at, &command, &mut self.changes);
         assert_eq!(SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)), Ok(reply.clone()));
         self.ledger.check_invariants().unwrap_or_else(|what| panic!("after {line:?}: {what}"));
+        self.outcome = reply.outcome.clone();
         render::reply(self.sale(), &reply)
     }
 
@@ -221,7 +228,7 @@ impl Script {
                 entry.map_or_else(|| "nothing".into(), |entry| render::waitlist(sale, &entry))
             }
             "packed" => sale.packed_states().iter().map(|byte| format!("{byte:02x}")).collect(),
-            _ => return None,
+            _ => return staff::ask(&self.ledger, words),
         })
     }
 
@@ -288,8 +295,10 @@ impl Script {
             "offer" | "withdraw" | "claim" | "handover" => SeatCommand::Ticket { request, event, action: give(words) },
             "pulse" => SeatCommand::Pulse,
             "reprice" | "policy" => self.price(words, request),
-            "code" | "codeoff" | "codeon" | "aside" | "putback" => SeatCommand::Promo { request, event, action: self.promo(words) },
-            other => SeatCommand::Money(money::command(other, names, words, request)),
+            "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {
+                SeatCommand::Promo { request, event, action: self.promo(words) }
+            }
+            _ => staff::command(self.sale(), words, request),
         }
     }
 
@@ -298,7 +307,7 @@ impl Script {
         if words.plain[0] == "policy" {
             let text = words.plain.get(2).map_or_else(|| words.get("is").unwrap(), |text| *text);
             let (policy, reason) = (price::policy(text), words.get("reason").map_or_else(|| "because".into(), repeated));
-            return SeatCommand::SetPolicy { request, event, level, policy, reason, price: None };
+            return SeatCommand::SetPolicy { request, event, level, policy, reason, price: words.number("price") };
         }
         let now = self.sale().price_view(level).map_or((0, 0), |view| (view.version, view.price));
         let version = words.number("version").map_or(now.0, |version| version as u32);
@@ -382,8 +391,8 @@ fn scan(words: &Words<'_>, next_key: u128) -> Scan {
         doors: (moment(open), moment(close)),
         offline_at: words.get("offline").map(moment),
         by: words.number("by").map(user_id),
-        day_began: Timestamp(0),
-        is_by_hand: false,
+        day_began: words.get("day").map_or(Timestamp(0), moment),
+        is_by_hand: words.has("hand"),
     }
 }
 
@@ -393,7 +402,7 @@ fn set_gate(words: &Words<'_>) -> TicketAction {
 }
 
 /// `until=600s` is the end of the sale. `guest=7` is the network address of a guest, and `confirmed=7` that of an account with a confirmed
-/// e-mail address.
+/// e-mail address. `office=yes` is a hold of the box office.
 pub fn bounds(words: &Words<'_>) -> HoldBounds {
     let number = |name| words.number(name).unwrap_or(0);
     HoldBounds {
@@ -404,7 +413,7 @@ pub fn bounds(words: &Words<'_>) -> HoldBounds {
         total_step: number("step"),
         most_total: number("most"),
         sale_round: words.number("round"),
-        is_in_person: false,
+        is_in_person: words.get("office").is_some(),
     }
 }
 

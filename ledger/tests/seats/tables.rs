@@ -1,8 +1,5 @@
 //! Runs the tables in `tests/cases/seats`. A case is a block of lines: `case: what it shows`, `house: ...` (see `house.rs`), optionally
-//! `terms: ...`, then lines `command -> reply`.
-//!
-//! Terms: `limit=4`, `lapses=3`, `ttl=8m`, `orphan`, `prices=1,2`, `opens=10s`, `refunds=buyer`, `until=10s`, `keep=1000+50`, `unopened`,
-//! `times=2`, `out-then-in`, `stay`, `stay-from=10s`, `pricing=fixed|tiers:...` (see `price.rs`).
+//! `terms: ...` (see `terms.rs`; `unopened` leaves the sale closed), then lines `command -> reply`.
 //!
 //! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the difference before you keep it.
 
@@ -10,62 +7,16 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use boxoffice_ledger::command::{RefundWho, SaleTerms};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::tickets::Reentry;
-use boxoffice_ledger::time::Millis;
 
-use crate::house::{self, START, frames};
-use crate::price;
+use crate::house::{self, frames};
 use crate::script::Script;
-
-fn terms(text: &str) -> (SaleTerms, bool) {
-    let mut terms = house::terms();
-    let mut open = true;
-    for word in text.split_whitespace() {
-        match word.split_once('=').unwrap_or((word, "")) {
-            ("limit", value) => terms.per_user_limit = value.parse().unwrap(),
-            ("lapses", value) => terms.lapses_max = value.parse().unwrap(),
-            ("ttl", value) => terms.hold_ttl = Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap()),
-            ("prices", value) => terms.prices = value.split(',').map(|price| price.parse().unwrap()).collect(),
-            ("opens", value) => {
-                terms.opens_at = Some(START.plus(Millis::from_secs(value.strip_suffix('s').unwrap().parse().unwrap())));
-            }
-            ("refunds", value) => terms.refunds.who = refund_who(value),
-            ("until", value) => {
-                terms.refunds.until = Some(START.plus(Millis::from_secs(value.strip_suffix('s').unwrap().parse().unwrap())));
-            }
-            ("keep", value) => {
-                let (bps, fixed) = value.split_once('+').unwrap();
-                (terms.refunds.keep_bps, terms.refunds.keep_fixed) = (bps.parse().unwrap(), fixed.parse().unwrap());
-            }
-            ("orphan", _) => terms.orphan_rule = true,
-            ("times", value) => terms.entry.reentry = Reentry::Times(value.parse().unwrap()),
-            ("out-then-in", _) => terms.entry.reentry = Reentry::OutThenIn,
-            ("stay", _) => terms.entry.transfer = false,
-            ("stay-from", value) => {
-                terms.entry.transfer_until = Some(START.plus(Millis::from_secs(value.strip_suffix('s').unwrap().parse().unwrap())));
-            }
-            ("pricing", value) => terms.pricing = value.split('|').map(price::policy).collect(),
-            ("unopened", _) => open = false,
-            other => panic!("no such term: {other:?}"),
-        }
-    }
-    (terms, open)
-}
-
-fn refund_who(name: &str) -> RefundWho {
-    match name {
-        "staff" => RefundWho::Staff,
-        "buyer" => RefundWho::Buyer,
-        "nobody" => RefundWho::Nobody,
-        other => panic!("nobody is called {other}"),
-    }
-}
+use crate::terms;
 
 fn begin(plan: &str, words: &str) -> Script {
-    let (terms, open) = terms(words);
+    let terms = terms::changed(house::terms(), words.split_whitespace().filter(|word| *word != "unopened"));
+    let open = !words.contains("unopened");
     let plan = house::plan(plan);
     Script::new(if open { house::on_sale(&plan, &terms) } else { house::published(&plan, &terms) })
 }

@@ -1,0 +1,102 @@
+//! Corrections, ticket types, the box office and the gate's tools, as text.
+//!
+//! Commands: `correct [v=N] [start=1000s] ...` with the words of `terms.rs` (default: the next version), `capacity Floor 10`,
+//! `types h1 Child full user=1`, `sell h1 cash user=9 to=1 [order=o1]`, `scanner North user=5`, `undo o1/0 [gate=North] [by=5]`.
+//!
+//! Queries: `audit`, `revenue`, `quotes h1`, `tickets o1`, `takings o1 [tax=1900]`, `movements o1 [tax=1900]`, `lastscan o1/0`, `limits`.
+
+use boxoffice_ledger::audit;
+use boxoffice_ledger::command::{MoneyCommand, SaleTerms, SeatCommand};
+use boxoffice_ledger::ids::Request;
+use boxoffice_ledger::orders::{InPerson, Movement, Takings};
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
+use boxoffice_ledger::ticket_types::{TYPES_MAX, TypeNumber};
+use boxoffice_ledger::tickets::TicketAction;
+
+use crate::house::event;
+use crate::script::{Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id};
+use crate::{money, render, terms};
+
+/// One of the commands above, or else one about money.
+pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
+    let (names, event) = (&words.plain[1..], event());
+    let user = |name| user_id(words.number(name).unwrap());
+    match words.plain[0] {
+        "correct" => SeatCommand::SetTerms { event, terms: corrected(sale, words), start: moment(words.get("start").unwrap_or("1000s")) },
+        "capacity" => SeatCommand::SetCapacity { request, event, area: area(sale, names[0]), capacity: names[1].parse().unwrap() },
+        "types" => {
+            let known = |name: &&str| (*name != "full").then(|| sale.terms().type_named(name).or(TypeNumber::at(TYPES_MAX)).unwrap());
+            let types = names[1..].iter().map(known).collect();
+            SeatCommand::SetTypes { request, event, hold: hold_id(names[0]), user: user("user"), types, bounds: bounds(words) }
+        }
+        "sell" => {
+            let order = raw_order(words.get("order").unwrap_or(&names[0].replace('h', "o")));
+            let sale = InPerson { seller: user("user"), tender: names[1].parse().unwrap() };
+            SeatCommand::Money(MoneyCommand::SellInPerson { request, event, hold: hold_id(names[0]), order, buyer: user("to"), sale })
+        }
+        "scanner" => {
+            SeatCommand::Ticket { request, event, action: TicketAction::AddScanner { gate: repeated(names[0]), user: user("user") } }
+        }
+        "undo" => {
+            let (ticket, gate, by) = (ticket_id(names[0]), words.get("gate").map(repeated), words.number("by").map(user_id));
+            SeatCommand::Ticket { request, event, action: TicketAction::UndoScan { ticket, gate, by } }
+        }
+        other => SeatCommand::Money(money::command(other, names, words, request)),
+    }
+}
+
+fn corrected(sale: &EventSale, words: &Words<'_>) -> SaleTerms {
+    let mut new = terms::changed(sale.terms().clone(), words.plain[1..].iter().copied());
+    words.named.iter().filter(|(name, _)| !["v", "start", "at"].contains(name)).for_each(|word| terms::change(&mut new, *word));
+    SaleTerms { version: words.number("v").map_or(new.version + 1, |version| version as u32), ..new }
+}
+
+pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
+    let (sale, name) = (ledger.event(event()).unwrap(), words.plain.get(1).copied().unwrap_or_default());
+    let (order, tax) = (|| sale.order_ref(order_id(name)).unwrap(), words.number("tax").unwrap_or(0) as u32);
+    let priced = |number: Option<TypeNumber>, price: u64| {
+        format!("{}={price}", number.map_or("full", |number| sale.terms().ticket_type(number).unwrap().name.as_str()))
+    };
+    let parts: Vec<String> = match words.plain[0] {
+        "audit" => audit::page(ledger.audit(), None, 100).iter().map(|entry| format!("{:?} {}", entry.action, entry.detail)).collect(),
+        "revenue" => vec![sale.revenue().to_string()],
+        "quotes" => {
+            let quotes = sale.hold(hold_id(name), ledger.now()).unwrap().tickets.unwrap_or_default();
+            quotes.iter().map(|quote| priced(quote.ticket_type, quote.price)).collect()
+        }
+        "tickets" => order().tickets.iter().map(|ticket| priced(ticket.ticket_type, ticket.price)).collect(),
+        "takings" => vec![takings(order().takings(tax))],
+        "movements" => order().movements(tax).iter().map(movement).collect(),
+        "lastscan" => {
+            let last = sale.last_scan(ticket_id(name)).into_iter();
+            last.map(|last| format!("{} {} by_hand={}", last.gate, render::time(last.at), last.is_by_hand)).collect()
+        }
+        "limits" => {
+            let terms = sale.queue().unwrap().terms();
+            vec![format!("active={} rate={}", terms.active_max, terms.rate_max)]
+        }
+        _ => return None,
+    };
+    Some(if parts.is_empty() { "nothing".into() } else { parts.join("; ") })
+}
+
+fn movement(movement: &Movement) -> String {
+    let by = movement.by.map_or_else(String::new, |by| format!(" by {}", render::user_name(by)));
+    format!("#{}{by} net={} tax={}", movement.ordinal, movement.takings.net(), movement.takings.tax)
+}
+
+/// The sums that are not zero.
+fn takings(sums: Takings) -> String {
+    let Takings { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, tax } = sums;
+    let all = [
+        ("tickets", tickets),
+        ("void", refunded_tickets),
+        ("gross", gross),
+        ("discounts", discounts),
+        ("refunded", refunded),
+        ("charged_back", charged_back),
+        ("disputed", disputed),
+    ];
+    let named: Vec<String> = all.iter().filter(|(_, sum)| *sum > 0).map(|(name, sum)| format!("{name}={sum}")).collect();
+    format!("{} net={} tax={tax}", named.join(" "), sums.net())
+}

@@ -1,0 +1,69 @@
+//! The terms of a sale, as text.
+//!
+//! `limit=4`, `lapses=3`, `ttl=8m`, `orphan`, `prices=1,2`, `pricing=fixed|tiers:...` (see `price.rs`), `opens=10s|now`, `by-hand=true`.
+//! Refunds: `refunds=buyer`, `until=10s`, `before=10s`, `keep=1000+50`. Entry: `times=2`, `out-then-in`, `daily`, `stay`, `stay-from=10s`.
+//!
+//! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`, `:accompanied` and `:off`.
+
+use boxoffice_ledger::command::{RefundWho, SaleTerms};
+use boxoffice_ledger::ticket_types::{TicketType, TypePrice};
+use boxoffice_ledger::tickets::Reentry;
+use boxoffice_ledger::time::Millis;
+
+use crate::house::START;
+use crate::price;
+use crate::script::moment;
+
+pub fn changed<'a>(mut terms: SaleTerms, words: impl Iterator<Item = &'a str>) -> SaleTerms {
+    words.map(|word| word.split_once('=').unwrap_or((word, ""))).for_each(|word| change(&mut terms, word));
+    terms
+}
+
+pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
+    match word {
+        ("limit", value) => terms.per_user_limit = value.parse().unwrap(),
+        ("lapses", value) => terms.lapses_max = value.parse().unwrap(),
+        ("ttl", value) => terms.hold_ttl = Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap()),
+        ("prices", value) => terms.prices = value.split(',').map(|price| price.parse().unwrap()).collect(),
+        ("opens", value) => terms.opens_at = (value != "now").then(|| moment(value)),
+        ("by-hand", value) => terms.opens_by_hand = value.parse().unwrap(),
+        ("refunds", value) => terms.refunds.who = value.parse::<RefundWho>().unwrap(),
+        ("until", value) => terms.refunds.until = Some(moment(value)),
+        ("before", value) => (terms.refunds.until, terms.refunds.before_start) = (None, Some(moment(value).since(START))),
+        ("keep", value) => {
+            let (bps, fixed) = value.split_once('+').unwrap();
+            (terms.refunds.keep_bps, terms.refunds.keep_fixed) = (bps.parse().unwrap(), fixed.parse().unwrap());
+        }
+        ("orphan", _) => terms.orphan_rule = true,
+        ("times", value) => terms.entry.reentry = Reentry::Times(value.parse().unwrap()),
+        ("out-then-in", _) => terms.entry.reentry = Reentry::OutThenIn,
+        ("daily", _) => terms.entry.reentry = Reentry::Daily,
+        ("stay", _) => terms.entry.transfer = false,
+        ("stay-from", value) => terms.entry.transfer_until = Some(moment(value)),
+        ("pricing", value) => terms.pricing = value.split('|').map(price::policy).collect(),
+        ("type", value) => {
+            let new = ticket_type(value);
+            match terms.type_named(&new.name) {
+                Some(known) => terms.ticket_types[known.index()] = new,
+                None => terms.ticket_types.push(new),
+            }
+        }
+        other => panic!("no such term: {other:?}"),
+    }
+}
+
+pub fn ticket_type(text: &str) -> TicketType {
+    let parts: Vec<&str> = text.split(':').collect();
+    let price = match parts[1].strip_suffix('%') {
+        Some(percent) => TypePrice::Percent(percent.parse::<u32>().unwrap() * 100),
+        None => TypePrice::Fixed(parts[1].parse().unwrap()),
+    };
+    TicketType {
+        name: parts[0].into(),
+        price,
+        per_order_max: parts.iter().find_map(|part| part.strip_prefix("max")).map(|most| most.parse().unwrap()),
+        is_accompanied: parts.contains(&"accompanied"),
+        gate_note: String::new(),
+        is_active: !parts.contains(&"off"),
+    }
+}
