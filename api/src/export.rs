@@ -14,7 +14,7 @@ use bytes::Bytes;
 use futures::{StreamExt, stream};
 use jiff::tz::TimeZone;
 
-use crate::backend::{Context, Found, People};
+use crate::backend::{Context, Found, Freshness, People};
 use crate::response::with_media_type;
 use crate::state::App;
 
@@ -77,7 +77,9 @@ pub fn response<I: Copy + Send + Sync + 'static>(app: App, cx: Context, found: F
     let rows = stream::try_unfold((app, found, 0), move |(app, found, from)| async move {
         let Some(ids) = found.ids.get(from..).and_then(|rest| rest.chunks(ROWS).next()) else { return Ok(None) };
         let users = ids.iter().filter_map(|&id| (table.user)(&found, id)).collect();
-        let people = app.backend.people(Context { deadline: Instant::now() + PIECE_TIME, ..cx }, users).await;
+        // The first piece brings this node's accounts up to date.
+        let freshness = if from == 0 { cx.freshness } else { Freshness::Local };
+        let people = app.backend.people(Context { deadline: Instant::now() + PIECE_TIME, freshness, ..cx }, users).await;
         let people = people.map_err(|failure| io::Error::other(format!("failed to load names for an export: {failure:?}")))?;
         let begun = Instant::now();
         let bytes = piece(&found, ids, &people, table)?;

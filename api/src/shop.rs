@@ -1,5 +1,5 @@
-//! The URLs of the shop, the console and the gate. One template serves all of them: it names the page's scripts, and has its first data and its link preview. The
-//! scripts in `page/` draw the rest. A page is the same for all visitors, so caches can serve it.
+//! The URLs of the shop, the console and the gate. One template serves all of them: it names the page's scripts, and has its first
+//! data and its link preview. The scripts in `page/` draw the rest. A page is the same for all visitors, so caches can serve it.
 
 use askama::Template;
 use axum::http::{HeaderMap, StatusCode, header};

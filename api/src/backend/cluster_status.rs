@@ -13,7 +13,7 @@ use crate::wire::{Named, object};
 /// The cluster, as the answering node sees it.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(tag = "object", rename = "cluster_status")]
-#[schemars(transform = object("cluster_status"))]
+#[schemars(rename = "ClusterStatus", transform = object("cluster_status"))]
 pub struct ClusterStatus {
     pub cluster: String,
     /// The answering node.

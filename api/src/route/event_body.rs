@@ -306,9 +306,10 @@ fn has_start(check: &Check) -> bool {
     !check.has_problem("/starts_at") && !check.has_problem("/starts_local")
 }
 
-/// A text that begins like the id of a performer must be one. All others are names.
+/// A text that looks like any id must be that of a performer. All others are names.
 fn performer(check: &mut Check, pointer: &str, text: &str) -> Option<PerformerRef> {
-    if text.strip_prefix(PerformerId::PREFIX).is_some_and(|rest| rest.starts_with('_')) {
+    let is_id = |(kind, rest): (&str, &str)| kind == PerformerId::PREFIX || (kind.len() == 3 && rest.len() == 26 && !rest.contains(' '));
+    if text.split_once('_').is_some_and(is_id) {
         return check.id(pointer, text).map(PerformerRef::Id);
     }
     Some(PerformerRef::Name(check.line(pointer, text, NAME_CHARS_MAX)))

@@ -23,7 +23,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/promo", COORDINATOR, EVENTS, create)
         .summary("createPromo", "Create a promo code")
         .description(
-            "`percent_bps` or `amount` sets a discount. `allocation` gives access to an allocation. These cannot be changed later. A use is an order of any size: `tickets_max` limits the tickets.",
+            "`percent_bps` or `amount` sets a discount. `allocation` gives access to an allocation. These cannot be changed later. A use \
+             is an order of any size: `tickets_max` limits the tickets.",
         )
         .request(json!({"code": "SUMMER", "percent_bps": 1000, "uses_max": 500, "per_user_max": 1}))
         .response(201, "The promo code.")

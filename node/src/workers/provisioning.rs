@@ -41,7 +41,8 @@ pub async fn run(service: Arc<Service>) {
     }
 }
 
-/// The next published events that their groups do not have yet, or not with their newest terms. Imported ones come last, because no coordinator is waiting for them.
+/// The next published events that their groups do not have yet, or not with their newest terms. Imported ones come last, because no
+/// coordinator is waiting for them.
 fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
     let catalog = service.catalog.read();
     let (imported, made): (Vec<EventId>, Vec<EventId>) = catalog.unprovisioned().partition(|id| is_imported(*id));

@@ -56,7 +56,9 @@ impl Events for Fake {
             _ => return Err(Failure::Rejected(Rejection::VersionMismatch { current: 4 }, self.revision())),
         };
         let ready = !self.inner.lock().not_ready || event.status == EventStatus::Draft;
-        self.written(SavedEvent { view: self.view(Some(Event { id: event_id(), version, ..event })), ready })
+        let mut view = self.view(Some(Event { id: event_id(), version, ..event }));
+        view.sale.iter_mut().for_each(|sale| sale.has_moving_prices = !view.event.terms.pricing.is_empty());
+        self.written(SavedEvent { view, ready })
     }
 
     async fn delete_draft(&self, _: WriteContext, event: EventId) -> BackendResult<Written<()>> {
