@@ -1,6 +1,6 @@
 // Events as posters: a card, a row of cards with a title, and the line of filters above them.
 
-import { isoDay, money, saleNote, shortDate, timeOf, venueText } from "./format.js";
+import { isoDay, isUndated, money, movedText, saleNote, startText, timeOf, venueText } from "./format.js";
 import { Poster } from "./poster.js";
 import { navigate } from "./router.js";
 import { api, rememberEvent, useGet } from "./shop.js";
@@ -45,7 +45,8 @@ export function priceText({ sale, prices }) {
 function Card({ event, heading }) {
   const note = saleNote(event, api.now());
   const { starts_at: start, time_zone: zone } = event;
-  const date = isoDay(start, zone) === isoDay(api.now(), zone) ? html`<b>${t("today-at", { time: timeOf(start, zone) })}</b>` : shortDate(start, zone);
+  const isToday = !isUndated(event) && isoDay(start, zone) === isoDay(api.now(), zone);
+  const date = isToday ? html`<b>${t("today-at", { time: timeOf(start, zone) })}</b>` : startText(event);
   const open = (/** @type {Event & {currentTarget: HTMLElement}} */ { currentTarget }) => {
     rememberEvent(event);
     document.querySelector(".is-opening")?.classList.remove("is-opening");
@@ -55,7 +56,7 @@ function Card({ event, heading }) {
     <a class="card" href="/e/${event.id}" onClick=${open}>
       <${Poster} event=${event} />
       <${heading}>${event.name}<//>
-      <p>${date}${event.status === "postponed" && `, ${t("rescheduled")}`}</p>
+      <p>${date}${movedText(event)}</p>
       <p class="soft">${venueText(event.venue)}</p>
       <p class="card-price"><span>${priceText(event)}</span> ${note && html`<span class=${note.isUrgent ? "signal" : "soft"}>${note.text}</span>`}</p>
     </a>

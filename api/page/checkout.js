@@ -7,6 +7,7 @@ import { ApiError, newKey } from "./api.js";
  * @typedef {Schema<"Hold">} Hold
  * @typedef {"choosing" | "holding" | "held" | "paying" | "pending" | "done"} Phase
  * @typedef {{id: string, args?: Record<string, string | number>} | {error: unknown}} Notice a text, or a failed request
+ * @typedef {(string | null)[]} Types the name of a type for each ticket; null is the full price
  * @typedef {Pick<Storage, "getItem" | "setItem" | "removeItem">} Store
  */
 
@@ -31,7 +32,7 @@ export function stored(store, place) {
 export class Checkout {
   /**
    * @param {import("./api.js").Api} api
-   * @param {{id: string, name?: string}} event
+   * @param {{id: string, name?: string, ticket_types?: Schema<"TicketType">[]}} event
    * @param {Store} store survives a reload
    */
   constructor(api, event, store) {
@@ -51,6 +52,17 @@ export class Checkout {
     this.phase = hold ? "held" : "choosing";
     /** The hold that ended without a payment, so that its seats can be held again. @type {Hold | null} */
     this.ended = null;
+    /** The total that the next hold of the same seats accepts, after their price has changed. @type {Hold["total"] | null} */
+    this.accepted = null;
+    /** The ticket types that the buyer has chosen, until the hold has them. @type {Types | null} */
+    this.wanted = null;
+    /** The request for types whose outcome is not known. Nothing can be paid meanwhile. @type {{types: Types, key: string} | null} */
+    this.retyping = null;
+    this.isRetyping = false;
+    /** Why the last choice of types failed. @type {unknown} */
+    this.typesError = null;
+    /** The id of a hold with a declined payment. Its total is fixed. */
+    this.declined = "";
     /** The sale round of the seat map; empty if it has none. */
     this.round = "";
     /** The id of the paid order; empty if it is not known. */
@@ -90,7 +102,7 @@ export class Checkout {
     this.enter("holding");
     try {
       const hold = await this.sendHold(body);
-      [this.intent, this.ended] = [null, null];
+      [this.intent, this.ended, this.accepted] = [null, null, null];
       this.keep(hold);
       this.enter("held");
       return null;
@@ -119,21 +131,62 @@ export class Checkout {
     }
   }
 
-  /** Holds the seats of the hold that ended. If they cost more now, the next call accepts the new total. */
+  /** Holds the seats of the hold that ended, with its types. If they cost more now, the next call accepts the new total. */
   async holdAgain() {
     const { ended } = this;
     if (!ended) return null;
+    // A new hold starts with full prices.
+    const reduction = (ended.tickets ?? []).reduce((sum, { price, full_price: full }) => sum + full.amount - price.amount, 0);
     const refusal = await this.holdWith({
       seats: ended.seats.map(({ index }) => index),
       areas: (ended.areas ?? []).map(({ index, quantity = 1 }) => ({ area: index, quantity })),
       promo: ended.promo,
-      expect_total: ended.total,
+      expect_total: this.accepted ?? { ...ended.total, amount: ended.total.amount + reduction },
     });
     if (refusal?.code === "price_changed") {
-      this.ended = { ...ended, total: refusal.problem.total };
+      [this.ended, this.accepted] = [{ ...ended, total: refusal.problem.total }, refusal.problem.total];
       this.changed();
     }
+    if (this.hold && this.typesOf(ended).some(Boolean)) await this.setTypes(this.typesOf(ended));
     return refusal;
+  }
+
+  /** @param {Hold} hold @returns {Types} */
+  typesOf({ tickets = [] }) {
+    return tickets.map(({ ticket_type: index = -1 }) => this.event.ticket_types?.[index]?.name ?? null);
+  }
+
+  /** Whether a payment has been started, which fixes the total. */
+  isFixed() {
+    return this.phase !== "held" || Boolean(this.hold?.order || this.intent) || this.declined === this.hold?.id;
+  }
+
+  /** Chooses the ticket types. One request runs at a time, so the last choice wins. @param {Types | null} [types] none tries again */
+  async setTypes(types = this.wanted) {
+    if (this.isFixed()) return;
+    [this.wanted, this.typesError] = [types, null];
+    this.changed();
+    if (this.isRetyping) return;
+    this.isRetyping = true;
+    while (this.hold && this.wanted && !this.typesError) await this.sendTypes(this.hold, this.wanted);
+    this.isRetyping = false;
+    this.changed();
+  }
+
+  /** @param {Hold} hold @param {Types} wanted */
+  async sendTypes({ id }, wanted) {
+    const { types, key } = (this.retyping ??= { types: wanted, key: newKey() });
+    try {
+      const hold = await this.api.request("PATCH", `/event/${this.event.id}/hold/${id}`, { body: { ticket_types: types }, key });
+      if (this.hold?.id === id) this.keep(hold);
+      if (this.wanted === types) this.wanted = null;
+      this.retyping = null;
+    } catch (error) {
+      this.typesError = error;
+      if (!(error instanceof ApiError) || error.unknown || error.isTemporary) return;
+      [this.wanted, this.retyping] = [null, null];
+      await this.look();
+    }
   }
 
   /**
@@ -173,7 +226,7 @@ export class Checkout {
   /** Pays the hold. @param {string} [method] a token of the payment provider; a free hold needs none */
   async pay(method) {
     const { hold } = this;
-    if (!hold || !this.mayAct()) return;
+    if (!hold || !this.mayAct() || this.wanted) return;
     this.enter("paying");
     try {
       const answer = await this.send(`hold/${hold.id}/pay`, { payment_method: method });
@@ -188,6 +241,7 @@ export class Checkout {
       if (isGone(error)) return this.drop({ id: "hold-over" });
       const after = refusal?.problem.hold;
       if (after && !ALIVE.includes(after.state)) return this.drop({ id: "pay-declined-last" });
+      if (after) this.declined = hold.id;
       // The hold may have more time now.
       this.keep({ ...hold, expires_at: after?.expires_at ?? hold.expires_at });
       this.enter("held", { error });
@@ -282,7 +336,7 @@ export class Checkout {
   /** Forgets a hold. The store may have a newer one, from another tab. @param {string | undefined} id */
   forget(id) {
     if (stored(this.store, this.place).hold?.id === id) this.store.removeItem(this.place);
-    [this.hold, this.intent] = [null, null];
+    [this.hold, this.intent, this.wanted, this.retyping, this.typesError] = [null, null, null, null, null];
   }
 
   /** @param {Hold} hold */

@@ -71,6 +71,18 @@ export const shortDate = dateAndTime("short");
 /** `Saturday 14 March, 20:00`. */
 export const longDate = dateAndTime("long");
 
+/** Whether a time follows the start of an event that has no date. The API puts those in the distant future. @param {string} at */
+export const isDistant = (at) => new Date(at).getUTCFullYear() > 8000;
+
+/** Whether an event waits for a new date. Its `starts_at` is then the old one. @param {{date_unknown?: boolean, status?: string}} event */
+export const isUndated = ({ date_unknown, status }) => Boolean(date_unknown) && status !== "cancelled";
+
+/** The start of an event. @param {Pick<Schema<"Event">, "starts_at" | "time_zone" | "date_unknown" | "status">} event */
+export const startText = (event, format = shortDate) => (isUndated(event) ? t("date-unknown") : format(event.starts_at, event.time_zone));
+
+/** `, rescheduled`, to follow the start of an event that has a new one. @param {Pick<Schema<"Event">, "date_unknown" | "status">} event */
+export const movedText = (event) => (event.status === "postponed" && !isUndated(event) ? `, ${t("rescheduled")}` : "");
+
 /**
  * The time left until a deadline: `7:12`, or `1:07:12`.
  * @param {number} deadline milliseconds since the epoch, by the server's clock
@@ -132,14 +144,30 @@ export function saleNote(event, now) {
  * @param {string} zone IANA name of the venue's time zone
  * @param {number} now milliseconds since the epoch, by the server's clock
  */
-export function refundText({ who, until, keep_bps: share, keep_fixed: fixed }, zone, now) {
+export function refundText({ who, until, until_hours_before: hours, keep_bps: share, keep_fixed: fixed }, zone, now) {
   if (who !== "buyer") return t(`refunds-${who}`);
   if (until && Date.parse(until) <= now) return t("refunds-over");
   const fees = [share > 0 && t("refunds-share", { percent: share / 100 }), fixed.amount > 0 && t("refunds-fixed", { amount: money(fixed) })];
   const kept = listOf(fees.filter((fee) => fee !== false));
-  const terms = { until: until ? shortDate(until, zone, now) : "none", kept };
-  return t(kept ? "refunds-part" : "refunds-full", terms);
+  const relative = hours === undefined ? "none" : t("refunds-before", { hours });
+  return t(kept ? "refunds-part" : "refunds-full", { until: until && !isDistant(until) ? shortDate(until, zone, now) : relative, kept });
 }
+
+/** `Includes €3.99 tax (19%)`; empty without a tax. Rounds as the ledger does. @param {Money} total @param {number} [bps] the rate */
+export function taxText(total, bps) {
+  if (!bps || total.amount === 0) return "";
+  const whole = BigInt(10_000 + bps);
+  const amount = Number((BigInt(total.amount) * BigInt(bps) + whole / 2n) / whole);
+  return t("tax-included", { amount: money({ ...total, amount }, { exact: true }), percent: bps / 100 });
+}
+
+/** What a seat costs with a ticket type. @param {Schema<"TicketType">} type @param {Money} full @returns {Money} */
+export function typePrice({ percent_bps: bps = 10_000, amount = Infinity }, full) {
+  return { ...full, amount: Math.min(amount, Number((BigInt(full.amount) * BigInt(bps)) / 10_000n)) };
+}
+
+/** How often a ticket admits; empty if only once. @param {Schema<"Event">["entry"]} entry */
+export const reentryText = ({ reentry, times = 1 }) => (reentry === "none" ? "" : t(`reentry-${reentry}`, { times }));
 
 /** `Arena North, Berlin`. @param {{name: string, city: string}} venue */
 export const venueText = ({ name, city }) => [name, city].filter(Boolean).join(", ");

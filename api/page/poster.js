@@ -5,7 +5,7 @@ import { html, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
 
 /** @import { Schema } from "./types.js" */
 /**
- * @typedef {Pick<Schema<"Event">, "name" | "category" | "colors" | "images" | "starts_at" | "time_zone">} Pictured
+ * @typedef {Pick<Schema<"Event">, "name" | "category" | "colors" | "images" | "starts_at" | "time_zone" | "date_unknown">} Pictured
  * @typedef {{event: Pictured, width: number, random: () => number, isBanner: boolean}} Canvas
  */
 
@@ -155,6 +155,7 @@ function names(canvas) {
 
 /** Day and month. @param {Canvas} canvas */
 function date(canvas) {
+  if (canvas.event.date_unknown) return seats(canvas);
   const part = (/** @type {Intl.DateTimeFormatOptions} */ options) => datePart(canvas.event.starts_at, canvas.event.time_zone, options);
   return stack([part({ day: "2-digit" }).slice(0, 2), part({ month: "short" }).slice(0, 3).toUpperCase()], canvas);
 }

@@ -201,3 +201,42 @@ scenario("when the last seats go, the waiting list takes the place of the offers
   await button(page, "Join the waiting list").click();
   await sees(page, "You are number 1 in line, for 2 tickets.");
 });
+
+scenario("a parent chooses a child's ticket, after the organiser has corrected the price", async (device) => {
+  const ticket_types = [{ name: "Child", percent_bps: 5000, accompanied: true }, { name: "Guest", amount: 0 }];
+  const event = await createEvent({ prices: { Front: 850_000, Back: 5500 }, ticket_types, tax_bps: 1900 });
+  const page = await device(PHONE);
+  await useStripe(page);
+  await page.goto(`/e/${event.id}`);
+  await sees(page, "Reduced prices: Child (50% off) and Guest (Free).");
+  await sees(page, "€8,500");
+  await asStaff("PATCH", `/event/${event.id}/price`, { level: "Front", price: 8500, reason: "A typing error." });
+  await sees(page, "corrected the price from €8,500 to €85");
+  assert.equal(await page.getByText("Moves between").count(), 0);
+  await page.getByRole("link", { name: "Choose seats" }).click();
+  await page.click(".offers .offer");
+  await continueAsGuest(page);
+  await typeCard(page, CARDS.declined);
+  const choose = (at, type) => page.selectOption(`#type-${at}`, type);
+  for (const at of [0, 1]) await choose(at, "Guest");
+  await sees(page, "Get free tickets");
+  for (const [at, type] of [[0, ""], [1, "Child"], [0, "Child"]]) await choose(at, type);
+  await sees(page, "“Child” is only sold together with a regular ticket.");
+  await sees(page, "Includes €20.36 tax (19%)");
+  await assertAccessible(page);
+  await button(page, "Pay €127.50").click();
+  await sees(page, "Your card was declined.");
+  assert.ok(await page.isDisabled("#type-1"));
+  await typeCard(page, CARDS.pays);
+  await button(page, "Pay €127.50").click();
+  await sees(page, "Paid €127.50");
+  await page.locator(".stub li", { hasText: "Child" }).getByText("€42.50").waitFor();
+
+  await asStaff("POST", `/event/${event.id}/postpone`, {});
+  await eventually("the postponement", async () => (await call("GET", `/event/${event.id}`)).date_unknown);
+  for (const path of [await page.locator(".stub li a").last().getAttribute("href"), `/e/${event.id}`]) {
+    await page.goto(path);
+    await sees(page, "New date to be announced");
+    assert.doesNotMatch(await page.locator("main").innerText(), /\b(9000|8999)\b|doors|calendar/i);
+  }
+});

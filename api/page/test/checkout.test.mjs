@@ -139,3 +139,12 @@ test("the bank's page is available until the payment is decided, if it is a web 
     assert.deepEqual([seen.includes(url), checkout.phase, checkout.notice.id, checkout.bankPage()], [shown, "held", "pay-failed", null]);
   }
 });
+
+test("nothing is paid while the total of a choice of types is unknown", async () => {
+  const { checkout, calls } = await holding(new ApiError("lost", { unknown: true }), held(), { ...held(), total: euros(1) });
+  await checkout.setTypes([null, "Child"]);
+  await checkout.pay("pm_test_ok");
+  await checkout.setTypes(["Child", "Child"]);
+  assert.deepEqual(calls.map(({ body }) => body.ticket_types[0]), [null, null, "Child"]);
+  assert.deepEqual([calls[0].key, checkout.wanted, checkout.hold.total], [calls[1].key, null, euros(1)]);
+});

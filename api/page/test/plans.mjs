@@ -58,7 +58,7 @@ export function scripted(...answers) {
   const api = {
     get: (path) => answer("GET", path),
     post: (path, body, { key, pass }) => answer("POST", path, body, key, pass),
-    request: (method, path) => answer(method, path),
+    request: (method, path, { body, key } = {}) => answer(method, path, body, key),
     sleep: async () => {},
     now: () => Date.parse("2030-01-01T00:00:01Z"),
   };

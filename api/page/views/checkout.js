@@ -3,7 +3,7 @@
 import { AddressDialog } from "../address.js";
 import { ApiError } from "../api.js";
 import { Checkout, selectionPlace } from "../checkout.js";
-import { announcement, countdown, money, refundText, shortDate, venueText } from "../format.js";
+import { announcement, countdown, money, refundText, startText, taxText, venueText } from "../format.js";
 import { decodeStates, FREE } from "../map/state.js";
 import { colorsOf, Poster } from "../poster.js";
 import { loginUrl, navigate } from "../router.js";
@@ -13,6 +13,7 @@ import { announce, Failure, useAction } from "../ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
 import { StripeCard, TestCards } from "./buy/methods.js";
 import { Message, placesText, rowsOf, useRedraw } from "./buy/parts.js";
+import { TicketTypes } from "./buy/types.js";
 
 /** @import { FullEvent, Schema, ViewProps } from "../types.js" */
 /** @import { Hold } from "../checkout.js" */
@@ -103,17 +104,19 @@ function Clock({ checkout }) {
 /** @param {{event: FullEvent, hold: Hold}} props */
 function Summary({ event, hold }) {
   const saved = hold.discount?.amount ? money(hold.discount, { exact: true }) : null;
+  const tax = taxText(hold.total, event.tax_bps);
   return html`<section class="summary">
     <${Poster} event=${event} />
     <div>
       <h2>${event.name}</h2>
-      <p>${shortDate(event.starts_at, event.time_zone)}<span class="venue">, ${venueText(event.venue)}</span></p>
+      <p>${startText(event)}<span class="venue">, ${venueText(event.venue)}</span></p>
       <ul>
         ${rowsOf(placesOf(hold)).map(({ section, text }) => html`<li>${text}, ${section}</li>`)}
         ${hold.areas?.map(({ area, quantity }) => html`<li>${quantity} × ${area}</li>`)}
       </ul>
       ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
       <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
+      ${tax && html`<p>${tax}</p>`}
     </div>
   </section>`;
 }
@@ -144,7 +147,10 @@ function Payment({ event, hold, checkout, provider }) {
   const bank = useBank(checkout);
   const user = useUser();
   const isFree = hold.total.amount === 0;
-  const isOff = isBusy || !(checkout.phase === "held" || bank.link) || (!isFree && !method);
+  // The card's form keeps its input while the total is zero.
+  const payable = useRef(hold.total);
+  if (!isFree) payable.current = hold.total;
+  const isOff = isBusy || Boolean(checkout.wanted) || !(checkout.phase === "held" || bank.link) || (!isFree && !method);
   const pay = async () => {
     const token = isFree ? undefined : await method?.getToken(checkout.intent !== null);
     if (token === "") return checkout.tell({ id: "card-incomplete" });
@@ -160,12 +166,14 @@ function Payment({ event, hold, checkout, provider }) {
   const offer = isFree ? t("pay-free") : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
   const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : "pay-waiting" }[String(checkout.phase)];
   return html`<form class="payment" onSubmit=${onSubmit}>
+    ${!checkout.ended && html`<${TicketTypes} event=${event} hold=${hold} checkout=${checkout} isPaying=${isBusy} />`}
     <p class="mail-to">
       <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
       ${user?.role === "guest" && html`<button type="button" class="link" onClick=${() => setIsCorrecting(true)}>${t("wrong-address")}</button>`}
     </p>
     <div hidden=${isFree}>
-      ${!isFree && name === "stripe" && html`<${StripeCard} publishableKey=${key} total=${hold.total} onReady=${setMethod} />`}
+      ${payable.current.amount > 0 && name === "stripe" &&
+      html`<${StripeCard} publishableKey=${key} total=${payable.current} onReady=${setMethod} />`}
       ${name === "sandbox" && html`<${TestCards} onReady=${setMethod} />`}
       ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
       ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}

@@ -1,12 +1,12 @@
 // The page of one event: what it is, what it costs, and the one next step.
 
 import { ApiError } from "../api.js";
-import { isOver, longDate, money, refundText, shortDate, timeOf, venueText } from "../format.js";
+import { isDistant, isOver, isUndated, listOf, longDate, money, reentryText, refundText, shortDate, startText, timeOf, typePrice, venueText } from "../format.js";
 import { Band } from "../poster.js";
 import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shop.js";
 import { t } from "../texts.js";
 import { Failure, Lazy } from "../ui.js";
-import { html } from "../vendor/preact.js";
+import { html, useEffect } from "../vendor/preact.js";
 import { NextStep } from "./event/step.js";
 
 /** @import { FullEvent, Schema, ViewProps } from "../types.js" */
@@ -16,6 +16,9 @@ export const assets = ["views/event/event.css", "event.ftl"];
 /** How often prices and the state of the sale are read again, in milliseconds. */
 const REFRESH = 5000;
 
+/** @param {Schema<"LevelPrice">} level */
+const isMoving = ({ policy, floor, ceiling }) => policy.type !== "fixed" && floor.amount < ceiling.amount;
+
 /** @param {ViewProps} props */
 export default function Event({ params }) {
   const { data: event, error, reload } = useEvent(params.id);
@@ -24,25 +27,33 @@ export default function Event({ params }) {
   /** @type {ReturnType<typeof useGet<Schema<"Prices">>>} */
   const prices = useGet(hasPrices ? `/event/${params.id}/price` : null);
   useInterval(() => void (document.hidden || (reload(), event?.moving_prices && prices.reload())), event ? REFRESH : null);
+  // The organiser can correct a fixed price, too.
+  const isOutdated = prices.data?.levels.some(({ level, price }) => price.amount !== event?.prices[level]?.amount);
+  useEffect(() => void (isOutdated && prices.reload()), [event]);
   useTitle(event?.name);
   useUser();
   if (!event) return error ? html`<${Missing} error=${error} retry=${reload} />` : html`<div class="band"></div>`;
   const levels = prices.data?.levels ?? [];
-  const moving = levels.filter(({ floor, ceiling }) => floor.amount < ceiling.amount);
+  const moving = levels.filter(isMoving);
+  const corrected = levels.filter((level) => !isMoving(level) && level.version > 0);
   return html`<article class="event">
     <${Band} event=${event}>
-      <p class="band-facts"><b>${longDate(event.starts_at, event.time_zone)}</b> ${venueText(event.venue)}</p>
+      <p class="band-facts"><b>${startText(event, longDate)}</b> ${venueText(event.venue)}</p>
     <//>
     <div class="page event-body">
       <section class="event-buy" aria-label=${t("nav-tickets")}>
-        ${event.status === "postponed" && event.previous_start && !isOver(event, api.now()) &&
+        ${isUndated(event) && html`<p class="notice">${t("moved-open", { date: longDate(event.starts_at, event.time_zone) })}</p>`}
+        ${event.status === "postponed" && !isUndated(event) && event.previous_start && !isOver(event, api.now()) &&
         html`<p class="notice">${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}</p>`}
         <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
+        ${hasPrices && html`<${Types} event=${event} />`}
         ${session.isStaff && hasPrices && html`<p><a class="link" href="/e/${event.id}/queue">${t(event.sale?.queue ? "manage-queue" : "create-queue")}</a></p>`}
       </section>
       <div class="event-about">
         ${event.description && html`<div class="description">${event.description.split(/\n\s*\n/).map((text) => html`<p>${text}</p>`)}</div>`}
         ${moving.length > 0 && html`<${Lazy} load=${() => import("./event/history.js")} name="PriceHistory" event=${event.id} levels=${moving} />`}
+        ${corrected.length > 0 &&
+        html`<${Lazy} key="corrections" load=${() => import("./event/history.js")} name="Corrections" event=${event.id} levels=${corrected} />`}
         <${Facts} event=${event} />
         ${event.images.length > 1 &&
         html`<div class="gallery">${event.images.slice(1).map(({ url }) => html`<img src="${url}?width=640" alt="" loading="lazy" />`)}</div>`}
@@ -63,12 +74,25 @@ function Missing({ error, retry }) {
 
 /** @param {{levels: Schema<"LevelPrice">[]}} props */
 function Levels({ levels }) {
-  const lines = [...levels].sort((a, b) => b.price.amount - a.price.amount).map(({ level, name, price, floor, ceiling, free, taken }) => {
-    const range = floor.amount < ceiling.amount && t("price-range", { floor: money(floor), ceiling: money(ceiling) });
+  const lines = [...levels].sort((a, b) => b.price.amount - a.price.amount).map((one) => {
+    const { level, name, price, floor, ceiling, free, taken } = one;
+    const range = isMoving(one) && t("price-range", { floor: money(floor), ceiling: money(ceiling) });
     const note = free === 0 && taken > 0 ? t("sale-sold-out") : range;
     return html`<li key=${level}><span>${name}${note && html`<small class="soft">${note}</small>`}</span> <b class="figures">${money(price)}</b></li>`;
   });
   return html`<ul class="levels">${lines}</ul>`;
+}
+
+/** The reduced prices. A share is shown as an amount if all seats cost the same. @param {{event: FullEvent}} props */
+function Types({ event: { ticket_types: types = [], prices } }) {
+  const dearest = prices.reduce((most, price) => (price.amount > most.amount ? price : most));
+  const text = (/** @type {Schema<"TicketType">} */ type) => {
+    const isShare = type.percent_bps && prices.some(({ amount }) => amount !== dearest.amount);
+    const price = isShare ? t("type-off", { percent: (10_000 - Number(type.percent_bps)) / 100 }) : money(typePrice(type, dearest));
+    return `${type.name} (${price})`;
+  };
+  const reduced = types.filter((type) => type.active && typePrice(type, dearest).amount < dearest.amount);
+  return reduced.length > 0 ? html`<p class="hint">${t("types-offered", { types: listOf(reduced.map(text)) })}</p>` : null;
 }
 
 /** @param {{event: FullEvent}} props */
@@ -76,14 +100,16 @@ function Facts({ event }) {
   const { entry, venue, organiser, time_zone: zone } = event;
   const sameDay = (/** @type {string} */ at) => Math.abs(Date.parse(at) - Date.parse(event.starts_at)) < 12 * 3_600_000;
   const time = (/** @type {string} */ at) => (sameDay(at) ? timeOf(at, zone) : shortDate(at, zone));
-  const transfers = entry.transfer_until ? t("transfer-until", { date: shortDate(entry.transfer_until, zone) }) : t("transfer-free");
+  const [until, hasDate] = [entry.transfer_until, !isUndated(event)];
+  const transfers = until && !isDistant(until) ? t("transfer-until", { date: shortDate(until, zone) }) : t("transfer-free");
   const isComing = event.status !== "cancelled" && !isOver(event, api.now());
-  const calendar = isComing && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;
+  const calendar = isComing && hasDate && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;
   const facts = {
     performers: event.performers.length > 0 && event.performers.map(({ name }) => html`<a class="performer" href="/search?q=${encodeURIComponent(name)}">${name}</a>`),
-    doors: time(entry.doors_open_at),
-    starts: html`${shortDate(event.starts_at, zone)} ${calendar}`,
-    ends: event.ends_at && t("about-time", { time: time(event.ends_at) }),
+    doors: hasDate && time(entry.doors_open_at),
+    starts: html`${startText(event)} ${calendar}`,
+    ends: hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),
+    reentry: isComing && reentryText(entry),
     venue: html`${venue.name}<br />${venue.address ?? venue.city}`,
     age: event.min_age && t("min-age", { age: event.min_age }),
     limit: isComing && event.per_user_limit > 0 && t("per-person", { count: event.per_user_limit }),

@@ -1,7 +1,7 @@
 // The home page: one lead event, the filters, and rows of posters.
 
 import { Cards, Filters, LoadedRow, priceText, Row, rowPath } from "../cards.js";
-import { longDate, venueText } from "../format.js";
+import { longDate, startText, venueText } from "../format.js";
 import { Band } from "../poster.js";
 import { rememberEvent, useGet, useTitle } from "../shop.js";
 import { t } from "../texts.js";
@@ -32,7 +32,7 @@ export default function Home({ query }) {
 /** @param {{event: FullEvent}} props */
 function Lead({ event }) {
   return html`<${Band} event=${event}>
-    <p class="band-facts"><b>${longDate(event.starts_at, event.time_zone)}</b> ${venueText(event.venue)}</p>
+    <p class="band-facts"><b>${startText(event, longDate)}</b> ${venueText(event.venue)}</p>
     <p class="band-action">
       <a class="button" href="/e/${event.id}" onClick=${() => rememberEvent(event)}>${t("get-tickets")}</a>
       <b>${priceText(event)}</b>

@@ -1,6 +1,6 @@
 // Choosing seats: the map fills the screen, with offers next to it and one bar to continue. Nothing on this page changes the map's size.
 
-import { shortDate, venueText } from "../format.js";
+import { startText, venueText } from "../format.js";
 import { INKS, levelColors } from "../map/paint.js";
 import { useEvent, useTitle } from "../shop.js";
 import { t } from "../texts.js";
@@ -29,7 +29,7 @@ export default function Seats({ params }) {
   return html`<div class="picker">
     <header class="buy-top">
       <h1>${event?.name ?? t("seats-title")}</h1>
-      <p class="soft">${event && `${shortDate(event.starts_at, event.time_zone)}, ${venueText(event.venue)}`}</p>
+      <p class="soft">${event && `${startText(event)}, ${venueText(event.venue)}`}</p>
       ${hasMap &&
       html`<button type="button" class="plain" onClick=${() => setIsList(!isList)}>${t(isList ? "show-map" : "show-list")}</button>`}
       <a class="plain" href="/e/${params.id}">${t("close")}</a>

@@ -1,6 +1,6 @@
 // The user's tickets: a list by event at /tickets, and one ticket on the whole screen at /tickets/{id}.
 
-import { longDate, money, venueText } from "../format.js";
+import { longDate, money, movedText, startText, venueText } from "../format.js";
 import { Poster } from "../poster.js";
 import { loginUrl, mailedToken } from "../router.js";
 import { api, session, useTitle, useUser } from "../shop.js";
@@ -99,7 +99,8 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
   const line = (/** @type {Ticket} */ ticket) =>
     html`<li key=${ticket.id}>
       <a href="/tickets/${ticket.id}">
-        <b>${placeOf(ticket)}</b> <span class="soft figures">${money(ticket.price)}</span>
+        <b>${placeOf(ticket)}</b> ${ticket.ticket_type && html`<span>${ticket.ticket_type}</span>`}
+        <span class="soft figures">${money(ticket.price)}</span>
         <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>${stateOf(ticket)}</span>
       </a>
     </li>`;
@@ -107,7 +108,7 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
     <${Poster} event=${event} width=${640} />
     <div class="stub-head">
       <h2><a href="/e/${event.id}">${event.name}</a></h2>
-      <p><b>${longDate(event.starts_at, event.time_zone)}</b>${event.status === "postponed" && `, ${t("rescheduled")}`}</p>
+      <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
       ${summary && html`<p class="soft">${venueText({ name: summary.venue, city: summary.city })}</p>`}
       ${event.status === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
     </div>

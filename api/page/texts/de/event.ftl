@@ -12,6 +12,9 @@ next-closed = Tickets, die du schon hast, bleiben gültig.
 next-over = Sieh nach, was als Nächstes kommt.
 next-cancelled = Wenn du Tickets gekauft hast, bekommst du dein Geld zurück. Du musst nichts tun.
 moved-from = Verlegt vom { $date }. Tickets bleiben gültig.
+moved-open = Verschoben vom { $date }. Tickets bleiben gültig. Wer eines hat, bekommt den neuen Termin per E-Mail.
+types-offered = Ermäßigungen: { $types }. Du wählst sie beim Bezahlen.
+type-off = { $percent } % günstiger
 no-such-event = Diese Veranstaltung finden wir nicht.
 manage-queue = Warteschlange verwalten
 create-queue = Warteschlange anlegen
@@ -23,6 +26,7 @@ fact-performers = Mit
 fact-doors = Einlass
 fact-starts = Beginn
 fact-ends = Ende
+fact-reentry = Wiedereinlass
 fact-venue = Ort
 fact-age = Alter
 fact-limit = Limit
@@ -53,3 +57,5 @@ price-since = { $count ->
    *[other] Er lag bei { $first } und hat sich seit { $date } { $count }-mal geändert.
 }
 price-unmoved = Bisher hat er sich nicht geändert.
+price-corrected = { $level }: Der Veranstalter hat den Preis am { $date } von { $from } auf { $to } korrigiert.
+price-reason = Grund: { $reason }

@@ -38,6 +38,8 @@ offline = Du bist offline. Deine Tickets funktionieren trotzdem.
 unavailable = Diese Seite wurde nicht geladen.
 free = Kostenlos
 date-time = { $weekday }, { $day }, { $time }
+date-unknown = Neuer Termin folgt
+tax-included = Enthält { $amount } Steuer ({ $percent } %)
 wrong-address = Falsche Adresse?
 send-tickets-here = Tickets hierhin schicken
 field-email = E-Mail
@@ -58,6 +60,17 @@ sale-few = Noch { $count }
 refunds-staff = Erstattungen gibt es beim Veranstalter. Bei einer Absage bekommst du dein Geld zurück.
 refunds-nobody = Keine Erstattung, außer bei einer Absage.
 refunds-over = Die Frist für Erstattungen ist vorbei. Bei einer Absage bekommst du dein Geld zurück.
+refunds-before = { $hours ->
+    [0] Beginn
+    [one] 1 Stunde vor Beginn
+   *[other] { $hours } Stunden vor Beginn
+}
+reentry-daily = Gilt an jedem Tag. Wenn du am selben Tag wiederkommen willst, lass dein Ticket beim Gehen scannen.
+reentry-out_then_in = Wenn du wiederkommen willst, lass dein Ticket beim Gehen scannen.
+reentry-times = { $times ->
+    [one] Ein Ticket gilt für einen Eintritt.
+   *[other] Ein Ticket gilt für { $times } Eintritte.
+}
 refunds-full = { $until ->
     [none] Volle Erstattung, wenn du nicht kommen kannst.
    *[other] Volle Erstattung bis { $until }.

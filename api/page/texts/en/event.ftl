@@ -12,6 +12,9 @@ next-closed = Tickets that you already have stay valid.
 next-over = Find out what is on next.
 next-cancelled = If you bought tickets, you get your money back. You do not need to do anything.
 moved-from = Rescheduled from { $date }. Tickets stay valid.
+moved-open = Postponed from { $date }. Tickets stay valid, and we e-mail the new date to everyone who has one.
+types-offered = Reduced prices: { $types }. Choose them when you pay.
+type-off = { $percent }% off
 no-such-event = We can’t find this event.
 manage-queue = Manage the queue
 create-queue = Create a queue
@@ -23,6 +26,7 @@ fact-performers = With
 fact-doors = Doors
 fact-starts = Starts
 fact-ends = Ends
+fact-reentry = Re-entry
 fact-venue = Venue
 fact-age = Age
 fact-limit = Limit
@@ -53,3 +57,5 @@ price-since = { $count ->
    *[other] It was { $first }, and has changed { $count } times since { $date }.
 }
 price-unmoved = It has not changed yet.
+price-corrected = { $level }: the organiser corrected the price from { $from } to { $to } on { $date }.
+price-reason = Reason: { $reason }

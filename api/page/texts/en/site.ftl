@@ -38,6 +38,8 @@ offline = You’re offline. Your tickets still work.
 unavailable = This page did not load.
 free = Free
 date-time = { $weekday } { $day }, { $time }
+date-unknown = New date to be announced
+tax-included = Includes { $amount } tax ({ $percent }%)
 wrong-address = Wrong address?
 send-tickets-here = Send my tickets here
 field-email = E-mail
@@ -58,6 +60,17 @@ sale-few = { $count } left
 refunds-staff = Ask the organiser for refunds. If the event is cancelled, you get your money back.
 refunds-nobody = No refunds, unless the event is cancelled.
 refunds-over = It is too late for refunds, unless the event is cancelled.
+refunds-before = { $hours ->
+    [0] the start
+    [one] 1 hour before the start
+   *[other] { $hours } hours before the start
+}
+reentry-daily = Valid on every day. To come back on the same day, have your ticket scanned when you leave.
+reentry-out_then_in = To come back in, have your ticket scanned when you leave.
+reentry-times = { $times ->
+    [one] A ticket admits once.
+   *[other] A ticket admits { $times } times.
+}
 refunds-full = { $until ->
     [none] Full refund if you cannot come.
    *[other] Full refund until { $until }.

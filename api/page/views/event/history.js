@@ -1,4 +1,4 @@
-// How a dynamic price has moved between its floor and its ceiling.
+// How a dynamic price has moved between its floor and its ceiling, and the corrections of prices.
 
 import { money, shortDate } from "../../format.js";
 import { api } from "../../shop.js";
@@ -22,6 +22,24 @@ export function PriceHistory({ event, levels }) {
   </section>`;
 }
 
+/** @param {{event: string, levels: Schema<"LevelPrice">[]}} props fixed prices that have changed */
+export const Corrections = ({ event, levels }) => levels.map((level) => html`<${Fixed} key=${level.level} event=${event} level=${level} />`);
+
+/** @param {{event: string, level: Schema<"LevelPrice">}} props */
+const Fixed = ({ event, level }) => html`<${Correction} level=${level} change=${useChanges(event, level).changes.findLast(isCorrection)} />`;
+
+/** @param {Schema<"PriceChange">} change */
+const isCorrection = ({ corrected_price: price, from, to }) => price !== undefined && from !== to;
+
+/** @param {{level: Schema<"LevelPrice">, change?: Schema<"PriceChange">}} props */
+function Correction({ level: { name, price }, change }) {
+  if (!change) return null;
+  const [from, to] = [change.from, change.to].map((amount) => money({ ...price, amount }));
+  return html`<p class="hint">
+    ${t("price-corrected", { level: name, from, to, date: shortDate(change.at) })} ${change.reason && t("price-reason", { reason: change.reason })}
+  </p>`;
+}
+
 /** All changes of a level, oldest first. After a change, only the last page is read again. @param {string} event @param {Schema<"LevelPrice">} level */
 function useChanges(event, { level, version }) {
   const [read, setRead] = useState({ full: /** @type {Schema<"PriceChange">[]} */ ([]), last: /** @type {Schema<"PriceChange">[]} */ ([]), cursor: "" });
@@ -41,7 +59,10 @@ function useChanges(event, { level, version }) {
 
 /** @param {{event: string, level: Schema<"LevelPrice">}} props */
 function Chart({ event, level }) {
-  const { changes, error, load } = useChanges(event, level);
+  const { changes: all, error, load } = useChanges(event, level);
+  // The line starts after the last correction, because a mistyped price would flatten it.
+  const corrected = all.findLastIndex(isCorrection);
+  const changes = all.slice(corrected + 1);
   const { price, floor, ceiling } = level;
   const first = changes[0]?.from ?? price.amount;
   // The organiser may have moved the bounds since.
@@ -62,6 +83,7 @@ function Chart({ event, level }) {
       <b class="headline" style=${{ top: `${y(price.amount)}%` }}><span class="hidden">${t("price-now")}</span> ${money(price)}</b>
     </div>
     <p class="hint">${t("price-floor", { price: money(floor) })}</p>
+    <${Correction} level=${level} change=${all[corrected]} />
     <figcaption>${error ? html`<${Failure} error=${error} retry=${load} />` : summary}</figcaption>
   </figure>`;
 }

@@ -1,8 +1,8 @@
 // What the user can do with a ticket: transfer it, return it, save it, or replace its code.
 
 import { newKey } from "../../api.js";
-import { isOver, money } from "../../format.js";
-import { api, session } from "../../shop.js";
+import { isOver, isUndated, money, refundText } from "../../format.js";
+import { api, session, useGet } from "../../shop.js";
 import { t } from "../../texts.js";
 import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../ui.js";
 import { html, useState } from "../../vendor/preact.js";
@@ -14,6 +14,17 @@ import { isOwned, mayTransfer, refundOf } from "./wallet.js";
 /** @import { Wallet } from "./load.js" */
 /** @import { Ticket } from "./wallet.js" */
 
+/** What the user can get back here, and a sentence about the terms. Only the order says where it was bought. @param {Ticket} ticket */
+function useRefund(ticket) {
+  const { event, state, price } = ticket;
+  const refund = refundOf(ticket, api.now());
+  const hasTerms = state === "issued" && event.refunds.who === "buyer" && !isOver(event, api.now());
+  /** @type {ReturnType<typeof useGet<Schema<"Order">>>} */
+  const { data: order } = useGet(hasTerms ? `/order/${ticket.order}` : null);
+  if (order?.in_person) return { refund: null, terms: t("bought-in-person") };
+  return { refund, terms: hasTerms && price.amount > 0 ? refundText(event.refunds, event.time_zone, api.now()) : "" };
+}
+
 /** @param {{ticket: Ticket, wallet: Wallet}} props */
 export function Actions({ ticket, wallet }) {
   // A dialog keeps its key, so that a second attempt after a lost response has no second effect.
@@ -21,7 +32,8 @@ export function Actions({ ticket, wallet }) {
   const [said, setSaid] = useState("");
   const { error, run } = useAction();
   const { id, state, code, event } = ticket;
-  const [path, refund, close] = [`/user/ticket/${id}`, refundOf(ticket, api.now()), () => setOpen(null)];
+  const [path, close] = [`/user/ticket/${id}`, () => setOpen(null)];
+  const { refund, terms } = useRefund(ticket);
 
   const changed = (/** @type {string} */ text) => {
     close();
@@ -60,16 +72,18 @@ export function Actions({ ticket, wallet }) {
       return html`<p>${t("about-reissue")}</p><${Form} submit=${t("replace-code")} send=${send} />`;
     },
   };
+  const isComing = isOwned(ticket) && !isOver(event, api.now()) && !isUndated(event);
   const admits = isOwned(ticket) && state !== "offered" && code;
   return html`<div class="pass-actions">
     ${said && html`<p class="notice">${said}</p>`}
     <${Failure} error=${error} />
     <div>
       ${mayTransfer(ticket, api.now()) && opener("transfer")} ${state === "offered" && button(t("action-withdraw"), withdraw)}
-      ${refund && opener("refund")} ${isOwned(ticket) && !isOver(event, api.now()) && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`}
+      ${refund && opener("refund")} ${isComing && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`}
       ${admits && ticket.has_pdf && button(t("action-pdf"), savePdf)} ${admits && button(t("action-print"), () => print())}
       ${admits && state === "issued" && opener("reissue")}
     </div>
+    ${terms && html`<p>${terms}</p>`}
     ${open && html`<${Dialog} title=${t(`action-${open.name}`)} close=${close}>${dialogs[open.name](open.key)}<//>`}
   </div>`;
 }

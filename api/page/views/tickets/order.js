@@ -2,7 +2,7 @@
 
 import { AddressDialog } from "../../address.js";
 import { ApiError } from "../../api.js";
-import { longDate, money } from "../../format.js";
+import { longDate, money, startText } from "../../format.js";
 import { colorsOf, Poster } from "../../poster.js";
 import { navigate } from "../../router.js";
 import { storedHolds } from "../../shell.js";
@@ -44,6 +44,14 @@ export function Order({ id, event, wallet }) {
   </div>`;
 }
 
+/** @param {{order: Schema<"Order">}} props */
+function Paid({ order: { total, tax, tax_bps: bps = 0, in_person: tender } }) {
+  return html`<p>
+    <b class="good">${t(tender ? "paid-in-person" : "paid-total", { total: money(total, { exact: true }) })}</b>
+    ${tax && html`<br /><span class="hint">${t("tax-included", { amount: money(tax, { exact: true }), percent: bps / 100 })}</span>`}
+  </p>`;
+}
+
 /** @param {{order: Schema<"Order"> | undefined, tickets: Ticket[]}} props */
 function Going({ order, tickets }) {
   const [open, setOpen] = useState("");
@@ -54,7 +62,7 @@ function Going({ order, tickets }) {
       <div class="band tinted" style=${colorsOf(event)}>
         <div class="band-text">
           <h1>${t("order-paid")}</h1>
-          <p class="band-facts"><b>${event.name}</b> ${longDate(event.starts_at, event.time_zone)}</p>
+          <p class="band-facts"><b>${event.name}</b> ${startText(event, longDate)}</p>
           <p class="band-action"><a class="button" href="/tickets/${id}">${t("open-tickets", { count: tickets.length })}</a></p>
         </div>
         <${Poster} event=${event} width=${1280} isBanner />
@@ -64,7 +72,7 @@ function Going({ order, tickets }) {
       <p>
         ${t("sent-to", { email })} ${role === "guest" && html`${" "}<button type="button" class="link" onClick=${() => setOpen("address")}>${t("wrong-address")}</button>`}
       </p>
-      ${order && order.total.amount > 0 && html`<p class="good"><b>${t("paid-total", { total: money(order.total, { exact: true }) })}</b></p>`}
+      ${order && order.total.amount > 0 && html`<${Paid} order=${order} />`}
       ${role === "guest" && html`<p><button type="button" class="link" onClick=${() => setOpen("account")}>${t("offer-account")}</button></p>`}
       ${open === "address" && html`<${AddressDialog} close=${close} />`}
       ${open === "account" && html`<${Dialog} title=${t("offer-account")} close=${close}><${AccountOffer} why=${t("why-account")} /><//>`}

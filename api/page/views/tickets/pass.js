@@ -1,6 +1,6 @@
 // The tickets of one event on the whole screen, side by side, for the door.
 
-import { shortDate, timeOf, venueText } from "../../format.js";
+import { isUndated, reentryText, startText, timeOf, venueText } from "../../format.js";
 import { colorsOf, Poster } from "../../poster.js";
 import { useTitle } from "../../shop.js";
 import { t } from "../../texts.js";
@@ -59,6 +59,7 @@ export function Passes({ group, first, wallet }) {
 function Pass({ ticket, isShown }) {
   const { event, event_summary: summary, seat, area, code } = ticket;
   const place = seat ? { section: seat.section, row: seat.row, seat: seat.name } : { area: area?.area ?? t("general-admission") };
+  const date = startText(event);
   const letters = Object.values(place).join("").length;
   const admits = code && isOwned(ticket) && ticket.state !== "offered";
   return html`<div class="pass" aria-hidden=${!isShown}>
@@ -67,11 +68,13 @@ function Pass({ ticket, isShown }) {
     <dl class=${letters > 12 ? "is-long" : ""}>
       ${Object.entries(place).map(([name, value]) => html`<div><dt>${t(`place-label-${name}`)}</dt><dd class="headline">${value}</dd></div>`)}
     </dl>
+    ${ticket.ticket_type && html`<p class="headline pass-type">${ticket.ticket_type}</p>`}
     <p>
       ${admits && ticket.state !== "issued" && html`<b>${stateOf(ticket)}</b>`}
-      <b>${t("date-and-doors", { date: shortDate(event.starts_at, event.time_zone), doors: timeOf(event.entry.doors_open_at, event.time_zone) })}</b>
+      <b>${isUndated(event) ? date : t("date-and-doors", { date, doors: timeOf(event.entry.doors_open_at, event.time_zone) })}</b>
       ${summary && venueText({ name: summary.venue, city: summary.address ?? summary.city })}
     </p>
+    ${admits && reentryText(event.entry) && html`<p>${reentryText(event.entry)}</p>`}
     <p class="printed">${ticket.id}</p>
   </div>`;
 }

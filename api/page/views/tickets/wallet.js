@@ -1,6 +1,6 @@
 // The user's tickets on this device, so that they open without a network or a quorum. Does not use the DOM.
 
-import { isOver } from "../../format.js";
+import { isOver, isUndated } from "../../format.js";
 
 /** @import { List, Schema } from "../../types.js" */
 /** A ticket with `?expand=event`. @typedef {Omit<Schema<"Ticket">, "event"> & {event: Schema<"Event">}} Ticket */
@@ -63,7 +63,8 @@ export function byEvent(tickets, now) {
     group.tickets.push(ticket);
     groups.set(event.id, group);
   }
-  const start = (/** @type {Group} */ group) => Date.parse(group.event.starts_at) * (group.isPast ? -1 : 1);
+  const start = (/** @type {Group} */ { event, isPast }) =>
+    isUndated(event) ? Number.MAX_SAFE_INTEGER : Date.parse(event.starts_at) * (isPast ? -1 : 1);
   return [...groups.values()].sort((a, b) => Number(a.isPast) - Number(b.isPast) || start(a) - start(b));
 }
 
