@@ -11,6 +11,7 @@ const ROUTES = Object.entries({
   queue: /^\/e\/(?<id>\w+)\/queue$/,
   checkout: /^\/checkout\/(?<event>\w+)\/(?<hold>\w+)$/,
   tickets: /^\/tickets(?:\/(?<id>\w+))?$/,
+  gate: /^\/gate$/,
   login: /^\/login$/,
   account: /^\/account$/,
 });

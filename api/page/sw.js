@@ -1,4 +1,4 @@
-// The service worker: keeps the shop's files on the device, so that tickets open without a network. It never stores a response of the API.
+// The service worker: keeps the shop's files on the device, so that tickets and gates open without a network. It never stores a response of the API.
 // The node puts a line in front of this file that sets `self.BUILD`.
 
 const worker = /** @type {ServiceWorkerGlobalScope & {BUILD: {id: string, files: string[]}}} */ (/** @type {unknown} */ (self));
@@ -9,22 +9,45 @@ const CACHE = `boxoffice-${id}`;
 const SHELL = "/tickets";
 const PAGES = /^\/($|search$|e\/|checkout\/|tickets($|\/)|login$|account$)/;
 
-/** How long a ticket waits for a slow network, in milliseconds. */
+/** Only a device that has opened this page stores it, and its files. */
+const GATE = "/gate";
+const GATE_FILES = /\/gate[./]|\/qr-reader\./;
+/** These need a network anyway. */
+const NEVER_STORED = /\/docs\/|console|uplot/i;
+
+/** How long a ticket or a gate waits for a slow network, in milliseconds. */
 const PATIENCE = 1500;
 
 worker.addEventListener("install", (event) => event.waitUntil(install()));
 worker.addEventListener("activate", (event) => event.waitUntil(activate()));
+worker.addEventListener("message", (event) => {
+  if (event.data === "gate") event.waitUntil(storeGate().then(() => event.source?.postMessage("gate"), () => {}));
+});
 worker.addEventListener("fetch", (event) => {
   const { request } = event;
   const { origin, pathname } = new URL(request.url);
   if (origin !== location.origin || request.method !== "GET") return;
-  if (request.mode === "navigate" && PAGES.test(pathname)) event.respondWith(page(request, pathname.startsWith(SHELL)));
+  const isPage = request.mode === "navigate";
+  if (isPage && pathname === GATE) event.respondWith(page(request, GATE, true));
+  else if (isPage && PAGES.test(pathname)) event.respondWith(page(request, SHELL, pathname.startsWith(SHELL)));
   else if (pathname.startsWith("/static/")) event.respondWith(caches.match(pathname, { ignoreVary: true }).then((stored) => stored ?? fetch(request)));
 });
 
 /** Stores all files or fails. After a failure, the previous worker stays, and the browser tries again at the next visit. */
 async function install() {
-  const shell = await fetch(SHELL, { cache: "no-cache" });
+  await storePage(SHELL, files.filter((path) => !NEVER_STORED.test(path) && !GATE_FILES.test(path)));
+  if (await caches.match(GATE, { ignoreVary: true })) await storeGate();
+  await worker.skipWaiting();
+}
+
+async function storeGate() {
+  if (await caches.match(GATE, { cacheName: CACHE, ignoreVary: true })) return;
+  await storePage(GATE, files.filter((path) => !NEVER_STORED.test(path) && GATE_FILES.test(path)));
+}
+
+/** Stores a page after all its files. @param {string} url @param {string[]} paths */
+async function storePage(url, paths) {
+  const shell = await fetch(url, { cache: "no-cache" });
   // During an upgrade, another node may respond with another build.
   if (!shell.ok || !(await shell.clone().text()).includes(`/static/${id}/`)) throw new Error("the page is not of this build");
   const cache = await caches.open(CACHE);
@@ -33,9 +56,8 @@ async function install() {
     if (!response.ok || response.headers.get("cache-control")?.includes("no-store")) throw new Error(`${path} is not of this build`);
     await cache.put(path, response);
   };
-  await Promise.all(files.filter((path) => !path.includes("/docs/")).map(store));
-  await cache.put(SHELL, shell);
-  await worker.skipWaiting();
+  await Promise.all(paths.map(store));
+  await cache.put(url, shell);
 }
 
 async function activate() {
@@ -43,9 +65,9 @@ async function activate() {
   await worker.clients.claim();
 }
 
-/** The node's page, or the stored one if no node responds. @param {Request} request @param {boolean} isUrgent */
-async function page(request, isUrgent) {
-  const stored = await caches.match(SHELL, { cacheName: CACHE, ignoreVary: true });
+/** The node's page, or the stored one if no node responds. @param {Request} request @param {string} shell @param {boolean} isUrgent */
+async function page(request, shell, isUrgent) {
+  const stored = await caches.match(shell, { cacheName: CACHE, ignoreVary: true });
   if (!stored) return fetch(request);
   const fresh = fetch(request).then((response) => (response.status >= 500 || response.status === 429 ? stored : response), () => stored);
   /** @type {Promise<Response>} */

@@ -65,16 +65,17 @@ export async function createEvent({ plan = hall(), city = "Berlin", ...fields } 
 export const newEmail = (name = "ada") => `${name}-${randomUUID().slice(0, 8)}@example.com`;
 
 /** Creates an account with `PASSWORD`, or a guest. Returns `{email, token}`. */
-export async function createPerson({ isGuest = false } = {}) {
-  const person = { email: newEmail(), name: "Ada Lovelace" };
+export async function createPerson({ isGuest = false, name = "Ada Lovelace" } = {}) {
+  const person = { email: newEmail(), name };
   if (!isGuest) await call("POST", "/user", { body: { ...person, password: PASSWORD } });
   const session = await call("POST", isGuest ? "/user/guest" : "/session", { body: isGuest ? person : { email: person.email, password: PASSWORD } });
   return { email: person.email, token: session.access_token };
 }
 
-/** Buys seats by their indexes, or what the body of a hold asks for. Returns the order. */
-export async function buy({ token }, event, seats) {
+/** Buys seats by their indexes, or what the body of a hold asks for, perhaps with a type for each. Returns the order. */
+export async function buy({ token }, event, seats, types) {
   const hold = await call("POST", `/event/${event.id}/hold`, { body: Array.isArray(seats) ? { seats } : seats, token });
+  if (types) await call("PATCH", `/event/${event.id}/hold/${hold.id}`, { body: { ticket_types: types }, token });
   return call("POST", `/event/${event.id}/hold/${hold.id}/pay`, { body: { payment_method: "pm_test_ok" }, token });
 }
 

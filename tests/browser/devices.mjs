@@ -12,7 +12,10 @@ export const PHONE = { viewport: { width: 390, height: 664 }, isMobile: true, ha
 /** The headless shell draws no windows, and needs half the time. */
 const executablePath = process.env.CHROMIUM ?? ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(existsSync);
 
-export const launch = () => chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
+/** A test file may add to these before its first test. */
+export const browserArgs = ["--no-sandbox", "--disable-gpu"];
+
+export const launch = () => chromium.launch({ executablePath, args: browserArgs });
 
 /** A page in a new profile. `options` are those of Playwright's contexts. Paths are relative to the node. */
 export async function openPage(browser, options = DESKTOP) {

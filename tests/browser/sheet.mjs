@@ -9,6 +9,7 @@ import { pathToFileURL } from "node:url";
 import { buyStates } from "./buy-states.mjs";
 import { BASE_URL, buy, call, createPerson } from "./cluster.mjs";
 import { DESKTOP, launch, logIn, openPage, PHONE } from "./devices.mjs";
+import { gateStates } from "./gates.mjs";
 
 const DARK = { colorScheme: "dark", locale: "de-DE" };
 const SHARP = { deviceScaleFactor: 1.5 };
@@ -69,6 +70,7 @@ async function walk(page, variant, fan) {
   await visit("seats-arena", `/e/${kinds.event.id}/seats`, ".offer");
   await visit("seats-stadium", `/e/${stadium.id}/seats`, ".offer");
   await buyStates(page, shoot, seated);
+  await gateStates(page, shoot);
 
   await logIn(page, await createPerson());
   await visit("no-tickets", "/tickets", ".cards");

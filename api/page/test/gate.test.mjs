@@ -1,0 +1,200 @@
+// The gate without a browser: codes, the decision without a node, and uploads.
+
+import assert from "node:assert/strict";
+import { generateKeyPairSync, sign } from "node:crypto";
+import { test } from "node:test";
+
+import { codeIn, readCode } from "../views/gate/code.js";
+import { decide, search } from "../views/gate/rules.js";
+import { Scanner } from "../views/gate/scanner.js";
+import "./english.mjs";
+
+const { publicKey, privateKey } = generateKeyPairSync("ed25519");
+const id = (prefix, number) => `${prefix}_${String(number).padStart(26, "0")}`;
+const LINK = { event: id("evt", 1), gate: "North", token: "north" };
+const DOORS = { doors_open_at: "2020-01-01T00:00:00Z", doors_close_at: "2090-01-01T00:00:00Z" };
+const TERMS = {
+  event: LINK.event,
+  entry: { reentry: "none", ...DOORS },
+  time_zone: "Europe/Berlin",
+  ticket_types: [{ name: "Child", gate_note: "Check the age" }],
+  admitted: 0,
+  keys: [{ kid: "00000007", x: publicKey.export({ format: "jwk" }).x }],
+  revoked: [[id("tkt", 8), null], [id("tkt", 9), 2]],
+};
+const listed = (number, fields) => ({ id: id("tkt", number), epoch: 0, state: "issued", name: "", receipt: 1, entries: 0, ...fields });
+
+/** The doors in this code closed in 1970. */
+function code(ticket, { event = 1, epoch = 0, key = 7 } = {}) {
+  const body = Buffer.alloc(53);
+  [body[0], body[4], body[20], body[36], body[40]] = [1, key, event, ticket, epoch];
+  const bytes = Buffer.concat([body, sign(null, Buffer.concat([Buffer.from("boxoffice ticket code\0"), body]), privateKey)]);
+  let text = "";
+  for (let at = 0; at < bytes.length; at += 2) {
+    const [value, digits] = at + 1 < bytes.length ? [bytes.readUInt16BE(at), [1, 45, 2025]] : [bytes[at], [1, 45]];
+    text += digits.map((unit) => "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:"[Math.floor(value / unit) % 45]).join("");
+  }
+  return text;
+}
+
+function memoryStore() {
+  const [values, lines] = [new Map(), new Map()];
+  let last = 0;
+  const put = ({ number = ++last, ...line }) => (lines.set(number, structuredClone({ number, ...line })), number);
+  return {
+    get: async (name) => structuredClone(values.get(name)),
+    set: async (name, value) => void values.set(name, structuredClone(value)),
+    lines: async () => structuredClone([...lines.values()]),
+    put: async (all) => all.map(put).at(-1),
+    remove: async (all) => all.forEach(({ number }) => lines.delete(number)),
+  };
+}
+
+/** A phone that has loaded the event, and then lost its network. `node.answer(path, body, token)` gives `[status, body]`, or nothing. */
+async function offlinePhone(terms = TERMS) {
+  const [store, writes] = [memoryStore(), []];
+  const node = { answer: (path) => [200, path.endsWith("/ticket") ? { data: [listed(1, { ticket_type: "Child" }), listed(2)] } : terms] };
+  const send = async (path, { body, headers }) => {
+    if (body) writes.push({ path: path.split("/").at(-1), key: headers["Idempotency-Key"], ...JSON.parse(body) });
+    const [status, json] = await node.answer(path, body && JSON.parse(body), headers.Authorization.slice("Bearer ".length));
+    return Response.json(json, { status });
+  };
+  const open = async (link) => {
+    const scanner = new Scanner(store, send);
+    await scanner.load(link);
+    return scanner;
+  };
+  const first = await open(LINK);
+  await first.readTerms();
+  await first.readList();
+  node.answer = () => {};
+  return { scanner: await open(), open, node, store, writes };
+}
+
+const working = (conflict) => (path, body) => [200, path.endsWith("/offline") ? { scans: body.scans.map(() => ({ conflict })) } : TERMS];
+
+async function verdict(scanner, shown) {
+  const { reason = "admitted" } = await scanner.scan(typeof shown === "string" ? { code: shown } : shown, "in");
+  await scanner.syncing;
+  return reason;
+}
+
+test("a code is read from a hand scanner's input", () => {
+  const { event, ticket, epoch } = readCode(codeIn(`]Q3${code(31, { epoch: 3 }).toLowerCase()} \r\n`));
+  assert.deepEqual([event, ticket, epoch], [LINK.event, id("tkt", "z"), 3]);
+  for (const text of ["", "HTTPS://EXAMPLE.COM", ":".repeat(176), "?".repeat(176)]) assert.equal(readCode(text), null);
+});
+
+test("offline, the signature, the revoked codes, the door list and earlier scans decide", async () => {
+  const { scanner, open } = await offlinePhone();
+  const cases = [
+    [code(1).slice(0, 90) + code(2).slice(90), "bad_code"],
+    [code(1, { key: 6 }), "bad_code"],
+    [code(1, { event: 2 }), "wrong_event"],
+    [code(8), "void"],
+    [code(9, { epoch: 1 }), "transferred"],
+    [code(9, { epoch: 2 }), "admitted"],
+    [{ ticket: id("tkt", 3) }, "unknown_ticket"],
+    [code(3), "admitted"],
+    [{ ticket: id("tkt", 2) }, "admitted"],
+    [code(2), "already_used"],
+  ];
+  for (const [shown, expected] of cases) assert.equal(await verdict(scanner, shown), expected);
+  const reloaded = await open();
+  assert.deepEqual([await verdict(reloaded, code(3)), reloaded.admitted()], ["already_used", 3]);
+  assert.equal((await reloaded.scan({ code: code(1) }, "in")).note, "Check the age");
+});
+
+test("the door list refuses old codes and offered tickets, but not newer codes", () => {
+  const reason = (fields, epoch) => decide(TERMS, listed(1, fields), undefined, { epoch, direction: "in", at: Date.now() }).reason;
+  assert.deepEqual([0, 1, 2, undefined].map((epoch) => reason({ epoch: 1 }, epoch)), ["transferred", undefined, undefined, undefined]);
+  assert.deepEqual([undefined, 1].map((epoch) => reason({ state: "offered" }, epoch)), ["transferred", undefined]);
+  assert.equal(reason({ state: "void" }), "void");
+});
+
+test("re-entry follows the ledger's rules", () => {
+  const cases = [
+    [{ reentry: "none" }, "out:not_inside in in:already_used out in:no_reentry"],
+    [{ reentry: "out_then_in" }, "in in:already_used out out:not_inside in"],
+    [{ reentry: "times", times: 2 }, "in in out in:already_used"],
+    [{ reentry: "daily" }, "in in:already_used out in"],
+  ];
+  for (const [entry, steps] of cases) {
+    let used;
+    for (const [direction, reason] of steps.split(" ").map((step) => step.split(":"))) {
+      const result = decide({ ...TERMS, entry: { ...DOORS, ...entry } }, listed(1), used, { direction, at: Date.now() });
+      assert.equal(result.reason, reason, steps);
+      if (!reason) used = result;
+    }
+  }
+});
+
+test("a new day begins at 5:00 at the venue, also when its clocks change, and the doors only bind those who enter", () => {
+  const used = { isInside: true, entries: 1, at: Date.parse("2031-03-29T20:00:00+01:00") };
+  const terms = { ...TERMS, entry: { ...DOORS, reentry: "daily" } };
+  const reason = (time, direction = "in") => decide(terms, listed(1), used, { direction, at: Date.parse(time) }).reason;
+  assert.deepEqual([reason("2031-03-30T04:59:59+02:00"), reason("2031-03-30T05:00:00+02:00")], ["already_used", undefined]);
+  assert.deepEqual([reason(DOORS.doors_close_at), reason(DOORS.doors_close_at, "out")], ["outside_doors", undefined]);
+});
+
+test("nobody is admitted offline if the scan cannot be stored or the signature cannot be checked", async () => {
+  const { scanner, store } = await offlinePhone();
+  store.put = () => Promise.reject(new Error("full"));
+  assert.equal(await verdict(scanner, code(1)), "not_stored");
+  scanner.mayVerify = false;
+  assert.equal(await verdict(scanner, code(1)), "unverified");
+});
+
+test("a scan without an answer is uploaded with its nonce, and then undone with one key", async () => {
+  const { scanner, open, node, writes } = await offlinePhone();
+  node.answer = (path) => (path === "/scan" ? new Promise(() => {}) : undefined);
+  await scanner.undo((await scanner.scan({ code: code(1) }, "in")).line);
+  await scanner.syncing;
+  assert.equal(scanner.useOf(id("tkt", 1)), undefined);
+  const [{ nonce }] = writes.splice(0);
+  node.answer = (path, body) => (path.endsWith("/undo") ? [504, {}] : working()(path, body));
+  await (await open()).sync();
+  node.answer = working();
+  await (await open()).sync();
+  assert.deepEqual(writes.map(({ path }) => path), ["offline", "undo", "undo"]);
+  assert.deepEqual([writes[0].scans[0].nonce, writes[1].key, (await open()).log.unsent()], [nonce, writes[2].key, []]);
+});
+
+test("a scan that was a conflict is not undone", async () => {
+  const { scanner, node, writes } = await offlinePhone();
+  await scanner.undo((await scanner.scan({ code: code(1) }, "in")).line);
+  await scanner.syncing;
+  node.answer = working("already_used");
+  await scanner.sync();
+  assert.deepEqual([writes.filter(({ path }) => path === "undo"), scanner.log.unsent()], [[], []]);
+});
+
+test("scans outlast an expired link, the door list and another gate's link", async () => {
+  const { scanner, open, node, store } = await offlinePhone();
+  await verdict(scanner, code(1));
+  node.answer = (path, body, token) => (token === "north" ? [401, { code: "unauthenticated" }] : working()(path, body));
+  await scanner.sync(true);
+  assert.deepEqual([await verdict(await open(), code(2)), await store.get("list")], ["expired", undefined]);
+  const other = await open({ event: id("evt", 2), gate: "South", token: "south" });
+  await other.sync();
+  assert.deepEqual([other.log.unsent().length, other.stuck.map(({ gate }) => gate)], [1, ["North"]]);
+  const renewed = await open({ ...LINK, token: "new" });
+  await renewed.sync();
+  assert.deepEqual(renewed.log.unsent(), []);
+});
+
+test("the door list is deleted when the doors close, also offline", async () => {
+  const { scanner, store } = await offlinePhone();
+  await verdict(scanner, code(1));
+  scanner.api.clockAhead = Date.parse(DOORS.doors_close_at) - Date.now();
+  await scanner.sync();
+  assert.deepEqual([scanner.tickets.size, await store.get("list"), (await store.lines()).length], [0, undefined, 1]);
+});
+
+test("the search ignores case and accents, and takes numbers as a whole", () => {
+  const people = [["Jörg Müller", "12", "7", 41], ["Søren Groß", "7", "12", 410], ["Rowan O’Neil", "1", "2", 5]];
+  const tickets = people.map(([name, row, seat, receipt]) => ({ name, section: "Stalls", row, seat, receipt }));
+  const found = (query) => search(tickets, query, "row seat").map(({ receipt }) => receipt);
+  const cases = { "MULL jo": [41], "soren gross": [410], oneil: [5], row: [5], 41: [41], "Row 7, seat 12": [410, 41], " ": [] };
+  for (const [query, receipts] of Object.entries(cases)) assert.deepEqual(found(query), receipts, query);
+});

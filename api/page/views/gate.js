@@ -1,0 +1,176 @@
+// The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link from the console, but no account.
+
+import { count } from "../format.js";
+import { useInterval, useTitle } from "../shop.js";
+import { t } from "../texts.js";
+import { announce } from "../ui.js";
+import { html, useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
+import { doorsText, placeText, Verdict } from "./gate/answer.js";
+import { Camera } from "./gate/camera.js";
+import { codeIn } from "./gate/code.js";
+import { signal, useHandScanner, useListener, useOfflineFiles, useWakefulness } from "./gate/device.js";
+import { DoorList, Recent } from "./gate/lists.js";
+import { isSamePost } from "./gate/log.js";
+import { Scanner } from "./gate/scanner.js";
+import { Store } from "./gate/store.js";
+
+/** @import { Line } from "./gate/log.js" */
+/** @import { Access, Answer } from "./gate/scanner.js" */
+
+export const assets = ["views/gate/gate.css", "gate.ftl"];
+export const isBare = () => true;
+
+/** All times are in milliseconds. How long the same code is ignored. */
+const REPEAT = 3000;
+/** A green screen goes away by itself, so that nobody takes it for the next person's. A note or a refusal waits for the steward. */
+const GREEN = 4000;
+const SYNC_EVERY = 5000;
+
+const focusPage = () => document.getElementById("main")?.focus({ preventScroll: true });
+
+/** The access in the address, if there is one. @returns {Access | undefined} */
+function linkInAddress() {
+  const { event, gate, token } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  return /^\w+$/.test(event ?? "") && gate && /^[\w.~-]+$/.test(token ?? "") ? { event, gate, token } : undefined;
+}
+
+function useScanner() {
+  const [, redraw] = useReducer((/** @type {number} */ turn) => turn + 1, 0);
+  const [scanner] = useState(() => Object.assign(new Scanner(new Store()), { changed: () => redraw(undefined) }));
+  const [state, setState] = useState("loading");
+  const load = async () => {
+    try {
+      await scanner.load(linkInAddress());
+    } catch {
+      return setState("storage");
+    }
+    // The token gives access, so it leaves the address and the history once it is stored.
+    history.replaceState(history.state, "", "/gate");
+    setState("loaded");
+    await scanner.syncing;
+    scanner.sync(true);
+  };
+  useEffect(() => void load(), []);
+  useListener(window, "hashchange", load);
+  // Another tab may have scanned, or opened another link.
+  useListener(document, "visibilitychange", () => document.hidden || load());
+  for (const name of ["online", "offline"]) useListener(window, name, () => scanner.sync(true));
+  useInterval(() => scanner.sync(), state === "loaded" ? SYNC_EVERY : null);
+  return { scanner, state };
+}
+
+export default function Gate() {
+  const { scanner, state } = useScanner();
+  const { access } = scanner;
+  useTitle(access ? t("gate-name", { gate: access.gate }) : t("gate-title"));
+  if (state === "loaded" && access && !access.ended) return html`<${Door} key=${access.token} scanner=${scanner} gate=${access.gate} />`;
+  const why = state === "storage" ? state : (access?.ended ?? "link");
+  return html`<main id="main" tabindex="-1" class="page empty gate-closed">
+    ${state !== "loading" && html`<h1>${t(`gate-no-${why}`)}</h1><p>${t(`gate-do-${why}`)}</p><${Uploads} scanner=${scanner} />`}
+  </main>`;
+}
+
+/** Scans one ticket after the other, and keeps the last answer. @param {Scanner} scanner @param {"in" | "out"} direction */
+function useScans(scanner, direction) {
+  const [answer, setAnswer] = useState(/** @type {Answer | null} */ (null));
+  const [isChecking, setChecking] = useState(false);
+  const [queue] = useState({ last: Promise.resolve(), length: 0, seen: /** @type {Map<string, number>} */ (new Map()) });
+  const scan = (/** @type {{code: string} | {ticket: string}} */ shown, isFilmed = false) => {
+    const [key, now] = ["code" in shown ? shown.code : shown.ticket, performance.now()];
+    for (const [old, at] of queue.seen) if (now - at >= REPEAT) queue.seen.delete(old);
+    // A code that stays in front of the camera stays ignored.
+    if (queue.seen.has(key)) return void (isFilmed && queue.seen.set(key, now));
+    if (isFilmed && queue.length > 0) return;
+    queue.seen.set(key, now);
+    queue.length++;
+    queue.last = queue.last.then(async () => {
+      setAnswer(null);
+      setChecking(true);
+      const next = await scanner.scan(shown, direction).catch(() => /** @type {Answer} */ ({ reason: "failed" }));
+      queue.length--;
+      setChecking(false);
+      setAnswer(next);
+      signal("reason" in next ? "no" : next.note && direction === "in" ? "check" : "yes");
+    });
+  };
+  useLayoutEffect(() => {
+    focusPage();
+    const timer = answer && "line" in answer && !answer.note ? setTimeout(setAnswer, GREEN, null) : 0;
+    return () => clearTimeout(timer);
+  }, [answer]);
+  return { answer, setAnswer, isChecking, scan };
+}
+
+/** @param {{scanner: Scanner, gate: string}} props */
+function Door({ scanner, gate }) {
+  const { terms } = scanner;
+  const hasExit = Boolean(terms) && terms?.entry.reentry !== "none";
+  const [chosen, setDirection] = useState(/** @type {"in" | "out"} */ ("in"));
+  const direction = hasExit ? chosen : "in";
+  const [open, setOpen] = useState("");
+  const [undone, setUndone] = useState(/** @type {Line | null} */ (null));
+  const { answer, setAnswer, isChecking, scan } = useScans(scanner, direction);
+  const close = () => setOpen("");
+  const submit = (/** @type {Parameters<typeof scan>[0]} */ shown) => (close(), scan(shown));
+  const undo = (/** @type {Line} */ line) =>
+    scanner.undo(line).then(
+      () => (setAnswer(null), close(), setUndone(line), announce(t("gate-undone"))),
+      () => (close(), setAnswer({ reason: "not_stored" })),
+    );
+  useLayoutEffect(() => void (isChecking && setUndone(null)), [isChecking]);
+  useHandScanner((text) => submit({ code: codeIn(text) }));
+  useWakefulness();
+  const isStored = useOfflineFiles();
+  // A code may begin with a space, which would press a button that kept the focus after a tap.
+  useListener(window, "click", (/** @type {MouseEvent} */ { detail }) => detail > 0 && setTimeout(() => document.querySelector("dialog") || focusPage()));
+  const choice = (/** @type {"in" | "out"} */ one) =>
+    html`<button type="button" aria-pressed=${one === direction} onClick=${() => setDirection(one)}>${t(`gate-way-${one}`)}</button>`;
+  return html`<main id="main" tabindex="-1" class="gate ${answer ? "has-answer" : ""}">
+    <header>
+      <div><h1>${t("gate-name", { gate })}</h1><p class="soft">${terms?.name}</p></div>
+      ${terms && html`<p class="gate-count figures"><b class="headline">${count(scanner.admitted())}</b> ${t("gate-of", { count: terms.issued })}</p>`}
+    </header>
+    ${hasExit && html`<div class="gate-way" role="group" aria-label=${t("gate-way")}>${choice("in")}${choice("out")}</div>`}
+    <${Camera} found=${(/** @type {string} */ text) => open || scan({ code: codeIn(text) }, true)} />
+    <div class="gate-status">
+      ${undone && html`<${Undone} scanner=${scanner} line=${undone} />`}
+      <${Status} scanner=${scanner} isStored=${isStored} isChecking=${isChecking} />
+    </div>
+    <div class="gate-buttons">
+      <button type="button" class="button outline" onClick=${() => setOpen("find")}>${t("gate-find")}</button>
+      <button type="button" class="button outline" onClick=${() => setOpen("recent")}>${t("gate-recent")}</button>
+    </div>
+    ${answer && html`<${Verdict} scanner=${scanner} answer=${answer} close=${() => setAnswer(null)} undo=${undo} />`}
+    ${open === "find" &&
+    html`<${DoorList} scanner=${scanner} direction=${direction} admit=${(/** @type {string} */ ticket) => submit({ ticket })} close=${close} />`}
+    ${open === "recent" && html`<${Recent} scanner=${scanner} undo=${undo} close=${close} />`}
+  </main>`;
+}
+
+/** @param {{scanner: Scanner, line: Line}} props */
+function Undone({ scanner, line }) {
+  if (scanner.log.undoOf(line)?.conflict) return html`<p class="notice error" role="alert">${t("gate-undo-refused")}</p>`;
+  return html`<p class="notice">${t("gate-undone-place", { place: placeText(line.place) })}</p>`;
+}
+
+/** @param {{scanner: Scanner, isStored: boolean, isChecking: boolean}} props */
+function Status({ scanner, isStored, isChecking }) {
+  const { isOffline, terms, mayVerify, readAt } = scanner;
+  const doors = doorsText(scanner);
+  const isReady = isStored && mayVerify && readAt.list > 0;
+  const state = isOffline ? (terms ? "offline" : "unprepared") : !terms ? "connecting" : isReady ? "ready" : "online";
+  return html`${doors && html`<p class="notice">${doors}</p>`}
+    ${!mayVerify && html`<p class="notice error">${t("gate-cannot-verify")}</p>`}
+    <p class="gate-state ${isOffline ? "signal" : terms ? "good" : "soft"}" role="status">
+      ${t(isChecking ? "gate-checking" : `gate-state-${state}`)}
+    </p>
+    <${Uploads} scanner=${scanner} />`;
+}
+
+/** @param {{scanner: Scanner}} props */
+function Uploads({ scanner: { log, stuck } }) {
+  const unsent = log.unsent();
+  const refused = stuck.map((post) => ({ gate: post.gate, count: unsent.filter((line) => isSamePost(line, post)).length }));
+  return html`${unsent.length > 0 && html`<p><b>${t("gate-to-upload", { count: unsent.length })}</b></p>`}
+    ${refused.map((facts) => html`<p class="notice error">${t("gate-stuck", facts)}</p>`)}`;
+}

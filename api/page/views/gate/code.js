@@ -1,0 +1,55 @@
+// Reads a ticket's code, and checks its signature. node/src/tickets/pass.rs describes the format. Does not use the DOM.
+
+/** @typedef {{event: string, ticket: string, epoch: number, key: string, signed: Uint8Array, signature: Uint8Array}} Pass */
+/** @typedef {{kid: string, x: string}} PublicKey */
+
+const BASE45 = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:";
+const BASE32 = "0123456789abcdefghjkmnpqrstvwxyz";
+const DOMAIN = new TextEncoder().encode("boxoffice ticket code\0");
+const [VERSION, BODY_BYTES, CODE_CHARS] = [1, 53, 176];
+
+/** The code in a scanner's input, which may have a prefix, and is in lower case while caps lock is on. @param {string} text */
+export const codeIn = (text) => text.trimEnd().slice(-CODE_CHARS).toUpperCase();
+
+/** The content of a code; null if it is not one. Does not check the signature. @param {string} code @returns {Pass | null} */
+export function readCode(code) {
+  const bytes = code.length === CODE_CHARS ? decodeBase45(code) : null;
+  if (bytes?.[0] !== VERSION) return null;
+  const view = new DataView(bytes.buffer);
+  const id = (/** @type {number} */ at) => {
+    const value = (view.getBigUint64(at) << 64n) | view.getBigUint64(at + 8);
+    return Array.from(value.toString(32).padStart(26, "0"), (digit) => BASE32[parseInt(digit, 32)]).join("");
+  };
+  return {
+    key: view.getUint32(1).toString(16).padStart(8, "0"),
+    event: `evt_${id(5)}`,
+    ticket: `tkt_${id(21)}`,
+    epoch: view.getUint32(37),
+    signed: Uint8Array.of(...DOMAIN, ...bytes.subarray(0, BODY_BYTES)),
+    signature: bytes.subarray(BODY_BYTES),
+  };
+}
+
+/** RFC 9285. @param {string} text */
+function decodeBase45(text) {
+  const bytes = [];
+  for (let at = 0; at < text.length; at += 3) {
+    const digits = Array.from(text.slice(at, at + 3), (letter) => BASE45.indexOf(letter));
+    const value = digits.reduceRight((sum, digit) => sum * 45 + digit, 0);
+    if (digits.includes(-1) || value >= 256 ** (digits.length - 1)) return null;
+    bytes.push(...(digits.length === 3 ? [value >> 8, value & 255] : [value]));
+  }
+  return Uint8Array.from(bytes);
+}
+
+/** @param {PublicKey} key */
+const importKey = async ({ x }) => crypto.subtle.importKey("jwk", { kty: "OKP", crv: "Ed25519", x }, "Ed25519", false, ["verify"]);
+
+/** Old browsers lack Ed25519, and all lack it without HTTPS. @param {PublicKey[]} keys */
+export const mayVerify = (keys) => Promise.all(keys.map(importKey)).then(() => true, () => false);
+
+/** Whether one of the keys signed a code. Fails unless `mayVerify`. @param {Pass} pass @param {PublicKey[]} keys */
+export async function isSigned(pass, keys) {
+  const key = keys.find(({ kid }) => kid === pass.key);
+  return key ? crypto.subtle.verify("Ed25519", await importKey(key), pass.signature.slice(), pass.signed.slice()) : false;
+}

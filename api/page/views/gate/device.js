@@ -1,0 +1,98 @@
+// What a gate needs of the phone besides its camera: tones, vibration, a hand scanner, a screen that stays on, and stored files.
+
+import { useEffect, useRef, useState } from "../../vendor/preact.js";
+
+/** Each note is a frequency in hertz and a duration in seconds. The vibration is in milliseconds, on and off in turn. */
+const SIGNALS = {
+  yes: { wave: "sine", notes: [[880, 0.08], [1320, 0.14]], vibration: [60] },
+  check: { wave: "sine", notes: [[880, 0.08], [1320, 0.14], [880, 0.08], [1320, 0.14]], vibration: [60, 80, 60] },
+  no: { wave: "square", notes: [[196, 0.22], [147, 0.4]], vibration: [250, 100, 250] },
+};
+
+/** A hand scanner types at least this many characters, with pauses of less than this many milliseconds. */
+const [TYPED_MIN, TYPING_PAUSE] = [8, 1000];
+/** No person types this many characters into the search. */
+const TYPED_IN_FIELD_MIN = 100;
+
+/** @type {AudioContext | undefined} */
+let audio;
+
+/** @param {keyof typeof SIGNALS} name */
+export function signal(name) {
+  if (!audio) return;
+  const { wave, notes, vibration } = SIGNALS[name];
+  navigator.vibrate?.(vibration);
+  const tone = new OscillatorNode(audio, { type: /** @type {OscillatorType} */ (wave) });
+  let at = audio.currentTime;
+  for (const [frequency, seconds] of notes) {
+    tone.frequency.setValueAtTime(frequency, at);
+    at += seconds;
+  }
+  tone.connect(new GainNode(audio, { gain: 0.4 })).connect(audio.destination);
+  tone.start();
+  tone.stop(at);
+}
+
+/** Calls the newest `listener`. @template {Event} E @param {EventTarget | undefined} target @param {string} name @param {(event: E) => unknown} listener */
+export function useListener(target, name, listener) {
+  const newest = useRef(listener);
+  newest.current = listener;
+  useEffect(() => {
+    const call = (/** @type {Event} */ event) => void newest.current(/** @type {E} */ (event));
+    target?.addEventListener(name, call);
+    return () => target?.removeEventListener(name, call);
+  }, []);
+}
+
+/** Allows tones, and keeps the screen on. Browsers grant both only after a tap or a key. */
+export function useWakefulness() {
+  const lock = useRef(/** @type {Promise<unknown> | undefined} */ (undefined));
+  const wake = () => {
+    if ((audio ??= new AudioContext()).state !== "running") audio.resume().catch(() => {});
+    const forget = () => (lock.current = undefined);
+    lock.current ??= navigator.wakeLock?.request("screen").then((held) => (held.onrelease = forget), () => {});
+  };
+  useListener(window, "click", wake);
+  useListener(window, "keydown", wake);
+  useListener(document, "visibilitychange", () => audio && !document.hidden && wake());
+}
+
+/** A hand scanner is a keyboard that types the code, and then Enter or Tab. @param {(text: string) => void} found */
+export function useHandScanner(found) {
+  const typed = useRef({ text: "", at: 0 });
+  useListener(window, "keydown", (/** @type {KeyboardEvent} */ event) => {
+    const isInField = event.target instanceof HTMLInputElement && event.target.type === "search";
+    const text = event.timeStamp - typed.current.at < TYPING_PAUSE ? typed.current.text : "";
+    if (event.key === "Enter" || event.key === "Tab") {
+      typed.current.text = "";
+      if (text.length < (isInField ? TYPED_IN_FIELD_MIN : TYPED_MIN)) return;
+      event.preventDefault();
+      found(text);
+    } else if (event.key?.length === 1 && !event.ctrlKey && !event.metaKey) {
+      typed.current = { text: text + event.key, at: event.timeStamp };
+      // A space in a code must not press the button that has the focus.
+      if (!isInField && typed.current.text.trim()) event.preventDefault();
+    }
+  });
+}
+
+/** Asks the service worker to store the gate's files. Returns whether it has them. */
+export function useOfflineFiles() {
+  const [isStored, setStored] = useState(false);
+  const { serviceWorker } = navigator;
+  const ask = () => {
+    serviceWorker?.register("/sw.js").catch(() => {});
+    serviceWorker?.ready.then(({ active }) => active?.postMessage("gate"));
+  };
+  useListener(serviceWorker, "message", (/** @type {MessageEvent} */ { data }) => data === "gate" && setStored(true));
+  useListener(serviceWorker, "controllerchange", ask);
+  useEffect(() => {
+    if (isStored) return;
+    // Otherwise, a phone that runs out of space may delete scans.
+    navigator.storage?.persist?.().catch(() => {});
+    ask();
+    const timer = setInterval(ask, 30_000);
+    return () => clearInterval(timer);
+  }, [isStored]);
+  return isStored;
+}

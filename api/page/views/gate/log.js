@@ -1,0 +1,126 @@
+// What this phone did at its gates, in order, and the upload of what no node knows yet. Only lines that a node has are ever deleted.
+
+import { ApiError } from "../../api.js";
+
+/** @import { Schema } from "../../types.js" */
+/** @import { Entry } from "./rules.js" */
+/** @typedef {{event: string, gate: string}} Post one gate of one event */
+/**
+ * A line has no name, because it may stay longer than the door list.
+ * @typedef {object} Line
+ * @property {number} [number] set by the store
+ * @property {"in" | "out" | "undo" | "seen"} kind `seen` is an earlier use that a node named in a refusal
+ * @property {string} event
+ * @property {string} gate
+ * @property {string} ticket
+ * @property {string} nonce of a scan; the idempotency key of an undo
+ * @property {number} at by the server's clock
+ * @property {Entry} [after] the use of the ticket from then on
+ * @property {string} [code] absent if the ticket was admitted by hand
+ * @property {{section: string, row: string, seat: string}} [place]
+ * @property {string} [undoes] the nonce of a scan
+ * @property {number} [sentAt] when a node confirmed it, by the phone's clock
+ * @property {string} [conflict] why the node did not count it
+ */
+
+/** Scans per upload. The node takes 500, but a weak network must get them through before the request times out. */
+const BATCH = 100;
+
+/** @param {Post} a @param {Post} b */
+export const isSamePost = (a, b) => a.event === b.event && a.gate === b.gate;
+
+/** Whether a node has answered, and will give the same answer again. @param {unknown} error @returns {error is ApiError} */
+export const isRefusal = (error) => error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
+
+/** @param {Pick<Line, "code" | "ticket">} line */
+export const shownIn = ({ code, ticket }) => (code ? { code } : { ticket });
+
+export class Log {
+  /** @type {Line[]} */
+  lines = [];
+
+  /** @param {import("./store.js").Store} store */
+  constructor(store) {
+    this.store = store;
+  }
+
+  /** Also takes what other tabs have added. */
+  async load() {
+    const stored = await this.store.lines();
+    const known = new Set(this.lines.map(({ nonce }) => nonce));
+    this.lines.push(...stored.filter(({ nonce }) => !known.has(nonce)));
+  }
+
+  /** Fails if a line that is not sent cannot be stored. @param {Line} line */
+  async add(line) {
+    try {
+      line.number = await this.store.put([line]);
+    } catch (error) {
+      if (!line.sentAt) throw error;
+    }
+    this.lines = [...this.lines.filter(({ nonce }) => nonce !== line.nonce), line];
+  }
+
+  unsent() {
+    return this.lines.filter(({ sentAt }) => !sentAt);
+  }
+
+  /** The newest line that tells the use of a ticket. @param {string} ticket */
+  last(ticket) {
+    return this.lines.findLast((line) => line.ticket === ticket && !(line.kind === "undo" && line.conflict));
+  }
+
+  /** @param {Line} scan */
+  undoOf(scan) {
+    return this.lines.findLast(({ undoes }) => undoes === scan.nonce);
+  }
+
+  /** A node takes back the last entry of a ticket, so no earlier one can be undone. @param {Line} scan */
+  mayUndo(scan) {
+    const last = this.lines.findLast(({ ticket, kind }) => ticket === scan.ticket && kind === "in");
+    return last === scan && !scan.conflict && !this.undoOf(scan);
+  }
+
+  /** Deletes lines that a node has. An undo that is not sent needs its scan. @param {(line: Line) => boolean} isOld */
+  async prune(isOld) {
+    const needed = new Set(this.unsent().map(({ undoes }) => undoes));
+    const old = new Set(this.lines.filter((line) => line.sentAt && !needed.has(line.nonce) && isOld(line)));
+    this.lines = this.lines.filter((line) => !old.has(line));
+    if (old.size > 0) await this.store.remove([...old]);
+  }
+
+  /** Sends the lines of one gate, in order. Fails at the first that must be sent again. @param {import("../../api.js").Api} api @param {Post} post */
+  async upload(api, post) {
+    for (;;) {
+      const lines = this.unsent().filter((line) => isSamePost(line, post)).slice(0, BATCH);
+      if (lines.length === 0) return;
+      const undo = lines.findIndex(({ kind }) => kind === "undo");
+      const batch = undo < 0 ? lines : lines.slice(0, Math.max(1, undo));
+      const conflicts = undo === 0 ? [await this.sendUndo(api, batch[0])] : await sendScans(api, post, batch);
+      for (const [index, line] of batch.entries()) Object.assign(line, { sentAt: Date.now(), conflict: conflicts[index] });
+      // If this fails, the lines are sent again after a reload, and count once.
+      await this.store.put(batch).catch(() => {});
+    }
+  }
+
+  /** @param {import("../../api.js").Api} api @param {Line} undo @returns {Promise<string | undefined>} why it had no effect */
+  async sendUndo(api, { event, gate, ticket, nonce, undoes }) {
+    // A conflict is no entry. The undo would take back the entry of someone else.
+    const conflict = this.lines.find((line) => line.nonce === undoes)?.conflict;
+    if (conflict) return conflict;
+    try {
+      await api.post(`/event/${event}/scan/undo`, { ticket, gate }, { key: nonce });
+    } catch (error) {
+      if (!isRefusal(error) || error.status === 401) throw error;
+      return error.code;
+    }
+  }
+}
+
+/** @param {import("../../api.js").Api} api @param {Post} post @param {Line[]} lines */
+async function sendScans(api, { event, gate }, lines) {
+  const scans = lines.map((line) => ({ ...shownIn(line), nonce: line.nonce, direction: line.kind, at: new Date(line.at).toISOString() }));
+  /** @type {Schema<"Uploaded">} */
+  const uploaded = await api.request("POST", `/event/${event}/scan/offline`, { body: { gate, scans } });
+  return lines.map((_, index) => uploaded.scans[index].conflict ?? undefined);
+}

@@ -1,0 +1,97 @@
+// What a gate decides without a node, by the rules of ledger/src/seats/scan.rs, and the search in the door list. Pure functions.
+
+import { isoDay, timeOf } from "../../format.js";
+
+/** @import { Schema } from "../../types.js" */
+/**
+ * @typedef {Schema<"Gate">} Terms
+ * @typedef {Schema<"DoorTicket">} Listed
+ * @typedef {{isInside: boolean, entries: number, at: number, gate: string}} Entry the use of a ticket, with its last scan
+ * @typedef {{ticket: string, epoch?: number, direction: "in" | "out", at: number, gate: string}} Attempt without an epoch, it is by hand
+ * @typedef {{reason: string, used?: Entry}} Refusal
+ */
+
+/** When a new day of an event begins at its venue. Concerts end after midnight. */
+const DAY_BEGINS = "05:00";
+const DAY = 86_400_000;
+
+/**
+ * The use of a ticket after a scan, or the first reason to refuse it. The signature must have been checked.
+ * @param {Terms} terms @param {Listed | undefined} listed @param {Entry | undefined} used @param {Attempt} attempt
+ * @returns {Entry | Refusal}
+ */
+export function decide(terms, listed, used, attempt) {
+  const { direction, at, gate } = attempt;
+  const invalid = whyInvalid(terms, listed, attempt);
+  if (invalid) return { reason: invalid };
+  const { isInside = false, entries = 0 } = used ?? {};
+  if (direction === "out") return isInside ? { isInside: false, entries, at, gate } : { reason: "not_inside", used };
+  if (at < Date.parse(terms.entry.doors_open_at) || at >= Date.parse(terms.entry.doors_close_at)) return { reason: "outside_doors" };
+  const reason = used && whyUsedUp(terms, used, at);
+  return reason ? { reason, used } : { isInside: true, entries: entries + 1, at, gate };
+}
+
+/**
+ * A signed code that is newer than the door list is valid: its ticket was bought or transferred since.
+ * @param {Terms} terms @param {Listed | undefined} listed @param {Attempt} attempt
+ */
+function whyInvalid({ revoked }, listed, { ticket, epoch = listed?.epoch }) {
+  if (epoch === undefined) return "unknown_ticket";
+  const validFrom = revoked.find(([id]) => id === ticket)?.[1];
+  if (validFrom === null || listed?.state === "void") return "void";
+  const isOffered = listed?.state === "offered" && epoch === listed.epoch;
+  return isOffered || epoch < Math.max(listed?.epoch ?? 0, Number(validFrom ?? 0)) ? "transferred" : null;
+}
+
+/** @param {Terms} terms @param {Entry} used @param {number} at */
+function whyUsedUp({ entry: { reentry, times = 1 }, time_zone: zone }, used, at) {
+  if (reentry === "times") return used.entries < times ? null : "already_used";
+  if (reentry === "daily" && eventDay(used.at, zone) < eventDay(at, zone)) return null;
+  if (used.isInside) return "already_used";
+  return reentry === "none" && used.entries > 0 ? "no_reentry" : null;
+}
+
+/** @param {number} at @param {string} zone */
+const eventDay = (at, zone) => Date.parse(isoDay(at, zone)) / DAY - Number(timeOf(at, zone) < DAY_BEGINS);
+
+/** The use of a ticket as the door list has it. @param {Listed | undefined} listed @returns {Entry | undefined} */
+export function listedUse(listed) {
+  if (!listed?.last_scan) return undefined;
+  const { state, entries, last_scan: { at, gate } } = listed;
+  return { isInside: state === "checked_in", entries, at: Date.parse(at), gate };
+}
+
+/** The use of a ticket after its last entry was taken back. @param {Entry | undefined} used */
+export const undone = (used) => (used && used.entries > 1 ? { ...used, isInside: false, entries: used.entries - 1 } : undefined);
+
+/** Letters that Unicode does not split into a base and an accent. @type {Record<string, string>} */
+const PLAIN = { ß: "ss", ø: "o", ł: "l", đ: "d", ð: "d", ı: "i", æ: "ae", œ: "oe", þ: "th" };
+
+/** Words without case and accents, with a space before and after each. @param {string} text */
+function fold(text) {
+  const letters = text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "").replace(/[ßøłđðıæœþ]/g, (letter) => PLAIN[letter]);
+  return ` ${letters} `.replace(/[^\p{L}\p{N}]+/gu, " ");
+}
+
+/** @type {WeakMap<Listed, string>} */
+const folded = new WeakMap();
+
+/**
+ * The tickets that match all words of a query, those with the words in this order first. Numbers and single letters must be whole words.
+ * @param {Iterable<Listed>} tickets @param {string} query
+ * @param {string} labels words that only say what a number means, such as "row"
+ */
+export function search(tickets, query, labels) {
+  const all = fold(query).split(" ").filter(Boolean);
+  const words = all.filter((word, at) => at === all.length - 1 || !fold(labels).includes(` ${word} `));
+  const parts = words.map((word) => (/^(\d+|[a-z])$/.test(word) ? ` ${word} ` : word));
+  /** @type {Listed[][]} */
+  const [best, others] = [[], []];
+  for (const ticket of words.length > 0 ? tickets : []) {
+    const { name, section, row, seat, receipt } = ticket;
+    const text = folded.get(ticket) ?? fold(`${receipt} ${name} ${section} ${row} ${seat}`);
+    folded.set(ticket, text);
+    if (parts.every((part) => text.includes(part))) (text.includes(` ${words.join(" ")}`) ? best : others).push(ticket);
+  }
+  return [...best, ...others];
+}
