@@ -1,5 +1,5 @@
-// The service worker: keeps the shop's files on the device, so that tickets and gates open without a network. It never stores a response of the API.
-// The node puts a line in front of this file that sets `self.BUILD`.
+// The service worker: keeps the shop's files on the device, so that tickets and gates open without a network.
+// It never stores a response of the API. The node puts a line in front of this file that sets `self.BUILD`.
 
 const worker = /** @type {ServiceWorkerGlobalScope & {BUILD: {id: string, files: string[]}}} */ (/** @type {unknown} */ (self));
 const { id, files } = worker.BUILD;

@@ -55,8 +55,11 @@ scenario("a gate scans with its camera, goes offline, reloads, admits by name, u
   await sees(north, "Check student card");
   await north.reload();
 
+  await eventually("the first entry", async () => (await report()).admitted === 1);
   await south.goto(await gateLink(event, "South"));
   await sees(south, "1 of 4");
+  await press(south, "Find by name");
+  await sees(south, "4 tickets, as of");
   await typeCode(south, codes[0]);
   await heading(south, /Already in since .*\d\d:\d\d, gate North/);
   await assertAccessible(south);

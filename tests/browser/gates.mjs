@@ -15,7 +15,8 @@ export const typeCode = (page, code) =>
   }, [...code, "Enter"]);
 
 /** The arguments with which Chromium's camera shows a file. */
-export const cameraArgs = (file) => ["--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream", `--use-file-for-fake-video-capture=${file}`];
+export const cameraArgs = (file) =>
+  ["--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream", `--use-file-for-fake-video-capture=${file}`];
 
 /** Writes a video of a tilted code, in the format YUV4MPEG2. */
 export function filmCode(file, code) {
@@ -34,7 +35,8 @@ export function filmCode(file, code) {
 /** Walks through the states of a gate for the screenshot sheet. It creates an event, so it needs the staff account. */
 export async function gateStates(page, shoot) {
   const ticket_types = [{ name: "Student", percent_bps: 5000, gate_note: "Check student card" }];
-  const [event, fan] = [await createEvent({ starts_at: new Date(Date.now() + 3_600_000).toISOString(), ticket_types }), await createPerson()];
+  const event = await createEvent({ starts_at: new Date(Date.now() + 3_600_000).toISOString(), ticket_types });
+  const fan = await createPerson();
   const { tickets } = await buy(fan, event, [30, 31], ["Student", null]);
   const code = await eventually("a code", async () => (await call("GET", `/user/ticket/${tickets[0]}`, fan)).code);
   const show = async (selector, name) => (await page.locator(selector).first().waitFor(), shoot(name));

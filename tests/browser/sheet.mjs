@@ -70,7 +70,7 @@ async function walk(page, variant, fan) {
   await visit("seats-arena", `/e/${kinds.event.id}/seats`, ".offer");
   await visit("seats-stadium", `/e/${stadium.id}/seats`, ".offer");
   await buyStates(page, shoot, seated);
-  await gateStates(page, shoot);
+  if (process.env.STAFF_EMAIL) await gateStates(page, shoot);
 
   await logIn(page, await createPerson());
   await visit("no-tickets", "/tickets", ".cards");

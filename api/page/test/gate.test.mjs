@@ -169,6 +169,16 @@ test("a scan that was a conflict is not undone", async () => {
   assert.deepEqual([writes.filter(({ path }) => path === "undo"), scanner.log.unsent()], [[], []]);
 });
 
+test("an entry that a slow node records after the phone has refused it is undone", async () => {
+  const { scanner, node, writes } = await offlinePhone();
+  let respond;
+  node.answer = (path, body) => (path === "/scan" ? new Promise((done) => (respond = done)) : working()(path, body));
+  assert.equal(await verdict(scanner, { ticket: id("tkt", 3) }), "unknown_ticket");
+  await new Promise((done) => ((scanner.changed = done), respond([200, { entries: 1 }])));
+  await scanner.sync();
+  assert.deepEqual(writes.map(({ path }) => path), ["scan", "undo"]);
+});
+
 test("scans outlast an expired link, the door list and another gate's link", async () => {
   const { scanner, open, node, store } = await offlinePhone();
   await verdict(scanner, code(1));

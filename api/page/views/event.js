@@ -1,7 +1,9 @@
 // The page of one event: what it is, what it costs, and the one next step.
 
 import { ApiError } from "../api.js";
-import { isDistant, isOver, isUndated, listOf, longDate, money, reentryText, refundText, shortDate, startText, timeOf, typePrice, venueText } from "../format.js";
+import {
+  isDistant, isOver, isUndated, listOf, longDate, money, reentryText, refundText, shortDate, startText, timeOf, typePrice, venueText,
+} from "../format.js";
 import { Band } from "../poster.js";
 import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shop.js";
 import { t } from "../texts.js";
@@ -47,13 +49,13 @@ export default function Event({ params }) {
         html`<p class="notice">${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}</p>`}
         <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
         ${hasPrices && html`<${Types} event=${event} />`}
+        ${corrected.length > 0 &&
+        html`<${Lazy} load=${() => import("./event/history.js")} name="Corrections" event=${event.id} levels=${corrected} />`}
         ${session.isStaff && hasPrices && html`<p><a class="link" href="/e/${event.id}/queue">${t(event.sale?.queue ? "manage-queue" : "create-queue")}</a></p>`}
       </section>
       <div class="event-about">
         ${event.description && html`<div class="description">${event.description.split(/\n\s*\n/).map((text) => html`<p>${text}</p>`)}</div>`}
         ${moving.length > 0 && html`<${Lazy} load=${() => import("./event/history.js")} name="PriceHistory" event=${event.id} levels=${moving} />`}
-        ${corrected.length > 0 &&
-        html`<${Lazy} key="corrections" load=${() => import("./event/history.js")} name="Corrections" event=${event.id} levels=${corrected} />`}
         <${Facts} event=${event} />
         ${event.images.length > 1 &&
         html`<div class="gallery">${event.images.slice(1).map(({ url }) => html`<img src="${url}?width=640" alt="" loading="lazy" />`)}</div>`}

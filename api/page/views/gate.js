@@ -5,7 +5,7 @@ import { useInterval, useTitle } from "../shop.js";
 import { t } from "../texts.js";
 import { announce } from "../ui.js";
 import { html, useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
-import { doorsText, placeText, Verdict } from "./gate/answer.js";
+import { doorsText, gateName, placeText, Verdict } from "./gate/answer.js";
 import { Camera } from "./gate/camera.js";
 import { codeIn } from "./gate/code.js";
 import { signal, useHandScanner, useListener, useOfflineFiles, useWakefulness } from "./gate/device.js";
@@ -26,6 +26,7 @@ const REPEAT = 3000;
 const GREEN = 4000;
 const SYNC_EVERY = 5000;
 
+const hasDialog = () => document.querySelector("dialog") !== null;
 const focusPage = () => document.getElementById("main")?.focus({ preventScroll: true });
 
 /** The access in the address, if there is one. @returns {Access | undefined} */
@@ -62,8 +63,9 @@ function useScanner() {
 export default function Gate() {
   const { scanner, state } = useScanner();
   const { access } = scanner;
-  useTitle(access ? t("gate-name", { gate: access.gate }) : t("gate-title"));
-  if (state === "loaded" && access && !access.ended) return html`<${Door} key=${access.token} scanner=${scanner} gate=${access.gate} />`;
+  const gate = gateName(access?.gate ?? "");
+  useTitle(access ? t("gate-name", { gate }) : t("gate-title"));
+  if (state === "loaded" && access && !access.ended) return html`<${Door} key=${access.token} scanner=${scanner} gate=${gate} />`;
   const why = state === "storage" ? state : (access?.ended ?? "link");
   return html`<main id="main" tabindex="-1" class="page empty gate-closed">
     ${state !== "loading" && html`<h1>${t(`gate-no-${why}`)}</h1><p>${t(`gate-do-${why}`)}</p><${Uploads} scanner=${scanner} />`}
@@ -80,7 +82,7 @@ function useScans(scanner, direction) {
     for (const [old, at] of queue.seen) if (now - at >= REPEAT) queue.seen.delete(old);
     // A code that stays in front of the camera stays ignored.
     if (queue.seen.has(key)) return void (isFilmed && queue.seen.set(key, now));
-    if (isFilmed && queue.length > 0) return;
+    if (isFilmed && (queue.length > 0 || hasDialog())) return;
     queue.seen.set(key, now);
     queue.length++;
     queue.last = queue.last.then(async () => {
@@ -112,6 +114,7 @@ function Door({ scanner, gate }) {
   const { answer, setAnswer, isChecking, scan } = useScans(scanner, direction);
   const close = () => setOpen("");
   const submit = (/** @type {Parameters<typeof scan>[0]} */ shown) => (close(), scan(shown));
+  const admit = (/** @type {string} */ ticket) => submit({ ticket });
   const undo = (/** @type {Line} */ line) =>
     scanner.undo(line).then(
       () => (setAnswer(null), close(), setUndone(line), announce(t("gate-undone"))),
@@ -122,16 +125,17 @@ function Door({ scanner, gate }) {
   useWakefulness();
   const isStored = useOfflineFiles();
   // A code may begin with a space, which would press a button that kept the focus after a tap.
-  useListener(window, "click", (/** @type {MouseEvent} */ { detail }) => detail > 0 && setTimeout(() => document.querySelector("dialog") || focusPage()));
+  useListener(window, "click", (/** @type {MouseEvent} */ { detail }) => detail > 0 && setTimeout(() => hasDialog() || focusPage()));
   const choice = (/** @type {"in" | "out"} */ one) =>
     html`<button type="button" aria-pressed=${one === direction} onClick=${() => setDirection(one)}>${t(`gate-way-${one}`)}</button>`;
   return html`<main id="main" tabindex="-1" class="gate ${answer ? "has-answer" : ""}">
     <header>
       <div><h1>${t("gate-name", { gate })}</h1><p class="soft">${terms?.name}</p></div>
-      ${terms && html`<p class="gate-count figures"><b class="headline">${count(scanner.admitted())}</b> ${t("gate-of", { count: terms.issued })}</p>`}
+      ${terms &&
+      html`<p class="gate-count figures"><b class="headline">${count(scanner.admitted())}</b> ${t("gate-of", { count: terms.issued })}</p>`}
     </header>
     ${hasExit && html`<div class="gate-way" role="group" aria-label=${t("gate-way")}>${choice("in")}${choice("out")}</div>`}
-    <${Camera} found=${(/** @type {string} */ text) => open || scan({ code: codeIn(text) }, true)} />
+    <${Camera} found=${(/** @type {string} */ text) => scan({ code: codeIn(text) }, true)} />
     <div class="gate-status">
       ${undone && html`<${Undone} scanner=${scanner} line=${undone} />`}
       <${Status} scanner=${scanner} isStored=${isStored} isChecking=${isChecking} />
@@ -141,8 +145,7 @@ function Door({ scanner, gate }) {
       <button type="button" class="button outline" onClick=${() => setOpen("recent")}>${t("gate-recent")}</button>
     </div>
     ${answer && html`<${Verdict} scanner=${scanner} answer=${answer} close=${() => setAnswer(null)} undo=${undo} />`}
-    ${open === "find" &&
-    html`<${DoorList} scanner=${scanner} direction=${direction} admit=${(/** @type {string} */ ticket) => submit({ ticket })} close=${close} />`}
+    ${open === "find" && html`<${DoorList} scanner=${scanner} direction=${direction} admit=${admit} close=${close} />`}
     ${open === "recent" && html`<${Recent} scanner=${scanner} undo=${undo} close=${close} />`}
   </main>`;
 }
@@ -170,7 +173,7 @@ function Status({ scanner, isStored, isChecking }) {
 /** @param {{scanner: Scanner}} props */
 function Uploads({ scanner: { log, stuck } }) {
   const unsent = log.unsent();
-  const refused = stuck.map((post) => ({ gate: post.gate, count: unsent.filter((line) => isSamePost(line, post)).length }));
+  const refused = stuck.map((post) => ({ gate: gateName(post.gate), count: unsent.filter((line) => isSamePost(line, post)).length }));
   return html`${unsent.length > 0 && html`<p><b>${t("gate-to-upload", { count: unsent.length })}</b></p>`}
     ${refused.map((facts) => html`<p class="notice error">${t("gate-stuck", facts)}</p>`)}`;
 }

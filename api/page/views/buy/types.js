@@ -20,7 +20,9 @@ function brokenCondition(types, names) {
 /** In the order of the hold's tickets. @param {Hold} hold */
 const labelsOf = ({ seats, areas = [] }) => [
   ...seats.map(({ row = "", name = "" }) => t("row-seats", { row, seats: name, count: 1 })),
-  ...areas.flatMap(({ area = "", quantity = 1 }) => Array.from({ length: quantity }, (_, at) => t("types-place", { area, number: at + 1 }))),
+  ...areas.flatMap(({ area = "", quantity = 1 }) =>
+    Array.from({ length: quantity }, (_, at) => t("types-place", { area, number: at + 1 })),
+  ),
 ];
 
 /** @param {{event: FullEvent, hold: Hold, checkout: Checkout, isPaying: boolean}} props */

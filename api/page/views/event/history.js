@@ -23,10 +23,12 @@ export function PriceHistory({ event, levels }) {
 }
 
 /** @param {{event: string, levels: Schema<"LevelPrice">[]}} props fixed prices that have changed */
-export const Corrections = ({ event, levels }) => levels.map((level) => html`<${Fixed} key=${level.level} event=${event} level=${level} />`);
+export const Corrections = ({ event, levels }) =>
+  levels.map((level) => html`<${Fixed} key=${level.level} event=${event} level=${level} />`);
 
 /** @param {{event: string, level: Schema<"LevelPrice">}} props */
-const Fixed = ({ event, level }) => html`<${Correction} level=${level} change=${useChanges(event, level).changes.findLast(isCorrection)} />`;
+const Fixed = ({ event, level }) =>
+  html`<${Correction} level=${level} change=${useChanges(event, level).changes.findLast(isCorrection)} />`;
 
 /** @param {Schema<"PriceChange">} change */
 const isCorrection = ({ corrected_price: price, from, to }) => price !== undefined && from !== to;
@@ -36,7 +38,8 @@ function Correction({ level: { name, price }, change }) {
   if (!change) return null;
   const [from, to] = [change.from, change.to].map((amount) => money({ ...price, amount }));
   return html`<p class="hint">
-    ${t("price-corrected", { level: name, from, to, date: shortDate(change.at) })} ${change.reason && t("price-reason", { reason: change.reason })}
+    ${t("price-corrected", { level: name, from, to, date: shortDate(change.at) })}${" "}
+    ${change.reason && t("price-reason", { reason: change.reason })}
   </p>`;
 }
 

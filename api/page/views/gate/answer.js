@@ -10,6 +10,9 @@ import { html } from "../../vendor/preact.js";
 
 const [TICK, CROSS] = ["M10 54 38 82 90 20", "M18 18 82 82M82 18 18 82"];
 
+/** A name without the word that the texts put before it, so that none says "gate Gate 2". @param {string} name */
+export const gateName = (name) => name.replace(/^(gate|eingang)\s+/i, "");
+
 /** `Row 7, seat 12`, or the area. @param {Line["place"]} place */
 export const seatText = (place) => (place?.seat ? t("gate-seat", place) : place?.section || t("gate-valid"));
 
@@ -33,7 +36,7 @@ export function doorsText(scanner) {
 /** What is wrong, and what the steward can do. @param {Scanner} scanner @param {Refusal} refusal @returns {string[]} */
 export function refusalTexts(scanner, { reason, used }) {
   const times = scanner.terms?.entry.times;
-  const last = used && { time: whenText(scanner, used.at), gate: used.gate };
+  const last = used && { time: whenText(scanner, used.at), gate: gateName(used.gate) };
   if (reason === "already_used" && last) {
     return times ? [t("gate-used-up", { times }), t("gate-last-scan", last)] : [t("gate-in-since", last), t("gate-do-already_used")];
   }
@@ -53,13 +56,14 @@ export function Verdict({ scanner, answer, close, undo }) {
       <svg viewBox="0 0 100 100" aria-hidden="true"><path d=${line ? TICK : CROSS} /></svg>
       <p class="gate-word">${t(!line ? "gate-refused" : line.kind === "in" ? "gate-admitted" : "gate-left")}</p>
       <h2>${title}${line && type && html`<br />${type}`}</h2>
-      ${line?.kind === "in" && note && html`<p class="gate-note">${note}</p>`}
       ${advice && html`<p class="gate-advice">${advice}</p>`}
+      ${line?.kind === "in" && note && html`<p class="gate-note">${note}</p>`}
       <p>${facts.filter(Boolean).join(" · ")}</p>
       ${answer.isOffline && html`<p>${t(line && !place ? "gate-not-listed" : "gate-decided-here")}</p>`}
     </div>
     <div class="gate-buttons">
-      ${line && scanner.log.mayUndo(line) && html`<button type="button" class="button outline" onClick=${() => undo(line)}>${t("gate-undo")}</button>`}
+      ${line && scanner.log.mayUndo(line) &&
+      html`<button type="button" class="button outline" onClick=${() => undo(line)}>${t("gate-undo")}</button>`}
       <button type="button" class="button" onClick=${close}>${t("gate-next")}</button>
     </div>
   </section>`;

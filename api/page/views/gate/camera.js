@@ -57,7 +57,8 @@ async function film(video, signal, found) {
     await video.play();
     while (!signal.aborted) {
       if (!stream.active) throw new Error("the camera has stopped");
-      const text = video.readyState >= video.HAVE_CURRENT_DATA && video.videoWidth > 0 && (await (await (reader ??= createReader()))(video));
+      const hasPicture = video.readyState >= video.HAVE_CURRENT_DATA && video.videoWidth > 0;
+      const text = hasPicture && (await (await (reader ??= createReader()))(video));
       if (text && !signal.aborted) found(text);
       await new Promise((done) => setTimeout(done, PAUSE));
     }
@@ -91,7 +92,8 @@ export function Camera({ found }) {
   return html`<div class="gate-camera ${isOn ? "is-on" : ""}">
     <video ref=${video} muted playsinline hidden=${!isOn} aria-hidden="true" />
     ${trouble && html`<p role="alert">${t(`gate-camera-${trouble}`)}</p>`}
-    ${navigator.mediaDevices && html`<button type="button" class="button" onClick=${toggle}>${t(isOn ? "gate-stop" : "gate-start")}</button>`}
+    ${navigator.mediaDevices &&
+    html`<button type="button" class="button" onClick=${toggle}>${t(isOn ? "gate-stop" : "gate-start")}</button>`}
     ${!isOn && html`<p class="hint">${t("gate-hand-scanner")}</p>`}
   </div>`;
 }

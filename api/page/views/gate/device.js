@@ -33,7 +33,11 @@ export function signal(name) {
   tone.stop(at);
 }
 
-/** Calls the newest `listener`. @template {Event} E @param {EventTarget | undefined} target @param {string} name @param {(event: E) => unknown} listener */
+/**
+ * Calls the newest `listener`.
+ * @template {Event} E
+ * @param {EventTarget | undefined} target @param {string} name @param {(event: E) => unknown} listener
+ */
 export function useListener(target, name, listener) {
   const newest = useRef(listener);
   newest.current = listener;

@@ -40,7 +40,8 @@ export function DoorList({ scanner, direction, admit, close }) {
   if (!readAt.list) status = t(scanner.hasClosed() ? "gate-list-deleted" : scanner.isOffline ? "gate-list-missing" : "gate-list-loading");
   else if (query.trim()) status = t(found.length > SHOWN_MAX ? "gate-found-many" : "gate-found", { count: found.length });
   return html`<${Dialog} title=${t("gate-find")} close=${close}>
-    <${Field} label=${t("gate-search")} type="search" required=${false} autocomplete="off" spellcheck=${false} value=${query} onInput=${onInput} />
+    <${Field} label=${t("gate-search")} type="search" required=${false} autocomplete="off" spellcheck=${false}
+      value=${query} onInput=${onInput} />
     <p class="hint" role="status">${status}</p>
     <ul class="gate-list">${found.slice(0, SHOWN_MAX).map(item)}</ul>
   <//>`;
@@ -68,7 +69,9 @@ export function Recent({ scanner, undo, close }) {
         ${stateOf(scanner, line)}
       </div>
       ${log.mayUndo(line) &&
-      html`<button type="button" class="button outline" aria-describedby="about-${line.nonce}" onClick=${() => undo(line)}>${t("gate-undo")}</button>`}
+      html`<button type="button" class="button outline" aria-describedby="about-${line.nonce}" onClick=${() => undo(line)}>
+        ${t("gate-undo")}
+      </button>`}
     </li>`;
   return html`<${Dialog} title=${t("gate-recent")} close=${close}>
     ${lines.length === 0 && html`<p class="soft">${t("gate-no-scans")}</p>`}

@@ -30,7 +30,8 @@ const BATCH = 100;
 export const isSamePost = (a, b) => a.event === b.event && a.gate === b.gate;
 
 /** Whether a node has answered, and will give the same answer again. @param {unknown} error @returns {error is ApiError} */
-export const isRefusal = (error) => error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
+export const isRefusal = (error) =>
+  error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
 
 /** @param {Pick<Line, "code" | "ticket">} line */
 export const shownIn = ({ code, ticket }) => (code ? { code } : { ticket });
@@ -89,7 +90,10 @@ export class Log {
     if (old.size > 0) await this.store.remove([...old]);
   }
 
-  /** Sends the lines of one gate, in order. Fails at the first that must be sent again. @param {import("../../api.js").Api} api @param {Post} post */
+  /**
+   * Sends the lines of one gate, in order. Fails at the first that must be sent again.
+   * @param {import("../../api.js").Api} api @param {Post} post
+   */
   async upload(api, post) {
     for (;;) {
       const lines = this.unsent().filter((line) => isSamePost(line, post)).slice(0, BATCH);

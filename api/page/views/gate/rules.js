@@ -69,8 +69,8 @@ const PLAIN = { ß: "ss", ø: "o", ł: "l", đ: "d", ð: "d", ı: "i", æ: "ae",
 
 /** Words without case and accents, with a space before and after each. @param {string} text */
 function fold(text) {
-  const letters = text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "").replace(/[ßøłđðıæœþ]/g, (letter) => PLAIN[letter]);
-  return ` ${letters} `.replace(/[^\p{L}\p{N}]+/gu, " ");
+  const letters = text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "");
+  return ` ${letters} `.replace(/[ßøłđðıæœþ]/g, (letter) => PLAIN[letter]).replace(/[^\p{L}\p{N}]+/gu, " ");
 }
 
 /** @type {WeakMap<Listed, string>} */

@@ -12,6 +12,7 @@ import { decide, listedUse, undone } from "./rules.js";
 /**
  * @typedef {Post & {token: string, ended?: "expired" | "closed"}} Access
  * @typedef {{ticket?: string, place?: Line["place"], type?: string, note?: string, isOffline?: boolean}} Details
+ * @typedef {{scan: Schema<"Scan">} | {error: import("../../api.js").ApiError}} Reply
  * @typedef {Details & ({line: Line} | Refusal)} Answer
  */
 
@@ -73,7 +74,8 @@ export class Scanner {
     if (link) await this.store.set("links", this.links);
     const event = this.access?.event;
     [this.api, this.stuck] = [this.client(this.access), []];
-    [this.terms, this.readAt.terms, this.api.clockAhead] = event && terms?.event === event ? [terms.terms, terms.at, terms.clockAhead] : [undefined, 0, 0];
+    const own = event && terms?.event === event ? terms : { at: 0, clockAhead: 0 };
+    [this.terms, this.readAt.terms, this.api.clockAhead] = [own.terms, own.at, own.clockAhead];
     if (list && list.event !== event) await this.dropList();
     else this.takeList(list?.tickets ?? [], list?.at ?? 0);
     await this.log.prune((line) => line.event !== event);
@@ -102,19 +104,19 @@ export class Scanner {
     if (asked && !reply) this.isOffline = true;
     const answer = await (reply ? this.follow(line, reply) : this.decideAlone(line, pass));
     // The node may still admit someone who was sent away. Their ticket must stay unused.
-    if (!reply && "reason" in answer) asked?.then((late) => late && "scan" in late && this.takeBack(line, late.scan)).catch(() => {});
+    if (!reply && "reason" in answer) asked?.then((late) => this.takeBack(line, late)).catch(() => {});
     if (!reply) this.sync();
     const isGenuine = !("reason" in answer && ["bad_code", "unverified"].includes(answer.reason));
     return { ...(isGenuine && this.detailsOf(ticket)), ...answer, isOffline: !reply };
   }
 
-  /** @param {Line} line @returns {Promise<{scan: Schema<"Scan">} | {error: import("../../api.js").ApiError} | null>} */
+  /** @param {Line} line @returns {Promise<Reply | null>} */
   ask(line) {
     const body = { ...shownIn(line), event: line.event, gate: line.gate, nonce: line.nonce, direction: line.kind };
     return this.api.request("POST", "/scan", { body }).then((scan) => ({ scan }), (error) => (isRefusal(error) ? { error } : null));
   }
 
-  /** @param {Line} line @param {NonNullable<Awaited<ReturnType<Scanner["ask"]>>>} reply @returns {Promise<Answer>} */
+  /** @param {Line} line @param {Reply} reply @returns {Promise<Answer>} */
   async follow(line, reply) {
     if ("scan" in reply) {
       const { seat, area, entries, ticket_type: type, gate_note: note } = reply.scan;
@@ -125,7 +127,8 @@ export class Scanner {
       return { line: sent, place, type, note };
     }
     const { code, problem } = reply.error;
-    if (code !== "ticket_refused") return { reason: (await this.end(reply.error)) ?? (code === "event_archived" ? "outside_doors" : "failed") };
+    if (code === "event_archived") return { reason: "outside_doors" };
+    if (code !== "ticket_refused") return { reason: (await this.end(reply.error)) ?? "failed" };
     if (!problem.used_at) return { reason: problem.reason };
     const isInside = problem.reason === "already_used";
     const entries = Math.max(this.useOf(line.ticket)?.entries ?? 1, (isInside && this.terms?.entry.times) || 1);
@@ -149,10 +152,11 @@ export class Scanner {
     return this.log.add(made).then(() => ({ line: made }), () => ({ reason: "not_stored" }));
   }
 
-  /** @param {Line} line @param {Schema<"Scan">} scan */
-  async takeBack(line, scan) {
+  /** @param {Line} line @param {Reply | null} late */
+  async takeBack(line, late) {
+    if (!late || !("scan" in late)) return;
     const isRepeated = this.log.lines.some(({ ticket, at }) => ticket === line.ticket && at > line.at);
-    const answer = await this.follow(line, { scan });
+    const answer = await this.follow(line, late);
     if ("line" in answer && !isRepeated) await this.undo(answer.line);
   }
 
@@ -181,7 +185,8 @@ export class Scanner {
 
   /** How many tickets have admitted, at all gates. */
   admitted() {
-    const isNew = (/** @type {Line} */ line) => line.event === this.terms?.event && !line.conflict && (line.sentAt ?? Infinity) > this.readAt.terms;
+    const isNew = (/** @type {Line} */ line) =>
+      line.event === this.terms?.event && !line.conflict && (line.sentAt ?? Infinity) > this.readAt.terms;
     const step = (/** @type {Line} */ { kind, after }) => Number(kind === "in" && after?.entries === 1) - Number(kind === "undo" && !after);
     return Math.max(0, this.log.lines.filter(isNew).reduce((sum, line) => sum + step(line), this.terms?.admitted ?? 0));
   }
@@ -296,7 +301,11 @@ export class Scanner {
   }
 }
 
-/** The result of a promise, or null if it takes too long. @template T @param {number} ms @param {Promise<T>} promise @returns {Promise<T | null>} */
+/**
+ * The result of a promise, or null if it takes too long.
+ * @template T
+ * @param {number} ms @param {Promise<T>} promise @returns {Promise<T | null>}
+ */
 function within(ms, promise) {
   return new Promise((done) => {
     const timer = setTimeout(done, ms, null);
