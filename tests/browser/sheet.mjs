@@ -10,6 +10,7 @@ import { buyStates } from "./buy-states.mjs";
 import { BASE_URL, buy, call, createPerson, STAFF_EMAIL, STAFF_PASSWORD } from "./cluster.mjs";
 import { consoleStates } from "./console-states.mjs";
 import { DESKTOP, launch, logIn, openPage, PHONE } from "./devices.mjs";
+import { gateStates } from "./gates.mjs";
 
 const DARK = { colorScheme: "dark", locale: "de-DE" };
 const SHARP = { deviceScaleFactor: 1.5 };
@@ -70,6 +71,7 @@ async function walk(page, variant, fan) {
   await visit("seats-arena", `/e/${kinds.event.id}/seats`, ".offer");
   await visit("seats-stadium", `/e/${stadium.id}/seats`, ".offer");
   await buyStates(page, shoot, seated);
+  if (process.env.STAFF_EMAIL) await gateStates(page, shoot);
 
   const admin = { email: STAFF_EMAIL, password: STAFF_PASSWORD };
   if (STAFF_EMAIL) await consoleStates(page, shoot, admin, { seated, queue: kinds["event-queue"] });

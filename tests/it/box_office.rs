@@ -40,7 +40,7 @@ async fn export(staff: &Client, path: &str) -> Vec<Vec<String>> {
 async fn audited(event: &str, object: &str) -> Vec<String> {
     let (operator, mut found) = (cluster().client(1, Role::Operator), Vec::new());
     for group in [0, cluster().group_of_event(event)] {
-        found.extend(entries(&operator, group, "done", |entry| entry["object"] == object).await);
+        found.extend(entries(&operator, group, "done", |entry| entry["target"] == object).await);
     }
     found.iter().filter_map(|entry| Some(format!("{} {}", entry["action"].as_str()?, entry["detail"].as_str()?))).collect()
 }

@@ -38,7 +38,7 @@ fn in_hours(hours: i64) -> String {
 async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wrong() {
     let staff = coordinator();
     let wrong = json!({
-        "name": "", "starts_local": "2031-03-30T02:30", "prices": 1, "performers": ["New Band", "per_00000000000000000000000000"],
+        "name": "", "starts_local": "2031-03-30T02:30", "prices": 1, "performers": ["New Band", "prf_00000000000000000000000000"],
         "venue": {"name": "The Cellar", "time_zone": "Europe/Berlin"}, "hold_ttl_s": 0, "ticket_types": [{"name": "Child"}],
     });
     let refused = staff.post("/event", &club(wrong)).await.problem(422, "validation_failed");

@@ -302,7 +302,11 @@ async fn gates_work_offline_and_upload_scans_later() {
     let report = staff.get(&format!("/event/{event}/scan")).await.expect(200);
     assert_eq!((&report["issued"], &report["admitted"], &report["inside"]), (&2.into(), &2.into(), &2.into()), "{report}");
     assert_eq!(report["conflict_count"], 3, "{report}");
-    assert_eq!(report["gates"][0], json!({"gate": "North", "in": 3, "out": 1, "refused": 0, "users": [], "is_closed": false}), "{report}");
+    assert_eq!(
+        report["gates"][0],
+        json!({"gate": "North", "in": 3, "out": 1, "refused": 0, "undone": 0, "users": [], "is_closed": false}),
+        "{report}"
+    );
     let reasons = report["conflicts"]["data"].as_array().expect("a list").iter().map(|one| one["reason"].as_str().expect("a reason"));
     // Scans of different tickets are recorded concurrently, in any order.
     let mut reasons: Vec<&str> = reasons.collect();

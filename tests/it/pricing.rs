@@ -152,8 +152,9 @@ async fn a_policy_can_change_only_within_its_bounds() {
         (&seen["policy"]["type"], &seen["floor"]["amount"], &seen["ceiling"]["amount"]),
         (&json!("demand"), &json!(900), &json!(1500))
     );
-    // On sale, the price range can become narrower, but not wider.
-    let refused = change(&staff, &event, demand(800, 1500)).await.problem(409, "field_frozen");
+    // Once the level has a buyer, its highest price cannot rise.
+    let _ = shop::hold(&buyer(1), &event, &[0]).await.expect(201);
+    let refused = change(&staff, &event, demand(900, 1600)).await.problem(409, "field_frozen");
     assert_eq!(refused["pointer"], "/policy");
     let narrow = change(&staff, &event, demand(1200, 1400)).await.expect(200);
     assert_eq!((&narrow["levels"][0]["price"]["amount"], &narrow["levels"][0]["floor"]["amount"]), (&json!(1200), &json!(900)));

@@ -53,7 +53,7 @@ async fn a_code_reduces_the_price_and_refunds_return_the_paid_amount() {
     let gone = somebody.delete(&path).await;
     assert_eq!(gone.status, 204, "{}", gone.text);
     let seen = code(&staff, &event, "TENTH").await;
-    assert_eq!((&seen["uses"], &seen["discount"]["spent"]["amount"]), (&json!({"held": 0, "sold": 1}), &json!(300)));
+    assert_eq!((&seen["uses"], &seen["discount"]["spent"]["amount"]), (&json!({"held": 0, "sold": 1, "tickets": 3}), &json!(300)));
     let list = staff.get(&format!("/event/{event}/promo")).await.expect(200);
     assert_eq!(list["data"][0], seen);
 }
@@ -127,7 +127,7 @@ async fn concurrent_holds_never_exceed_the_uses_of_a_code() {
     let responses = futures::future::join_all(tries).await;
     assert_eq!(responses.iter().filter(|status| **status == 201).count(), 5, "{responses:?}");
     assert!(responses.iter().all(|status| matches!(status, 201 | 422)), "{responses:?}");
-    assert_eq!(code(&staff, &event, "FIRST5").await["uses"], json!({"held": 5, "sold": 0}));
+    assert_eq!(code(&staff, &event, "FIRST5").await["uses"], json!({"held": 5, "sold": 0, "tickets": 5}));
 }
 
 #[tokio::test]

@@ -109,6 +109,8 @@ pub struct SaleView {
     pub seats: u32,
     /// The lowest price of a free seat or place, in minor units.
     pub from_price: Option<u64>,
-    /// The present price of each level, in minor units, if prices can change; empty = they are those of the event's terms.
+    /// The present price of each level, in minor units; empty if the event is archived.
     pub prices: Vec<u64>,
+    /// Whether a price can change by itself.
+    pub has_moving_prices: bool,
 }

@@ -147,7 +147,7 @@ pub struct EventOut<'a> {
     layout: Text<PlanHash>,
     /// The current prices.
     prices: Vec<PriceOut>,
-    /// Whether a price can change. GET /event/{id}/price has the details.
+    /// Whether a price can change by itself. GET /event/{id}/price has the details.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     moving_prices: bool,
     /// The price policies of a draft, by level.
@@ -292,7 +292,7 @@ impl<'a> EventOut<'a> {
                 .enumerate()
                 .map(|(level, &amount)| PriceOut { level, price: money(amount, currency) })
                 .collect(),
-            moving_prices: !event.terms.pricing.is_empty() || view.sale.as_ref().is_some_and(|sale| !sale.prices.is_empty()),
+            moving_prices: view.sale.as_ref().map_or(!event.terms.pricing.is_empty(), |sale| sale.has_moving_prices),
             pricing: event.terms.pricing.iter().filter(|_| event.status == EventStatus::Draft).map(PricePolicyOut::new).collect(),
             ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
             tax_bps: event.tax_bps,

@@ -51,8 +51,8 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/gate/{name}/token", COORDINATOR, EVENTS, create_token)
         .summary("createGateToken", "Let a steward without an account scan at a gate")
         .description(
-            "Creates or opens the gate, and registers a new user id there. The token can do nothing but scan. It admits nobody and reads no \
-             names once the doors have closed, but lasts a day longer, so that offline scans can be uploaded. It lasts at most 30 days. \
+            "Creates or opens the gate, and registers a new user id there. The token can do nothing but scan. It admits nobody and reads \
+             no names once the doors have closed, but lasts a day longer, so that offline scans can be uploaded. It lasts at most 30 days. \
              Closing the gate ends it.",
         )
         .response(201, "The token.")

@@ -54,7 +54,10 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/price/preview", COORDINATOR, EVENTS, preview)
         .no_idempotency_key()
         .summary("previewPrices", "Simulate a price policy")
-        .description("Calculates prices for a given course of sales, with linear interpolation between its points. Works for drafts, too. Changes nothing.")
+        .description(
+            "Calculates prices for a given course of sales, with linear interpolation between its points. Works for drafts, too. \
+             Changes nothing.",
+        )
         .request(json!({"level": 0, "course": [{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 50}]}))
         .response(200, "The simulated prices and revenue.")
         .read();

@@ -154,6 +154,7 @@ fn sale() -> SaleView {
         capacity: 120,
         from_price: Some(9_900),
         prices: Vec::new(),
+        has_moving_prices: false,
     }
 }
 

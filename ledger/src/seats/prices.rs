@@ -240,9 +240,9 @@ impl EventSale {
         self.prices.levels.iter().map(|level| level.now.version).collect()
     }
 
-    /// Whether the event has price records, because a price can change or a policy was set.
+    /// Whether a price can change by itself.
     pub fn has_moving_prices(&self) -> bool {
-        !self.prices.is_fixed()
+        self.prices.levels.iter().any(|level| level.now.policy != Policy::Fixed)
     }
 
     /// The price of a level, with everything that is public about it.

@@ -186,7 +186,7 @@ impl SeatLedger {
         now: Now,
     ) -> Option<Reply<SeatOutcome>> {
         let sale = self.event(event)?;
-        // A closed sale can reopen, and a late copy of the hold could then succeed.
+        // A closed sale is not final: it can reopen before another copy of the hold reaches the log.
         let is_final = sale.head.state == SaleState::Cancelled;
         let is_over = named.is_some_and(|named| sale.round.is_over(named)) && sale.has_ordinary(choice);
         (is_final || is_over).then(|| self.first_reply_or(request, || sale.refusal(now)))

@@ -45,6 +45,7 @@ pub(super) fn archived_sale(stub: &Stub, index: u64) -> SaleView {
         seats: 0,
         from_price: stub.from_price,
         prices: Vec::new(),
+        has_moving_prices: false,
     }
 }
 

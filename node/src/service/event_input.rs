@@ -53,6 +53,10 @@ impl Service {
     ) -> BackendResult<()> {
         let cx = write.cx;
         let old = if event.version == 0 { None } else { Some(self.own_event(cx, write.caller, event.id).await?) };
+        // The catalog would refuse it too, but only after its venue and performers were created.
+        if let Some(current) = old.as_ref().map(|old| old.version).filter(|current| *current != event.version) {
+            return Err(Failure::Rejected(Rejection::VersionMismatch { current }, self.fresh(cx, CATALOG).await?.0));
+        }
         let prices = |terms: &SaleTerms| (terms.currency, terms.prices.clone(), terms.pricing.clone());
         let has_new_prices = old.as_ref().is_none_or(|old| prices(&old.terms) != prices(&event.terms));
         let are_prices_valid = event.terms.currency != Currency::NONE && !problems.iter().any(|one| one.pointer.starts_with("/pric"));

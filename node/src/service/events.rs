@@ -257,7 +257,8 @@ impl Service {
             capacity: totals.total(),
             seats: sale.plan_index().seat_count(),
             from_price: sale.from_price(),
-            prices: if sale.has_moving_prices() { sale.prices() } else { Vec::new() },
+            prices: sale.prices(),
+            has_moving_prices: sale.has_moving_prices(),
         })
     }
 

@@ -70,7 +70,11 @@ impl<'r> Probes<'_, 'r> {
         let mut ask = Ask::new(operation);
         for parameter in operation.parameters.iter().filter(|parameter| parameter["name"] != "Idempotency-Key") {
             if parameter["required"] == true || parameter["name"] == "q" {
-                let text = if parameter["name"] == "If-Match" { "\"1\"".to_owned() } else { self.maker.parameter(parameter) };
+                let text = match parameter["name"].as_str() {
+                    Some("If-Match") => "\"1\"".to_owned(),
+                    Some("promo") => "TENTH".to_owned(),
+                    _ => self.maker.parameter(parameter),
+                };
                 ask.put(parameter, &text);
             }
         }
@@ -220,7 +224,10 @@ impl<'r> Probes<'_, 'r> {
             self.talk.expect(&who, operation, &ask, 415, "unsupported_media_type").await;
         }
         // These operations accept larger bodies.
-        if !matches!(operation.id.as_str(), "putPlan" | "importEvents" | "uploadScans" | "uploadMedia") {
+        if !matches!(
+            operation.id.as_str(),
+            "putPlan" | "createLayout" | "createEvent" | "changeEvent" | "importEvents" | "uploadScans" | "uploadMedia"
+        ) {
             let ask = plain.with_body(vec![b' '; 64 * 1024 + 1]);
             self.talk.expect(&who, operation, &ask, 413, "payload_too_large").await;
         }
@@ -268,7 +275,9 @@ impl<'r> Probes<'_, 'r> {
     /// Checks that a sufficient role is not refused, and that a valid structure is not reported as an error.
     fn check_fair(&mut self, operation: &Operation, role: Option<Role>, ask: &Ask, response: &ActualResponse) {
         // Coordinators must not change the venues and performers of others, which a random id may name.
-        let belongs_to_others = response.json()["detail"].as_str().is_some_and(|detail| detail.contains("belongs to another organiser"));
+        let detail = response.json()["detail"].to_string();
+        let belongs_to_others =
+            ["another organiser", "other organisers", "only operators can change"].iter().any(|words| detail.contains(words));
         let is_refused = matches!(response.code().as_str(), "unauthenticated" | "forbidden") && !belongs_to_others;
         if is_refused && operation.role.is_some_and(|least| role >= Some(least)) {
             self.talk.complain(operation, ask, response, "turned away, though the role suffices");

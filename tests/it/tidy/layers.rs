@@ -10,13 +10,13 @@ const API: &str = "
     connections content_policy text wake api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
     auth change_message live page_cache queue_page state refusal
-    endpoint extract response assets authenticate page_response route shop client
+    endpoint extract response export assets authenticate page_response route shop client
     exchange middleware fast_path shedding openapi router api server
 ";
 
 const LEDGER: &str = "
     planted codec money time states ids demand limits cow digest merkle queue
-    pricing plan promos tickets level orders change
+    pricing plan promos ticket_types tickets level orders change
     snapshot journal audit members backups webhooks outcome command
     requests blobs outbox machine
     accounts catalog seats
