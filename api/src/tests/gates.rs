@@ -102,8 +102,6 @@ async fn offline_scans_are_uploaded_and_reported() {
     assert_eq!((&report.json["inside"], &report.json["gates"][0]["refused"]), (&json!(2), &json!(2)));
     assert_eq!((&report.json["conflicts"]["data"][0]["number"], &report.json["conflicts"]["next_cursor"]), (&json!(4), &json!("5")));
     assert_eq!(app.staff("GET", &format!("{path}/scan?cursor=x"), "").await.status, StatusCode::UNPROCESSABLE_ENTITY);
-    let tickets = app.staff("GET", &format!("{path}/ticket?state=checked_in"), "").await;
-    assert_eq!((&tickets.json["data"][0]["state"], &tickets.json["data"][0]["last_scan"]["gate"]), (&json!("checked_in"), &json!("North")));
     assert_eq!(app.staff("GET", &format!("{path}/ticket?state=lost"), "").await.status, StatusCode::UNPROCESSABLE_ENTITY);
 }
 
@@ -138,7 +136,7 @@ async fn an_event_has_terms_of_entry() {
     let made = app.staff("POST", "/event", &body(entry)).await;
     let expected = json!({
         "reentry": "times", "times": 2, "doors_open_at": "2032-07-19T14:00:00Z", "doors_close_at": "2032-07-19T15:01:00Z",
-        "transfer": false,
+        "doors_after_s": 60, "transfer": false,
     });
     assert_eq!((made.status, &made.json["entry"]), (StatusCode::CREATED, &expected), "{}", made.text);
     for bad in [

@@ -90,7 +90,7 @@ async fn a_preview_says_what_a_policy_would_do() {
     assert_eq!((&reply.json["revenue"]["amount"], &reply.json["prices"][1]["price"]), (&json!(250_000), &json!(14_000)));
     assert_eq!(reply.json["currency"], "EUR");
     // Without a policy, the preview uses the level's own.
-    let own = app.as_role(Role::Coordinator, "POST", &path, &json!({"level": "Stalls", "course": course}).to_string()).await;
+    let own = app.as_role(Role::Coordinator, "POST", &path, &json!({"level": "Gold", "course": course}).to_string()).await;
     assert_eq!((own.status.as_u16(), &own.json["policy"]["type"]), (200, &json!("demand")), "{}", own.text);
     for (bad, pointer) in [
         (json!({"level": 0, "course": []}), "/course"),

@@ -86,6 +86,7 @@ async fn an_event_is_created_changed_and_moved() {
     );
     app.fake.inner.lock().not_ready = true;
     assert_eq!(app.staff("POST", "/event", &body.to_string()).await.status, StatusCode::ACCEPTED);
+    app.fake.inner.lock().not_ready = false;
 
     let path = format!("/event/{}", event_id());
     let token = format!("authorization: Bearer {}", app.token(Role::Coordinator, 1));

@@ -35,7 +35,7 @@ async fn the_page_of_an_event_has_its_preview_and_its_data() {
 async fn drafts_and_unknown_events_get_the_page_without_an_event() {
     let app = TestApp::new();
     app.fake.inner.lock().draft = true;
-    for path in [format!("/e/{}", event_id()), "/e/evt_00000000000000000000000000/seats".into(), "/e/nonsense/queue".into()] {
+    for path in [format!("/e/{}", event_id()), "/e/evt_00000000000000000000000000/seats".into(), "/e/nonsense/seats".into()] {
         let page = app.get(&path).await;
         assert_eq!((page.status.as_u16(), page.header("cache-control")), (404, "private, no-store"), "{path}");
         assert_eq!(first_data(&page), json!({"site": {"name": "boxoffice"}}));
@@ -50,7 +50,8 @@ async fn each_page_preloads_its_view_and_only_the_checkout_allows_stripe() {
         ("/search?q=a", "search"),
         ("/e/ID", "event"),
         ("/e/ID/seats", "seats"),
-        ("/e/ID/queue", "queue"),
+        ("/console/event/ID", "console"),
+        ("/gate", "gate"),
         ("/checkout/ID/hld_1", "checkout"),
         ("/tickets", "tickets"),
         ("/tickets/tkt_1", "tickets"),
