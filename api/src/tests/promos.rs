@@ -21,7 +21,10 @@ async fn a_coordinator_creates_codes_and_sees_their_use() {
     assert_eq!(made.status, 201, "{}", made.text);
     assert_eq!((&made.json["code"], &made.json["percent_bps"], &made.json["active"]), (&json!("SUMMER-10"), &json!(1000), &json!(true)));
     assert_eq!(made.json["budget"], json!({"amount": 9000, "currency": "EUR", "decimals": 2}));
-    assert_eq!((&made.json["uses"], &made.json["discount"]["spent"]["amount"]), (&json!({"held": 1, "sold": 2, "tickets": 0}), &json!(600)));
+    assert_eq!(
+        (&made.json["uses"], &made.json["discount"]["spent"]["amount"]),
+        (&json!({"held": 1, "sold": 2, "tickets": 0}), &json!(600))
+    );
     assert!(made.header("location").ends_with("/promo/SUMMER-10"));
     let list = app.as_role(Role::Coordinator, "GET", &path("/promo"), "").await;
     assert_eq!((&list.json["data"][0]["amount"]["amount"], &list.json["next_cursor"]), (&json!(300), &json!("1")));
