@@ -137,7 +137,7 @@ async fn a_steward_without_an_account_admits_by_name_and_undoes_a_scan() {
     assert_eq!(audited(&event, listed["id"].as_str().expect("an id")).await, ["scan_undone North"]);
     assert!(audited(&event, &event).await.contains(&"data_exported door list".to_owned()));
     assert_eq!(staff.delete(&format!("/event/{event}/gate/North")).await.status, 204);
-    let _ = steward.get(&door_list).await.problem(404, "not_found");
+    let _ = steward.get(&format!("{door_list}?consistency=linearizable")).await.problem(404, "not_found");
 }
 
 #[tokio::test]

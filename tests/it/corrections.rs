@@ -1,11 +1,11 @@
 //! "Coordinators add events": in one call, and they can correct every mistake without changing what a buyer was promised.
 
-use boxoffice_tests::http::{Client, Reply, new_key};
-use boxoffice_tests::shop::{self, Terms, id};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
+use boxoffice_tests::shop::{self, Terms, eventually, id};
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use crate::shared::{buyer, coordinator};
+use crate::shared::{buyer, cluster, coordinator};
 
 /// The body of a club night, with further fields.
 pub fn club(more: Value) -> Value {
@@ -57,6 +57,30 @@ async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wro
 }
 
 #[tokio::test]
+async fn the_retry_of_a_deleted_draft_gets_a_definite_answer() {
+    let (staff, key, body) = (coordinator(), new_key(), club(json!({"draft": true})));
+    let draft = id(&staff.post_with("/event", &key, &body).await.expect(201));
+    assert_eq!(staff.delete(&format!("/event/{draft}")).await.status, 204);
+    let _ = staff.post_with("/event", &key, &body).await.problem(404, "not_found");
+}
+
+#[tokio::test]
+async fn imported_events_at_one_venue_have_their_own_capacities() {
+    let staff = coordinator();
+    let row = |capacity: u32| {
+        let venue = json!({"name": "The Barn", "city": "Ghent", "time_zone": "Europe/Brussels", "capacity": capacity});
+        let start = in_hours(capacity.into());
+        json!({"key": format!("barn {capacity}"), "name": "Dance", "starts_at": start, "venue": venue, "currency": "EUR", "price": 0})
+    };
+    let _ = staff.post("/event/import", &json!({"events": [row(100), row(500)]})).await.expect(200);
+    eventually("the sales", TIMEOUT, async || {
+        let events = staff.get("/user/event").await.expect(200)["data"].clone();
+        ([&events[0]["sale"]["capacity"], &events[1]["sale"]["capacity"]] == [100, 500]).then_some(())
+    })
+    .await;
+}
+
+#[tokio::test]
 async fn a_draft_is_listed_takes_every_field_and_can_be_deleted() {
     let staff = coordinator();
     let draft = id(&staff.post("/event", &club(json!({"draft": true, "prices": 250_000, "on_sale_at": in_hours(72)}))).await.expect(201));
@@ -96,6 +120,8 @@ async fn a_price_is_corrected_and_holds_keep_theirs() {
     assert_eq!(shop::pay(&early, &event, &hold).await.expect(200)["total"]["amount"], 2500);
     let history = staff.get(&format!("/event/{event}/price/history")).await.expect(200);
     assert_eq!((&history["data"][0]["corrected_price"], &history["data"][0]["reason"]), (&json!(2000), &json!("typo")));
+    let verified = cluster().command(&["price", "verify", &event]);
+    assert!(verified.status.success(), "{verified:?}");
 
     let _ = staff.post(&format!("/event/{event}/close"), &json!({})).await.expect(200);
     let _ = shop::hold(&late, &event, &[2]).await.problem(409, "sale_not_on");

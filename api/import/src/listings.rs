@@ -64,7 +64,7 @@ pub enum ListingError {
     Malformed(String),
     #[error("the format of the file is unknown. {FORMATS}")]
     UnknownFormat,
-    #[error("JSON-LD cannot be imported. {FORMATS}")]
+    #[error("is JSON-LD, which cannot be imported. {FORMATS}")]
     JsonLd,
     /// The file belongs into [`Options::stadiums`].
     #[error("the file lists stadiums, but no events. Import it together with the file of the matches")]

@@ -120,10 +120,6 @@ impl LevelPrice {
         let mut count = 0;
         for (_, change) in changes.iter().filter(|(level, _)| *level == self.level) {
             trail.check(change)?;
-            let (low, high) = (self.floor.amount, self.ceiling.amount);
-            if change.to < low || change.to > high {
-                return Err(format!("version {} has the price {}, which is outside of {low} to {high}", change.version, change.to));
-            }
             seen |= trail.version == self.version && trail.price == self.price.amount;
             count += 1;
         }

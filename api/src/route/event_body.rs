@@ -5,6 +5,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
+use boxoffice_import::Problems;
 use boxoffice_ledger::command::{Event, EventStatus, Organiser, Palette, Venue};
 use boxoffice_ledger::ids::{MediaHash, PerformerId};
 use boxoffice_ledger::limits::{
@@ -17,6 +18,7 @@ use boxoffice_ledger::ticket_types::TYPES_MAX;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -69,8 +71,9 @@ pub struct EventBody {
     #[schemars(length(max = TYPES_MAX))]
     ticket_types: Option<Vec<TicketTypeBody>>,
     /// The rate of the tax that the prices include, in basis points: 1900 is 19 %. 0 = no tax.
-    #[schemars(range(max = BPS))]
-    tax_bps: Option<u32>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u32>", range(max = BPS))]
+    tax_bps: Option<Option<u32>>,
     /// Most tickets per buyer; 0 = no limit. By default, 8.
     #[schemars(range(max = PER_USER_MAX))]
     per_user_limit: Option<u32>,
@@ -101,13 +104,14 @@ pub struct EventBody {
     /// The colours of its page, poster and tickets. If it was never set, they follow from the name.
     palette: Option<Named<Palette>>,
     /// The minimum age in years, which is shown to buyers; 0 = no limit.
-    #[schemars(range(max = MIN_AGE_MAX))]
-    min_age: Option<u8>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u8>", range(max = MIN_AGE_MAX))]
+    min_age: Option<Option<u8>>,
 }
 
 /// Prices in minor units: one for all levels, an array by level index, or an object by level name.
 #[derive(Debug, Deserialize, JsonSchema)]
-#[serde(untagged, expecting = "must be an amount in minor units, a list of amounts by level, or an object from level name to amount")]
+#[serde(untagged)]
 enum PricesBody {
     /// For all levels.
     Single(u64),
@@ -115,6 +119,9 @@ enum PricesBody {
     ByIndex(Vec<u64>),
     /// By level name.
     ByName(BTreeMap<String, u64>),
+    /// Anything else, such as 25.5. It is reported together with the other invalid values.
+    #[schemars(skip)]
+    Invalid(IgnoredAny),
 }
 
 /// The public contact for questions about an event.
@@ -129,11 +136,18 @@ pub struct OrganiserJson {
 }
 
 impl EventBody {
-    /// The event with these fields, and everything that is wrong with them. `venue` is that of an existing event.
+    /// The event with these fields and everything that is wrong with them, and the warnings about a new plan. `venue` is that of an
+    /// existing event.
     ///
     /// # Errors
     /// Only those of the backend.
-    pub async fn apply(self, app: &App, write: WriteContext, mut event: Event, venue: Option<&Venue>) -> HttpResult<EventInput> {
+    pub async fn apply(
+        self,
+        app: &App,
+        write: WriteContext,
+        mut event: Event,
+        venue: Option<&Venue>,
+    ) -> HttpResult<(EventInput, Problems)> {
         let mut check = Check::default();
         self.check_presence(&mut check, &event);
         let place = place::resolve(app, write, &mut check, &self, &mut event, venue).await?;
@@ -143,7 +157,10 @@ impl EventBody {
         terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
         self.check_sale_times(&mut check, &event, app.now());
         let performers = self.performers.as_deref().map(|texts| distinct(&mut check, "/performers", texts, PERFORMERS_MAX, performer));
-        Ok(EventInput { event, venue: place.new_venue, plan: place.new_plan, performers, problems: check.into_problems() })
+        Ok((
+            EventInput { event, venue: place.new_venue, plan: place.new_plan, performers, problems: check.into_problems() },
+            place.warnings,
+        ))
     }
 
     fn check_presence(&self, check: &mut Check, event: &Event) {
@@ -187,10 +204,10 @@ impl EventBody {
                 }),
             });
         }
-        check.range("/min_age", self.min_age.unwrap_or(0).into(), 0, MIN_AGE_MAX.into());
-        check.range("/tax_bps", self.tax_bps.unwrap_or(0).into(), 0, BPS.into());
-        event.min_age = self.min_age.or(event.min_age).filter(|age| *age > 0);
-        event.tax_bps = self.tax_bps.or(event.tax_bps).filter(|bps| *bps > 0);
+        check.range("/min_age", self.min_age.flatten().unwrap_or(0).into(), 0, MIN_AGE_MAX.into());
+        check.range("/tax_bps", self.tax_bps.flatten().unwrap_or(0).into(), 0, BPS.into());
+        event.min_age = self.min_age.unwrap_or(event.min_age).filter(|age| *age > 0);
+        event.tax_bps = self.tax_bps.unwrap_or(event.tax_bps).filter(|bps| *bps > 0);
         event.palette = self.palette.map(|palette| palette.0).or(event.palette);
     }
 
@@ -275,6 +292,11 @@ impl PricesBody {
     fn by_level(&self, check: &mut Check, plan: &Plan) -> Vec<u64> {
         let levels = &plan.levels;
         let prices = match self {
+            Self::Invalid(_) => {
+                let detail = "must be a whole amount in minor units, a list of them by level, or an object from level name to amount";
+                check.add_problem("/prices", "wrong_type", detail);
+                vec![0; levels.len()]
+            }
             Self::Single(price) => vec![*price; levels.len()],
             Self::ByIndex(prices) if prices.len() == 1 => prices.repeat(levels.len()),
             Self::ByIndex(prices) => {

@@ -2,16 +2,18 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use boxoffice_import::Problems;
 use boxoffice_ledger::command::{Event, EventStatus, SaleTerms};
 use boxoffice_ledger::ids::{EventId, PlanHash, VenueId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::event::{EventFile, EventOut};
 use super::event_body::EventBody;
+use super::venue::WarningOut;
 use crate::backend::{Context, EventView, Freshness, SavedEvent, WriteContext, Written};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
@@ -100,14 +102,14 @@ fn transitions(routes: &mut Routes) {
         .problems(&[VersionMismatch, FieldFrozen, WrongState, SaleMoveRefused]);
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<EventBody>) -> JsonResult<EventOut<'static>> {
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<EventBody>) -> JsonResult<SavedEventOut<'static>> {
     let terms = SaleTerms::new(Currency::NONE, Vec::new());
     let blank = Event::new(EventId(0), write.caller.user, VenueId(0), PlanHash([0; 32]), Timestamp(0), terms);
     let is_draft = body.draft == Some(true);
-    let mut input = body.apply(&app, write, blank, None).await?;
+    let (mut input, warnings) = body.apply(&app, write, blank, None).await?;
     input.event.status = if is_draft { EventStatus::Draft } else { EventStatus::Published };
     let done = app.backend.save_event(write, input).await?;
-    Ok(saved(&done, StatusCode::CREATED).location(format!("/event/{}", done.value.view.event.id)))
+    Ok(saved(&done, &warnings, StatusCode::CREATED).location(format!("/event/{}", done.value.view.event.id)))
 }
 
 async fn change(
@@ -116,13 +118,13 @@ async fn change(
     Path(file): Path<EventFile>,
     IfMatch(version): IfMatch,
     Json(body): Json<EventBody>,
-) -> JsonResult<EventOut<'static>> {
+) -> JsonResult<SavedEventOut<'static>> {
     let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
     let known = app.backend.managed_event(Context { freshness: Freshness::Linearizable, ..write.cx }, write.caller, event).await?.value;
     // Version 0 would ask for a new event. No event has the highest version, so that is refused as outdated.
     let event = Event { version: if version == 0 { u64::MAX } else { version }, ..Event::clone(&known.event) };
-    let input = body.apply(&app, write, event, Some(&known.venue)).await?;
-    Ok(saved(&app.backend.save_event(write, input).await?, StatusCode::OK))
+    let (input, warnings) = body.apply(&app, write, event, Some(&known.venue)).await?;
+    Ok(saved(&app.backend.save_event(write, input).await?, &warnings, StatusCode::OK))
 }
 
 async fn delete(State(app): State<App>, write: WriteContext, Path(file): Path<EventFile>) -> HttpResult<NoContent> {
@@ -158,8 +160,18 @@ fn written<T>(done: &Written<T>, view: &EventView) -> JsonResponse<EventOut<'sta
     JsonResponse::written(done, EventOut::new(view, Expand::default()).at(done.revision)).etag(view.event.version)
 }
 
-fn saved(done: &Written<SavedEvent>, status: StatusCode) -> JsonResponse<EventOut<'static>> {
-    written(done, &done.value.view).status(if done.value.ready { status } else { StatusCode::ACCEPTED })
+fn saved(done: &Written<SavedEvent>, warnings: &Problems, status: StatusCode) -> JsonResponse<SavedEventOut<'static>> {
+    let SavedEvent { view, ready } = &done.value;
+    let out = SavedEventOut { event: EventOut::new(view, Expand::default()).at(done.revision), warnings: WarningOut::list(warnings) };
+    JsonResponse::written(done, out).etag(view.event.version).status(if *ready { status } else { StatusCode::ACCEPTED })
+}
+
+/// An event with the warnings about the plan in the request.
+#[derive(Serialize, JsonSchema)]
+struct SavedEventOut<'a> {
+    #[serde(flatten)]
+    event: EventOut<'a>,
+    warnings: Vec<WarningOut>,
 }
 
 /// Body of `POST /event/{id}/publish`.

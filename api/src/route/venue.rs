@@ -211,7 +211,7 @@ struct StoredLayoutOut<'a> {
     capacity: u32,
     /// The names of its price levels.
     levels: Vec<&'a str>,
-    warnings: Vec<WarningOut<'a>>,
+    warnings: Vec<WarningOut>,
 }
 
 /// The problem for a refused upload. It names a fix if that fix alone corrects the upload.
@@ -324,16 +324,16 @@ impl<'a> VenueOut<'a> {
 struct VenuePlanOut<'a> {
     #[serde(flatten)]
     venue: VenueOut<'a>,
-    warnings: Vec<WarningOut<'a>>,
+    warnings: Vec<WarningOut>,
     warnings_total: usize,
 }
 
 /// A warning about an upload.
 #[derive(Serialize, JsonSchema)]
-struct WarningOut<'a> {
-    pointer: &'a str,
+pub struct WarningOut {
+    pointer: String,
     code: &'static str,
-    detail: &'a str,
+    detail: String,
 }
 
 impl<'a> VenuePlanOut<'a> {
@@ -342,10 +342,14 @@ impl<'a> VenuePlanOut<'a> {
     }
 }
 
-impl<'a> WarningOut<'a> {
+impl WarningOut {
     /// The first warnings.
-    fn list(problems: &'a Problems) -> Vec<Self> {
-        problems.listed.iter().map(|one| Self { pointer: &one.pointer, code: one.code.into_str(), detail: &one.detail }).collect()
+    pub fn list(problems: &Problems) -> Vec<Self> {
+        problems
+            .listed
+            .iter()
+            .map(|one| Self { pointer: one.pointer.clone(), code: one.code.into_str(), detail: one.detail.clone() })
+            .collect()
     }
 }
 

@@ -24,7 +24,7 @@ pub struct Takings {
     pub discounts: u64,
     /// What buyers got back or will, through the provider or from staff.
     pub refunded: u64,
-    /// Lost disputes.
+    /// Lost disputes. A bank can also take back what was refunded already.
     pub charged_back: u64,
     /// Disputes that are not decided yet. They are still part of the net amount.
     pub disputed: u64,
@@ -105,7 +105,7 @@ impl Order {
             }
         }
         for dispute in &self.disputes {
-            for (ordinal, part) in self.divide(dispute.amount.min(list.net), &[]) {
+            for (ordinal, part) in self.divide(dispute.amount, &[]) {
                 let takings = match dispute.state {
                     DisputeState::Lost => Takings { charged_back: part, ..Takings::default() },
                     DisputeState::Inquiry | DisputeState::Open => Takings { disputed: part, ..Takings::default() },
@@ -137,7 +137,7 @@ impl Order {
 /// The movements of an order so far.
 struct Movements {
     tax_bps: u32,
-    /// Their net amount, in minor units.
+    /// Their net amount in minor units, but at least zero.
     net: u64,
     all: Vec<Movement>,
 }

@@ -7,10 +7,13 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use alloc::format;
+
 use super::lifecycle::not_found;
 use super::pay::{Decision, wrong};
 use super::tickets::{Holder, hash_holder};
 use super::transaction::Transaction;
+use super::typed_prices::unaccompanied;
 use crate::change::TicketChange;
 use crate::command::Delivery;
 use crate::ids::{OrderId, TicketId, UserId};
@@ -159,7 +162,8 @@ impl Transaction<'_> {
         self.digest.add(hash_holder(ticket, holder));
     }
 
-    /// Whether the actor may void these tickets of an order. A buyer may not if one of them was used, transferred or offered.
+    /// Whether the actor may void these tickets of an order. A buyer may not if one of them was used, transferred or offered, or is the
+    /// company that another ticket needs.
     pub(crate) fn check_voidable(&self, order: &Order, ordinals: &[u16], actor: Actor) -> Result<(), Rejection> {
         if !matches!(actor, Actor::User(_)) {
             return Ok(());
@@ -173,7 +177,10 @@ impl Transaction<'_> {
                 return Err(wrong("a ticket was transferred or is offered"));
             }
         }
-        Ok(())
+        let kept = (0..).zip(order.tickets.iter()).filter(|(ordinal, ticket)| !ticket.void && !ordinals.contains(ordinal));
+        let tickets = kept.map(|(_, ticket)| (ticket.ticket_type, ticket.price > 0 || order.total == 0));
+        let Some(alone) = unaccompanied(&self.sale.terms, tickets) else { return Ok(()) };
+        Err(wrong(&format!("the ticket of the type \"{}\" needs a regular ticket: refund it first", alone.name)))
     }
 
     /// Removes the offers of tickets that were voided.

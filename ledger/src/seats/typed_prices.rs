@@ -12,7 +12,7 @@ use crate::ids::{HoldId, UserId};
 use crate::money::Money;
 use crate::orders::Actor;
 use crate::outcome::{Rejection, SeatOutcome};
-use crate::ticket_types::{TicketQuote, TypeNumber};
+use crate::ticket_types::{TicketQuote, TicketType, TypeNumber};
 
 impl Transaction<'_> {
     /// Gives each ticket of a hold a type. The box office is not bound by the conditions of the types.
@@ -33,7 +33,7 @@ impl Transaction<'_> {
             return Err(wrong("reduced tickets cannot be combined with a discount code"));
         }
         if !hold.is_in_person() {
-            check_conditions(terms, types)?;
+            check_conditions(terms, &quotes)?;
             let total = quotes.iter().fold(0_u64, |sum, quote| sum.saturating_add(quote.price)).saturating_sub(hold.discount());
             if !bounds.allow(total) {
                 let total = Money { amount: total, currency: terms.currency };
@@ -65,17 +65,28 @@ fn quote(hold: &Hold, terms: &SaleTerms, types: &[Option<TypeNumber>], step: u64
     hold.quotes().zip(types).map(priced).collect()
 }
 
-fn check_conditions(terms: &SaleTerms, types: &[Option<TypeNumber>]) -> Result<(), Rejection> {
-    let type_of = |number: &Option<TypeNumber>| number.and_then(|number| terms.ticket_type(number));
-    let has_company = types.iter().any(|number| type_of(number).is_none_or(|chosen| !chosen.is_accompanied));
-    for (number, chosen) in types.iter().filter_map(|number| Some((number, type_of(number)?))) {
-        let count = types.iter().filter(|other| *other == number).count();
+fn check_conditions(terms: &SaleTerms, quotes: &[TicketQuote]) -> Result<(), Rejection> {
+    for (number, chosen) in quotes.iter().filter_map(|quote| Some((quote.ticket_type, terms.ticket_type(quote.ticket_type?)?))) {
+        let count = quotes.iter().filter(|other| other.ticket_type == number).count();
         if let Some(most) = chosen.per_order_max.filter(|most| count > *most as usize) {
             return Err(wrong(&format!("an order can have at most {most} of the type \"{}\"", chosen.name)));
         }
-        if !has_company {
-            return Err(wrong(&format!("the type \"{}\" is only sold together with a regular ticket", chosen.name)));
+    }
+    let tickets = quotes.iter().map(|quote| (quote.ticket_type, quote.price > 0 || quote.full_price == 0));
+    let Some(alone) = unaccompanied(terms, tickets) else { return Ok(()) };
+    Err(wrong(&format!("the type \"{}\" is only sold together with a regular ticket", alone.name)))
+}
+
+/// A type that needs company, if these tickets have none for it. A ticket is its type and whether it is paid for. One that is free by its
+/// type is no company.
+pub(super) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = (Option<TypeNumber>, bool)>) -> Option<&TicketType> {
+    let mut alone = None;
+    for (number, is_paid) in tickets {
+        match number.and_then(|number| terms.ticket_type(number)) {
+            Some(chosen) if chosen.is_accompanied => alone = alone.or(Some(chosen)),
+            Some(_) if !is_paid => (),
+            _ => return None,
         }
     }
-    Ok(())
+    alone
 }

@@ -344,7 +344,8 @@ impl Service {
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = EventId(self.wait_for_stored(cx, &applied).await?);
         let ready = !must_wait || self.wait_for_terms(cx, id).await;
-        let view = self.event_view(id).ok_or(Failure::Unknown)?;
+        // The retry of a request may come after its draft was deleted.
+        let view = self.event_view(id).ok_or(Failure::NotFound("event"))?;
         Ok(applied.written(SavedEvent { view, ready }))
     }
 }

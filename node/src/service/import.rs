@@ -69,7 +69,7 @@ impl Import<'_> {
             split(places.into_iter().map(|(name, place)| (names.venue(&name, owner, self.service.single_organiser), name, place)))
         };
         tally.reused = found.len();
-        let plans: BTreeSet<u32> = missing.iter().map(|(_, place)| place.capacity).collect();
+        let plans: BTreeSet<u32> = items.iter().map(|item| item.place.capacity).collect();
         for capacity in plans {
             self.plan(capacity).await?;
         }
@@ -175,6 +175,9 @@ impl Import<'_> {
                     *outcome = Some(problem("/venue", "no_plan", "the venue exists, but has no seating plan".into()));
                     continue;
                 };
+                // At a venue that an import created, each event has its own capacity.
+                let standing = |capacity| hashed(&general_admission(capacity)).0;
+                let plan = if plan == standing(venue.capacity) { standing(item.place.capacity) } else { plan };
                 let performers = item.performers.iter().filter_map(|(name, _)| performers.get(&names::of_person(name)).copied());
                 let mut distinct: Vec<PerformerId> = Vec::new();
                 performers.for_each(|performer| {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use boxoffice_import::{Fix, ImportError};
+use boxoffice_import::{Fix, ImportError, Imported, Problems};
 use boxoffice_ledger::command::{Event, EventStatus, Venue};
 use boxoffice_ledger::ids::{PlanHash, VenueId};
 use boxoffice_ledger::plan::Plan;
@@ -26,6 +26,8 @@ pub struct Place {
     pub zone: Option<TimeZone>,
     pub new_venue: Option<VenueInput>,
     pub new_plan: Option<Plan>,
+    /// About the new plan.
+    pub warnings: Problems,
     layout: Option<Arc<Layout>>,
 }
 
@@ -87,7 +89,9 @@ pub async fn resolve(
             PlanHash::parse(text).map_err(|_| check.add_problem("/plan", "invalid_id", "must be the id of a layout")).ok()
         }
         Some(object) => {
-            place.new_plan = uploaded_plan(check, object).await?;
+            if let Some(Imported { plan, warnings }) = uploaded_plan(check, object).await? {
+                (place.new_plan, place.warnings) = (Some(plan), warnings);
+            }
             None
         }
     };
@@ -126,9 +130,9 @@ fn venue_input(check: &mut Check, object: &Value) -> Option<VenueInput> {
     None
 }
 
-async fn uploaded_plan(check: &mut Check, object: &Value) -> HttpResult<Option<Plan>> {
+async fn uploaded_plan(check: &mut Check, object: &Value) -> HttpResult<Option<Imported>> {
     match read_plan(object.to_string().into(), Fix::None).await? {
-        Ok(imported) => return Ok(Some(imported.plan)),
+        Ok(imported) => return Ok(Some(imported)),
         Err(ImportError::Invalid(problems)) => {
             problems
                 .listed

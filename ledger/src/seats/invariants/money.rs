@@ -70,7 +70,7 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
     let is_kept_from_provider = order.attempts.is_empty() && order.refunds.iter().all(|refund| refund.state == RefundState::Done);
     must!(order.in_person.is_none() || is_kept_from_provider, "it was sold in person, but the provider is involved");
     let takings = order.takings(1900);
-    must!(takings.net() == order.net() as i64, "its movements add up to {}, not {}", takings.net(), order.net());
+    must!(takings.net().max(0) == order.net() as i64, "its movements add up to {}, not {}", takings.net(), order.net());
     must!(takings.tax == included_tax(order.net(), 1900) as i64, "the tax of its movements does not add up");
     must!(order.receipt > 0 && !order.tickets.is_empty(), "confirmed without receipt or tickets");
     let value = |void: bool| order.tickets.iter().filter(|ticket| ticket.void == void).map(|ticket| i128::from(ticket.price)).sum::<i128>();

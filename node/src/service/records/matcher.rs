@@ -88,7 +88,13 @@ fn seats(plan: &Plan, text: &str) -> Vec<SeatIndex> {
         let parts = text.split(|letter: char| !letter.is_alphanumeric()).map(plain);
         parts.filter(|word| !word.is_empty() && !FILLERS.contains(&word.as_str())).collect()
     };
-    let wanted = words(text);
+    let mut wanted = words(text);
+    // "A10" is row A, seat 10.
+    if let [word] = &wanted[..]
+        && let Some(digits @ 1..) = word.find(|letter: char| letter.is_ascii_digit())
+    {
+        wanted = vec![word[..digits].into(), word[digits..].into()];
+    }
     let Some(last) = wanted.last().filter(|_| wanted.len() >= 2) else { return Vec::new() };
     let rows = plan.sections.iter().flat_map(|section| section.rows.iter().map(move |row| (section, row)));
     let all = (0_u32..).zip(rows.flat_map(|(section, row)| row.seats.iter().map(move |seat| (section, row, seat))));
@@ -125,5 +131,7 @@ mod tests {
         assert_eq!(found("upper circle 11 2"), [6]);
         assert_eq!(found("Row 11, seat 2"), [2, 6]);
         assert!(found("12").is_empty());
+        let lettered = Plan { sections: vec![Section { name: "Stalls".into(), rows: vec![row("A")] }], ..Plan::default() };
+        assert_eq!(seats(&lettered, "a12"), [SeatIndex(1)]);
     }
 }
