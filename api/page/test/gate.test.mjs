@@ -207,4 +207,6 @@ test("the search ignores case and accents, and takes numbers as a whole", () => 
   const found = (query) => search(tickets, query, "row seat").map(({ receipt }) => receipt);
   const cases = { "MULL jo": [41], "soren gross": [410], oneil: [5], row: [5], 41: [41], "Row 7, seat 12": [410, 41], " ": [] };
   for (const [query, receipts] of Object.entries(cases)) assert.deepEqual(found(query), receipts, query);
+  const seats = ["1", "10"].map((seat) => ({ name: "", section: "Stalls", row: "A", seat, receipt: 7 }));
+  assert.deepEqual(search(seats, "A10", "row seat"), [seats[1]]);
 });

@@ -131,7 +131,7 @@ function Door({ scanner, gate }) {
   return html`<main id="main" tabindex="-1" class="gate ${answer ? "has-answer" : ""}">
     <header>
       <div><h1>${t("gate-name", { gate })}</h1><p class="soft">${terms?.name}</p></div>
-      ${terms &&
+      ${terms && !terms.isCancelled &&
       html`<p class="gate-count figures"><b class="headline">${count(scanner.admitted())}</b> ${t("gate-of", { count: terms.issued })}</p>`}
     </header>
     ${hasExit && html`<div class="gate-way" role="group" aria-label=${t("gate-way")}>${choice("in")}${choice("out")}</div>`}
@@ -162,7 +162,7 @@ function Status({ scanner, isStored, isChecking }) {
   const doors = doorsText(scanner);
   const isReady = isStored && mayVerify && readAt.list > 0;
   const state = isOffline ? (terms ? "offline" : "unprepared") : !terms ? "connecting" : isReady ? "ready" : "online";
-  return html`${doors && html`<p class="notice">${doors}</p>`}
+  return html`${doors && html`<p class="notice ${terms?.isCancelled ? "error" : ""}">${doors}</p>`}
     ${!mayVerify && html`<p class="notice error">${t("gate-cannot-verify")}</p>`}
     <p class="gate-state ${isOffline ? "signal" : terms ? "good" : "soft"}" role="status">
       ${t(isChecking ? "gate-checking" : `gate-state-${state}`)}

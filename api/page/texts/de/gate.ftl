@@ -19,6 +19,7 @@ gate-to-upload = { $count ->
 gate-stuck = Die Scans von Eingang { $gate } ({ $count }) bleiben auf diesem Handy. Öffne einen neuen Link für diesen Eingang, um sie hochzuladen.
 gate-cannot-verify = Offline kann dieser Browser nur nach Namen suchen. Für Codes braucht er ein Update und HTTPS.
 gate-doors-open = Einlass ab { $time }.
+gate-cancelled = Diese Veranstaltung ist abgesagt. Kein Ticket gilt mehr.
 gate-doors-closed = Der Einlass ist beendet.
 gate-doors-undated = Die Veranstaltung ist verschoben und hat noch keinen neuen Termin.
 

@@ -19,6 +19,7 @@ gate-to-upload = { $count ->
 gate-stuck = The scans of gate { $gate } ({ $count }) stay on this phone. To upload them, open a new link for that gate.
 gate-cannot-verify = Offline, this browser can only find people by name. To check codes too, it needs an update and HTTPS.
 gate-doors-open = The doors open at { $time }.
+gate-cancelled = This event is cancelled. No ticket is valid.
 gate-doors-closed = The doors have closed.
 gate-doors-undated = The event is postponed, and has no new date yet.
 

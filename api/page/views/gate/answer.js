@@ -27,6 +27,7 @@ export function whenText({ terms, api }, at) {
 
 /** Why the doors are not open; null if they are. @param {Scanner} scanner */
 export function doorsText(scanner) {
+  if (scanner.terms?.isCancelled) return t("gate-cancelled");
   const opens = scanner.terms?.entry.doors_open_at;
   if (opens && isDistant(opens)) return t("gate-doors-undated");
   if (opens && Date.parse(opens) > scanner.api.now()) return t("gate-doors-open", { time: whenText(scanner, opens) });

@@ -4,7 +4,7 @@ import { isoDay, timeOf } from "../../format.js";
 
 /** @import { Schema } from "../../types.js" */
 /**
- * @typedef {Schema<"Gate">} Terms
+ * @typedef {Schema<"Gate"> & {isCancelled?: boolean}} Terms
  * @typedef {Schema<"DoorTicket">} Listed
  * @typedef {{isInside: boolean, entries: number, at: number, gate: string}} Entry the use of a ticket, with its last scan
  * @typedef {{ticket: string, epoch?: number, direction: "in" | "out", at: number, gate: string}} Attempt without an epoch, it is by hand
@@ -67,10 +67,11 @@ export const undone = (used) => (used && used.entries > 1 ? { ...used, isInside:
 /** Letters that Unicode does not split into a base and an accent. @type {Record<string, string>} */
 const PLAIN = { ß: "ss", ø: "o", ł: "l", đ: "d", ð: "d", ı: "i", æ: "ae", œ: "oe", þ: "th" };
 
-/** Words without case and accents, with a space before and after each. @param {string} text */
+/** Words without case and accents, with a space before and after each. `A10` is two words. @param {string} text */
 function fold(text) {
   const letters = text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "");
-  return ` ${letters} `.replace(/[ßøłđðıæœþ]/g, (letter) => PLAIN[letter]).replace(/[^\p{L}\p{N}]+/gu, " ");
+  const apart = letters.replace(/\d+/g, " $& ");
+  return ` ${apart} `.replace(/[ßøłđðıæœþ]/g, (letter) => PLAIN[letter]).replace(/[^\p{L}\p{N}]+/gu, " ");
 }
 
 /** @type {WeakMap<Listed, string>} */

@@ -226,6 +226,8 @@ export class Scanner {
     try {
       /** @type {Terms} */
       const terms = await api.get(`/event/${access.event}/gate`);
+      // Cancelling voids all tickets. Only the event says that this was the reason.
+      if (terms.issued === 0) terms.isCancelled = (await api.get(`/event/${access.event}`).catch(() => null))?.status === "cancelled";
       if (api !== this.api) return;
       [this.terms, this.readAt.terms] = [terms, at];
       this.mayVerify = await mayVerify(terms.keys);
