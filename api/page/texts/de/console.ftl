@@ -83,6 +83,9 @@ c-incident-disputed = { $count ->
 } angefochten. Antworte bei deinem Zahlungsanbieter.
 c-import = Liste importieren
 c-import-text = Speichere deine Tabelle als CSV mit diesen Spalten. Die Veranstaltungen gehen sofort in den Verkauf, ohne nummerierte Plätze. Ein zweiter Import erzeugt nichts doppelt.
+c-import-no-price = In der Datei fehlt der Preis oder die Währung. Gib beides unten an.
+c-import-missing = Fülle nur aus, was in deiner Datei fehlt. Es gilt für alle ihre Veranstaltungen.
+c-import-again = Erneut importieren
 c-date-order = Ein Datum wie 01/05/2031 bedeutet
 c-order-none = Meine Datei hat keine solchen Daten
 c-order-dmy = 1. Mai

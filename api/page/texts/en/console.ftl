@@ -83,6 +83,9 @@ c-incident-disputed = { $count ->
 } disputed. Respond at your payment provider.
 c-import = Import a list
 c-import-text = Save your spreadsheet as CSV, with these columns. The events go on sale at once, without numbered seats. Importing a file twice creates nothing twice.
+c-import-no-price = The file has no price or no currency. Enter them below.
+c-import-missing = Fill in only what your file lacks. It applies to all of its events.
+c-import-again = Import again
 c-date-order = A date such as 01/05/2031 means
 c-order-none = My file has no such dates
 c-order-dmy = 1 May

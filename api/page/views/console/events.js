@@ -7,7 +7,8 @@ import { t } from "../../texts.js";
 import { Failure, useAction } from "../../ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { useList, write } from "./data.js";
-import { Choices, Drop, Head, Input, ListEnd, Opens, Problems, State, Table } from "./parts.js";
+import { Choices, Drop, Fields, Head, Input, ListEnd, Opens, ownZone, Problems, State, Table, zoneOptions } from "./parts.js";
+import { Parser } from "./values.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {FullEvent & Pick<Schema<"ManagedEvent">, "revenue" | "failed_refunds" | "open_disputes">} Managed */
@@ -73,13 +74,24 @@ function Import() {
   const { isBusy, error, run } = useAction();
   const [order, setOrder] = useState("");
   const [result, setResult] = useState(/** @type {Schema<"Import"> | null} */ (null));
-  const take = (/** @type {File} */ file) =>
+  const [file, setFile] = useState(/** @type {File | null} */ (null));
+  const send = (/** @type {File} */ chosen, supplied = {}) =>
     run(async () => {
       setResult(null);
-      const body = new Blob([file], { type: file.name.endsWith(".json") ? "application/json" : "text/csv" });
-      setResult(await write("POST", `/event/import${order && `?date_order=${order}`}`, body));
+      const body = new Blob([chosen], { type: chosen.name.endsWith(".json") ? "application/json" : "text/csv" });
+      const query = new URLSearchParams(Object.entries({ ...supplied, date_order: order }).filter(([, value]) => value));
+      try {
+        setResult(await write("POST", `/event/import?${query}`, body));
+      } finally {
+        setFile(chosen);
+      }
     });
-  const listed = error instanceof ApiError && error.problem.errors;
+  const take = (/** @type {File} */ chosen) => (setFile(null), send(chosen));
+  /** @type {Schema<"FieldError">[] | undefined} */
+  const listed = error instanceof ApiError ? error.problem.errors : undefined;
+  const lacksPrice = listed?.some(({ pointer, code }) => code === "missing" && ["?price", "?currency"].includes(pointer));
+  const problems = lacksPrice ? [{ detail: t("c-import-no-price") }] : listed;
+  const isIncomplete = listed || result?.skipped?.length || result?.refused;
   const refused = result?.data.flatMap(({ source, key, errors }) => (errors ?? []).map((one) => ({ ...one, pointer: source ?? key })));
   const orders = [
     ["", t("c-order-none")],
@@ -94,12 +106,33 @@ function Import() {
       onChange=${(/** @type {any} */ event) => setOrder(event.target.value)} />
     <${Drop} label=${t("c-drop-csv")} accept=".csv,.tsv,.txt,.json" take=${take} isBusy=${isBusy} />
     <div class="stack" role="status">
-      ${listed ? html`<${Problems} items=${listed} isError />` : html`<${Failure} error=${error} />`}
+      ${problems ? html`<${Problems} items=${problems} isError />` : html`<${Failure} error=${error} />`}
       ${
         result &&
         html`<p class="notice good">${t("c-imported", { created: result.created, existing: result.existing })}</p>
         <${Problems} items=${[...(result.skipped ?? []), ...(refused ?? [])]} isError />
         <${Problems} items=${(result.warnings ?? []).map((detail) => ({ detail }))} />`
       }
-    </div>`;
+    </div>
+    ${file && (isIncomplete || isBusy) && html`<${Missing} send=${(/** @type {object} */ supplied) => send(file, supplied)} />`}`;
+}
+
+/** Asks for what a file lacks. @param {{send: (supplied: Record<string, string>) => unknown}} props */
+function Missing({ send }) {
+  const fields = [
+    { name: "price", label: t("c-price"), inputmode: "decimal" },
+    { name: "currency", label: t("c-currency"), options: ["", ...Intl.supportedValuesOf("currency")].map((code) => [code]) },
+    { name: "capacity", label: t("c-capacity"), inputmode: "numeric" },
+    { name: "time_zone", label: t("c-time-zone"), options: [[""], ...zoneOptions(ownZone())] },
+  ];
+  const supply = async (/** @type {Record<string, string>} */ { price, currency, capacity, time_zone }) => {
+    const parse = new Parser(currency);
+    // The currency decides how many decimals the price has.
+    if (price) parse.text("currency", currency);
+    const [amount, places] = parse.done([parse.amount("price", price), parse.whole("capacity", capacity)]);
+    await send({ price: String(amount ?? ""), currency, capacity: String(places ?? ""), time_zone });
+  };
+  return html`<${Fields} look="button" submit=${t("c-import-again")} fields=${fields} send=${supply}>
+    <p>${t("c-import-missing")}</p>
+  <//>`;
 }
