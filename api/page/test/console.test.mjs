@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./english.mjs";
-import { blankForm, bodyOf, changesOf, policyBody, policyForm } from "../views/console/editor/form.js";
+import { blankForm, bodyOf, changesOf, policyBody, policyForm, withPricesMoved } from "../views/console/editor/form.js";
 import { layoutOf, rowNames, seatKey } from "../views/console/editor/rows.js";
 import { instantOf, localOf, numbersIn, Parser, scaled, unscaled } from "../views/console/values.js";
 
@@ -60,6 +60,24 @@ test("price steps count from the first ticket", () => {
     { after: "150", price: "20" },
   ]);
   assert.deepEqual(policyBody(form, 1000, {}, new Parser(), "policy"), policy);
+});
+
+test("a price and its policy stay with their level", () => {
+  const blank = blankForm("Europe/Berlin");
+  const planOf = (levels) => ({ ...blank.plan, kind: "rows", lines: levels.map((level) => ({ ...blank.plan.lines[0], level })) });
+  let form = { ...blank, plan: planOf(["A", "B", "C"]), prices: ["90", "40", "10"], pricing: [null, { type: "demand" }] };
+  const change = (...levels) => (form = withPricesMoved({ ...form, plan: planOf(levels) }, form)).prices;
+  assert.deepEqual(change("B", "C"), ["40", "10"], "removed");
+  assert.deepEqual(form.pricing, [{ type: "demand" }, null]);
+  assert.deepEqual(change("C", "B"), ["10", "40"], "swapped");
+  assert.deepEqual(change("C", "Balcony"), ["10", "40"], "renamed");
+  assert.deepEqual(change("D", "C", "Balcony", "A"), ["", "10", "40", "90"], "added, and brought back");
+});
+
+test("a level without places needs no price", () => {
+  const blank = blankForm("Europe/Berlin");
+  const plan = { ...blank.plan, kind: "file", stored: { source: "file", levels: ["A", "B", "C"], places: [5, 0, 5] } };
+  assert.deepEqual(bodyOf({ ...blank, plan, prices: ["10", "", "30"] }).body.prices, [1000, 3000, 3000]);
 });
 
 test("a festival admits daily, and a correction sends only what changed", () => {

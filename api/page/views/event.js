@@ -35,7 +35,10 @@ export default function Event({ params }) {
   useTitle(event?.name);
   useUser();
   if (!event) return error ? html`<${Missing} error=${error} retry=${reload} />` : html`<div class="band"></div>`;
-  const levels = prices.data?.levels ?? [];
+  // A plan may have levels that no seat uses.
+  const listed = prices.data?.levels ?? [];
+  const used = listed.filter(({ free, taken }) => free + taken > 0);
+  const levels = used.length > 0 ? used : listed;
   const moving = levels.filter(isMoving);
   const corrected = levels.filter((level) => !isMoving(level) && level.version > 0);
   return html`<article class="event">

@@ -46,7 +46,12 @@ c-generated-text = Wir zeichnen einen typischen Plan dieser Größe.
 c-generate = Plan zeichnen
 c-use-plan = Diesen Plan verwenden
 c-plan-places = { $places } Plätze
+c-level-places = { $places ->
+    [one] 1 Platz
+   *[other] { $places } Plätze
+}
 c-drop-plan = Ziehe einen Plan aus pretix, seats.io oder boxoffice hierher.
+c-plan-not-json = Diese Datei ist kein Saalplan. Exportiere ihn als JSON aus pretix oder seats.io, oder tippe ihn unter „Reihen“ ein.
 c-plan-refused = Diese Datei ist so nicht verwendbar. Korrigiere Folgendes, und lade sie erneut hoch.
 c-renumber = Diese Plätze neu nummerieren
 c-stalls = Parkett

@@ -46,7 +46,12 @@ c-generated-text = We draw a typical plan of this size.
 c-generate = Draw the plan
 c-use-plan = Use this plan
 c-plan-places = { $places } places
+c-level-places = { $places ->
+    [one] 1 place
+   *[other] { $places } places
+}
 c-drop-plan = Drop a plan from pretix, seats.io or boxoffice here.
+c-plan-not-json = This file is not a seating plan. Export the plan as JSON from pretix or seats.io, or choose Rows and type it.
 c-plan-refused = This file cannot be used as it is. Correct the following, and upload it again.
 c-renumber = Renumber these seats for me
 c-stalls = Stalls

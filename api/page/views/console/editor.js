@@ -10,11 +10,14 @@ import { useList, write } from "./data.js";
 import { Duplicate } from "./duplicate.js";
 import { useBinding } from "./editor/binding.js";
 import { Draft, keptForm } from "./editor/draft.js";
-import { beginningNow, blankForm, bodyOf, fieldFor, formOf, levelsOf, PALETTES, storedPlan } from "./editor/form.js";
-import { PlanFields, takeVenuePlan } from "./editor/plan.js";
+import {
+  beginningNow, blankForm, bodyOf, fieldFor, formOf, levelsOf, PALETTES, storedPlan, usedLevels, withPricesMoved,
+} from "./editor/form.js";
+import { lookOf, PlanFields, takeVenuePlan } from "./editor/plan.js";
 import { PolicyChart, PolicyFields } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
 import { Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
+import { currencyIn } from "./values.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {import("./editor/binding.js").Binding<import("./editor/form.js").EventForm>} Binding */
@@ -56,15 +59,35 @@ function useAutosave(binding, draft) {
   return { status, onFocusOut: () => setVisits(visits + 1) };
 }
 
+/**
+ * Takes defaults from the organiser's other events: sets the currency, and returns the venues with the seats that they last had.
+ * @param {Binding} binding
+ */
+function useDefaults({ form, set }) {
+  /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
+  const venues = useList("/venue", { pages: 10 });
+  /** @type {ReturnType<typeof useList<FullEvent>>[]} */
+  const lists = [useList("/user/event?when=upcoming"), useList("/user/event?when=past")];
+  const events = lists.flatMap((list) => list.data?.data ?? []).filter(({ status }) => status !== "draft");
+  events.sort((a, b) => Date.parse(b.starts_at) - Date.parse(a.starts_at));
+  const lastAt = (/** @type {string} */ id) => events.find(({ venue }) => venue.id === id);
+  const currency = (lastAt(form.venue.id) ?? events[0])?.prices[0]?.currency ?? currencyIn(form.venue.time_zone);
+  const mustChange = form.isCurrencyGuessed && currency !== form.currency && lists.every((list) => list.data);
+  useLayoutEffect(() => void (mustChange && set("currency", currency)), [mustChange, currency]);
+  return (venues.data?.data ?? []).map((venue) => {
+    const last = lastAt(venue.id);
+    return venue.layout || !last || last.sale?.seats === 0 ? venue : { ...venue, layout: last.layout };
+  });
+}
+
 /** @param {{event?: FullEvent, layout?: Schema<"CompactLayout">}} props */
 export function Editor({ event, layout }) {
   const palette = Object.keys(PALETTES)[Date.now() % Object.keys(PALETTES).length];
-  const binding = useBinding(() => keptForm(event) ?? (event && layout ? formOf(event, layout) : blankForm(ownZone(), palette)));
+  const first = () => keptForm(event) ?? (event && layout ? formOf(event, layout) : blankForm(ownZone(), palette));
+  const binding = useBinding(first, withPricesMoved);
   const { form, field } = binding;
   const [draft] = useState(() => new Draft(binding, event));
-  /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
-  const venues = useList("/venue", { pages: 10 });
-  draft.venues = venues.data?.data ?? [];
+  draft.venues = useDefaults(binding);
   const { status, onFocusOut } = useAutosave(binding, draft);
   const { isBusy, run } = useAction();
   const publish = async () => {
@@ -154,20 +177,30 @@ export function VenueFields({ binding, venues, mustExist = false }) {
 }
 
 /** @param {{binding: Binding}} props */
-function PriceFields({ binding: { form, field } }) {
-  const levels = levelsOf(form.plan);
+function PriceFields({ binding: { form, field, set } }) {
+  const levels = usedLevels(form.plan);
+  const { colors } = lookOf(levelsOf(form.plan).map((_, at) => -at));
   const input = { inputmode: "decimal", required: true, unit: form.currency };
+  const named = (/** @type {(typeof levels)[0]} */ { name, at, places }) => ({
+    ...input,
+    label: html`<i class="level-color" style=${{ background: colors[at] }} />${name}`,
+    hint: places && t("c-level-places", { places }),
+  });
+  const choose = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } }) => {
+    set("isCurrencyGuessed", false);
+    set("currency", value);
+  };
   return html`<div class="fields">
-    ${levels.map((label, at) => field(`prices/${at}`, "c-price", levels.length > 1 ? { ...input, label } : input))}
-    ${field("currency", "c-currency", { options: Intl.supportedValuesOf("currency").map((code) => [code]) })}
+    ${levels.map((level) => field(`prices/${level.at}`, "c-price", levels.length > 1 ? named(level) : input))}
+    ${field("currency", "c-currency", { options: Intl.supportedValuesOf("currency").map((code) => [code]), onInput: choose })}
   </div>`;
 }
 
 /** @param {{binding: Binding, id?: string}} props `id` of the draft, without which there is no chart */
 function Pricing({ binding, id }) {
   const { form } = binding;
-  const [{ body, errors }, levels, layout] = [bodyOf(form), levelsOf(form.plan), storedPlan(form.plan)?.id];
-  const level = (/** @type {string} */ name, /** @type {number} */ at) => {
+  const [{ body, errors }, levels, layout] = [bodyOf(form), usedLevels(form.plan), storedPlan(form.plan)?.id];
+  const level = (/** @type {(typeof levels)[0]} */ { name, at }) => {
     const [policy, own] = [body.pricing[at], form.pricing[at]];
     const [from, until] = [Date.parse(body.on_sale_at ?? own?.since ?? ""), Date.parse(body.starts_at ?? "")];
     const canDraw = id && layout && from < until && Object.keys(errors).length === 0;

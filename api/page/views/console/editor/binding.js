@@ -13,8 +13,8 @@ function changed(object, [name, ...rest], value) {
   return copy;
 }
 
-/** @template F @param {() => F} first */
-export function useBinding(first) {
+/** @template F @param {() => F} first @param {(next: F, before: F) => F} [adjust] changes what depends on a changed field */
+export function useBinding(first, adjust = (next) => next) {
   const [form, setForm] = useState(first);
   const [errors, setErrors] = useState(/** @type {Record<string, string>} */ ({}));
   const [unplaced, setUnplaced] = useState(/** @type {string[]} */ ([]));
@@ -34,7 +34,7 @@ export function useBinding(first) {
 
   /** @param {string} path empty for the whole form @param {unknown} value */
   const set = (path, value) => {
-    setForm((own.newest = path ? changed(own.newest, path.split("/"), value) : value));
+    setForm((own.newest = path ? adjust(changed(own.newest, path.split("/"), value), own.newest) : /** @type {F} */ (value)));
     const isAffected = (/** @type {string} */ other) => other.startsWith(path) || path.startsWith(`${other}/`);
     setErrors((last) =>
       Object.keys(last).some(isAffected) ? Object.fromEntries(Object.entries(last).filter(([one]) => !isAffected(one))) : last,

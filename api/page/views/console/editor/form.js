@@ -6,7 +6,14 @@ import { layoutOf } from "./rows.js";
 
 /** @import { FullEvent, Schema } from "../../../types.js" */
 /** @typedef {ReturnType<typeof blankForm>} EventForm */
-/** @typedef {{id: string, levels: string[], source: string, warnings?: {pointer: string, detail: string}[]}} StoredPlan */
+/**
+ * @typedef {object} StoredPlan
+ * @property {string} id
+ * @property {string[]} levels
+ * @property {number[]} [places] by level
+ * @property {string} source
+ * @property {{pointer: string, detail: string}[]} [warnings]
+ */
 /** @typedef {{name: string, unit: string, value: string, most: string, note: string, accompanied: boolean, active: boolean}} TypeForm */
 /**
  * @typedef {object} PolicyForm
@@ -58,9 +65,13 @@ export const blankForm = (zone, palette = "petrol") => ({
     stored: /** @type {StoredPlan | null} */ (null),
   },
   currency: currencyIn(zone),
+  /** True until the organiser chooses the currency. */
+  isCurrencyGuessed: true,
   /** By price level. */
   prices: /** @type {string[]} */ ([]),
   pricing: /** @type {(PolicyForm | null)[]} */ ([]),
+  /** The prices of levels that have left the plan, in case they come back. */
+  removed: /** @type {{name: string, price: string, policy: PolicyForm | null}[]} */ ([]),
   types: /** @type {TypeForm[]} */ ([]),
   tax: "",
   sale: { opening: "now", opens: "", ends: "", limit: "8", minutes: "10", orphans: true },
@@ -89,6 +100,48 @@ export function levelsOf(plan) {
   const typed = plan.kind === "rows" ? layoutOf(plan.lines, {}).layout.levels.map(({ name }) => name) : null;
   const levels = typed ?? storedPlan(plan)?.levels ?? [];
   return levels.length > 0 ? levels : [""];
+}
+
+/**
+ * The number of places of each level.
+ * @param {{levels: unknown[], sections: {rows: {seats: unknown[][]}[]}[], areas?: {level: number, capacity: number}[]}} layout
+ */
+export function placesIn({ levels, sections, areas = [] }) {
+  const places = levels.map(() => 0);
+  for (const { rows } of sections) for (const { seats } of rows) for (const [, level] of seats) places[Number(level)]++;
+  for (const { level, capacity } of areas) places[level] += capacity;
+  return places;
+}
+
+/**
+ * The levels that need a price, each with its index. A plan from a file may also have levels without places.
+ * @param {EventForm["plan"]} plan @returns {{name: string, at: number, places?: number}[]}
+ */
+export function usedLevels(plan) {
+  const places = plan.kind === "rows" ? placesIn(layoutOf(plan.lines, {}).layout) : storedPlan(plan)?.places;
+  const levels = levelsOf(plan).map((name, at) => ({ name, at, places: places?.[at] }));
+  return plan.kind === "rows" ? levels : levels.filter((level) => level.places !== 0);
+}
+
+/** Keeps each price and policy with its level's name when the plan changes. @param {EventForm} form @param {EventForm} before */
+export function withPricesMoved(form, before) {
+  if (form.plan === before.plan) return form;
+  const [names, oldNames] = [levelsOf(form.plan), levelsOf(before.plan)];
+  if (JSON.stringify(names) === JSON.stringify(oldNames)) return form;
+  const mayRename = names.length === oldNames.length && (names.length === 1 || [form, before].every(({ plan }) => plan.kind === "rows"));
+  const known = oldNames.map((name, at) => ({
+    name: mayRename && !names.includes(name) && !oldNames.includes(names[at]) ? names[at] : name,
+    price: before.prices[at] ?? "",
+    policy: before.pricing[at] ?? null,
+  }));
+  const all = [...known, ...(before.removed ?? [])];
+  const found = names.map((name) => all.find((one) => one.name === name));
+  return {
+    ...form,
+    prices: found.map((one) => one?.price ?? ""),
+    pricing: found.map((one) => one?.policy ?? null),
+    removed: all.filter(({ name, price }) => price && !names.includes(name)),
+  };
 }
 
 /** @param {Schema<"PricePolicy"> | undefined} policy @param {number} decimals @returns {PolicyForm} */
@@ -182,7 +235,11 @@ export function bodyOf(form) {
   if (!venue.id) for (const name of /** @type {const} */ (["name", "city"])) parse.text(`venue/${name}`, venue[name]);
   if (!planSource(plan, parse) && !storedPlan(plan)) parse.errors.plan = t("c-invalid-plan");
   const terms = termsBody(form, parse, start, end);
-  const prices = levelsOf(plan).map((_, at) => parse.amount(`prices/${at}`, form.prices[at], true));
+  const typed = new Map(usedLevels(plan).map(({ at }) => [at, parse.amount(`prices/${at}`, form.prices[at], true)]));
+  // The API wants a price for a level without places, too. The highest one leaves the event's range of prices as it is.
+  const highest = Math.max(...[...typed.values()].map(Number));
+  const prices = levelsOf(plan).map((_, at) => (typed.has(at) ? (typed.get(at) ?? null) : highest));
+  const times = { opens: terms.on_sale_at, start };
   const hasOrganiser = organiser.name.trim() || organiser.email.trim();
   const body = {
     name: parse.text("name", form.name),
@@ -206,7 +263,7 @@ export function bodyOf(form) {
       : null,
     currency: form.currency,
     prices,
-    pricing: prices.map((price, at) => policyBody(form.pricing[at], price, { opens: terms.on_sale_at, start }, parse, `pricing/${at}`)),
+    pricing: prices.map((price, at) => policyBody(typed.has(at) ? form.pricing[at] : null, price, times, parse, `pricing/${at}`)),
     tax_bps: parse.percent("tax", form.tax) ?? 0,
     ...terms,
   };
@@ -255,7 +312,7 @@ export function formOf(event, layout, policies = event.pricing ?? []) {
   const isStanding = layout.sections.length === 0 && layout.areas.length === 1;
   const capacity = isStanding ? layout.areas[0].capacity : undefined;
   const source = isStanding ? JSON.stringify({ standing: { capacity } }) : "kept";
-  const stored = { id: event.layout, levels: layout.levels.map(({ name }) => name), source };
+  const stored = { id: event.layout, levels: layout.levels.map(({ name }) => name), places: placesIn(layout), source };
   const minutes = (/** @type {number | undefined} */ seconds) => (seconds === undefined ? "" : String(Math.round(seconds / 60)));
   const before = event.date_unknown ? 3600 : (Date.parse(event.starts_at) - Date.parse(entry.doors_open_at)) / 1000;
   return {
@@ -272,6 +329,7 @@ export function formOf(event, layout, policies = event.pricing ?? []) {
     venue: { ...blank.venue, id: venue.id, name: venue.name, city: venue.city },
     plan: { ...blank.plan, kind: isStanding ? "standing" : "kept", capacity: unscaled(capacity), stored },
     currency,
+    isCurrencyGuessed: false,
     prices: event.prices.map(({ amount }, at) => unscaled(policies[at]?.tiers?.[0].price ?? amount, decimals)),
     pricing: policies.map((policy) => policyForm(policy, decimals)),
     types: (event.ticket_types ?? []).map((type) => ({

@@ -15,7 +15,7 @@ import { html, useLayoutEffect, useRef, useState } from "../../../vendor/preact.
 import { useRead } from "../data.js";
 import { Choices, Drop, Problems } from "../parts.js";
 import { Parser } from "../values.js";
-import { planSource, storedPlan } from "./form.js";
+import { placesIn, planSource, storedPlan } from "./form.js";
 import { layoutOf, nextLine, PITCH, ROW_PITCH, seatKey } from "./rows.js";
 
 /** @import { Layout } from "../../../map/model.js" */
@@ -37,8 +37,15 @@ export async function finishPlan({ newest, set }) {
   const parse = new Parser();
   const source = parse.done(planSource(plan, parse));
   if (!source || storedPlan(plan)) return;
-  const { id, levels, warnings } = await api.post("/layout", source);
-  set("plan/stored", { id, levels, warnings, source: JSON.stringify(source) });
+  const { id, warnings } = await api.post("/layout", source);
+  set("plan/stored", { ...(await readPlan(id)), warnings, source: JSON.stringify(source) });
+}
+
+/** @param {string} id */
+async function readPlan(id) {
+  /** @type {Layout} */
+  const layout = await api.get(`/layout/${id}/compact`);
+  return { id, levels: layout.levels.map(({ name }) => name), places: placesIn(layout) };
 }
 
 /** @param {{binding: Binding, venuePlan?: string}} props */
@@ -82,9 +89,7 @@ export function PlanFields({ binding, venuePlan }) {
 
 /** @param {Binding} binding @param {string} id */
 export async function takeVenuePlan({ set }, id) {
-  /** @type {Layout} */
-  const { levels } = await api.get(`/layout/${id}/compact`);
-  set("plan/stored", { id, levels: levels.map(({ name }) => name), source: "venue" });
+  set("plan/stored", { ...(await readPlan(id)), source: "venue" });
 }
 
 /** @param {{binding: Binding}} props */
@@ -93,9 +98,10 @@ function PlanFile({ binding: { set } }) {
   const last = useRef(new Blob());
   const upload = (/** @type {Blob} */ file, query = "") =>
     run(async () => {
+      await new Response(file).json().catch(() => Promise.reject(new Error(t("c-plan-not-json"))));
       last.current = new Blob([file], { type: "application/json" });
-      const { id, levels, warnings } = await api.post(`/layout${query}`, last.current);
-      set("plan/stored", { id, levels, warnings, source: "file" });
+      const { id, warnings } = await api.post(`/layout${query}`, last.current);
+      set("plan/stored", { ...(await readPlan(id)), warnings, source: "file" });
     });
   const { errors, fix } = error instanceof ApiError ? error.problem : /** @type {ApiError["problem"]} */ ({});
   return html`<${Drop} label=${t("c-drop-plan")} accept=".json,application/json" take=${upload} isBusy=${isBusy} />

@@ -8,7 +8,7 @@ import { html, useEffect, useState } from "../../../vendor/preact.js";
 import { Chart } from "../chart.js";
 import { Choices } from "../parts.js";
 import { DAY, moneyOf } from "../values.js";
-import { policyForm } from "./form.js";
+import { placesIn, policyForm } from "./form.js";
 
 /** @import { Schema } from "../../../types.js" */
 
@@ -48,10 +48,7 @@ export function PolicyFields({ binding: { set, field }, path, policy: given, cur
 
 /** The prices of a level if it sells out in half the time, and if only half of it sells. @param {Question} question */
 async function simulate({ event, layout, level, policy, from, until }) {
-  /** @type {import("../../../map/model.js").Layout} */
-  const { sections, areas } = await api.get(`/layout/${layout}/compact`);
-  const seats = sections.flatMap(({ rows }) => rows.flatMap((row) => row.seats)).filter((seat) => seat[1] === level).length;
-  const places = areas.filter((area) => area.level === level).reduce((sum, { capacity }) => sum + capacity, seats);
+  const places = placesIn(await api.get(`/layout/${layout}/compact`))[level];
   const times = Array.from({ length: POINTS + 1 }, (_, at) => Math.round(from + ((until - from) * at) / POINTS));
   // With its real interval, a sale of months has more steps than the server simulates.
   const interval = "curve" in policy && { interval_s: Math.min(7 * (DAY / 1000), Math.max(300, Math.ceil((until - from) / 1000 / STEPS))) };

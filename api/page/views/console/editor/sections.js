@@ -9,7 +9,7 @@ import { Failure, useAction } from "../../../ui.js";
 import { html } from "../../../vendor/preact.js";
 import { Drop } from "../parts.js";
 import { MINUTE, moneyOf } from "../values.js";
-import { bodyOf, colorsIn, levelsOf, PALETTES } from "./form.js";
+import { bodyOf, colorsIn, PALETTES, usedLevels } from "./form.js";
 
 /** @import { EventForm, TypeForm } from "./form.js" */
 /** @typedef {import("./binding.js").Binding<EventForm>} Binding */
@@ -158,7 +158,7 @@ export function BuyersView({ form }) {
   const event = { ...form, name, colors: colorsIn(form.palette), starts_at: start ?? new Date().toISOString(), time_zone: zone };
   const price = (/** @type {number | null} */ amount) => (amount === null ? "–" : money(moneyOf(amount, form.currency)));
   const line = (/** @type {string | null} */ label, /** @type {string} */ value) => html`<li><span>${label}</span><b>${value}</b></li>`;
-  const levels = levelsOf(form.plan);
+  const levels = usedLevels(form.plan);
   const types = body.ticket_types
     .filter((type) => type.name && type.active)
     .map((type) => {
@@ -174,7 +174,7 @@ export function BuyersView({ form }) {
       <p><b>${start ? longDate(start, zone) : t("c-date")}</b><br />${venueText(form.venue) || t("c-venue")}</p>
     </div>
     <ul class="figures">
-      ${levels.map((level, at) => line(levels.length > 1 ? level : t("c-ticket"), price(body.prices[at])))} ${types}
+      ${levels.map((level) => line(levels.length > 1 ? level.name : t("c-ticket"), price(body.prices[level.at])))} ${types}
       ${doors && line(t("c-doors"), doors)}
     </ul>
   </section>`;
