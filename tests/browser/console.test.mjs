@@ -20,6 +20,7 @@ const fill = (page, name, value) => page.fill(`[name="${name}"]`, value);
 const see = (page, text) => page.getByText(text).first().waitFor();
 const tab = (page, name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
 const closed = (page) => page.locator("dialog").waitFor({ state: "detached" });
+const hasCurrency = (page, code) => page.locator("[name=currency] option:checked", { hasText: code }).waitFor({ state: "attached" });
 const events = {};
 
 async function beginEvent(page, name, venue) {
@@ -71,16 +72,19 @@ scenario("a theatre with typed rows and a child's price saves itself, in the ven
   await press(page, "Publish and start selling");
   await page.locator("[name=name][aria-invalid]:focus").waitFor();
   await beginEvent(page, "The Tempest", "Old Theater");
+  await hasCurrency(page, "EUR");
   await page.selectOption('[name="venue/time_zone"]', "Europe/Berlin");
-  await page.selectOption("[name=currency]", "EUR");
   await page.getByLabel("Rows", { exact: true }).check();
-  for (const [column, value] of Object.entries({ row: "A-C", gaps: "6", level: "Front" }))
-    await fill(page, `plan/lines/0/${column}`, value);
+  await fill(page, "plan/lines/0/level", "Premium");
   await press(page, "Add a line");
-  await fill(page, "plan/lines/1/level", "Back");
+  for (const [column, value] of Object.entries({ row: "A-C", gaps: "6", level: "Front" }))
+    await fill(page, `plan/lines/1/${column}`, value);
+  await press(page, "Add a line");
+  await fill(page, "plan/lines/2/level", "Back");
+  // The prices stay with their levels when the first one is removed.
+  for (const [at, price] of ["90", "40", "24,50"].entries()) await fill(page, `prices/${at}`, price);
+  await page.getByRole("button", { name: "Remove line 1" }).click();
   await page.getByRole("button", { name: "Stalls, Row D, Seat 1", exact: true }).click();
-  await fill(page, "prices/0", "40");
-  await fill(page, "prices/1", "24,50");
   await page.getByText("Ticket types", { exact: true }).click();
   await press(page, "Add Child, 50%");
   await press(page, "Use this plan");
@@ -146,6 +150,9 @@ scenario("staff block seats, set some aside for a code, and sell a child's ticke
   await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
   await press(page, "Continue with 1 ticket");
   await page.selectOption("[name=type]", "Child");
+  await page.getByRole("button", { name: /^Take €(20\.00|12\.25) in cash/ }).waitFor();
+  await page.reload();
+  assert.equal(await page.inputValue("[name=type]"), "Child", "the sale continues after a reload");
   await page.getByRole("button", { name: /^Take €(20\.00|12\.25) in cash/ }).click();
   await heading(page, "Sold for");
 });
@@ -164,6 +171,7 @@ scenario("a stadium comes from a seats.io file, and is duplicated", async (devic
   await page.setInputFiles("input[accept^='.json']", demoFile("seating/seatsio-sampleChartWithZones.json"));
   await see(page, /^\d+,\d+ places$/);
   for (const input of await page.locator("[name^='prices/']").all()) await input.fill("55");
+  await page.selectOption("[name=currency]", "GBP");
   await assertAccessible(page);
   assert.ok((await publish(page)).sale.capacity > 8000);
 
@@ -177,6 +185,14 @@ scenario("a stadium comes from a seats.io file, and is duplicated", async (devic
   await heading(page, "Events");
   await eventually("one draft", async () => (await page.locator("tr", { hasText: "Draft" }).count()) === 1);
   await assertAccessible(page);
+
+  await press(page, "New event");
+  for (const [venue, currency] of Object.entries({ "Arena North": "GBP", "Old Theatre": "EUR" })) {
+    await page.selectOption("[name=venue]", { label: `${venue}, Berlin` });
+    await hasCurrency(page, currency);
+  }
+  await page.getByLabel("The venue’s plan").check();
+  await see(page, /^48 places$/);
 });
 
 async function correctPrice(page, price, button = "Correct the price") {
@@ -280,6 +296,14 @@ scenario("a gate gets its link, and the event is postponed and cancelled", async
   await see(page, "Open again");
 
   await tab(page, "Settings");
+  await fill(page, "start", `${DAY}T21:00`);
+  await press(page, "Save changes");
+  await see(page, "This affects 3 orders");
+  const start = async () => (await call("GET", `/event/${events.club.id}?consistency=linearizable`)).starts_local.slice(11, 16);
+  assert.equal(await start(), "20:00", "nothing changes before the confirmation");
+  await press(page, "Save and send the e-mails");
+  await see(page, "Saved.");
+  assert.equal(await start(), "21:00");
   await press(page, "Postpone");
   await see(page, "This affects 3 orders with 5 tickets, worth €2,600.00.");
   await press(page, "Postpone");
@@ -289,6 +313,8 @@ scenario("a gate gets its link, and the event is postponed and cancelled", async
   await page.fill("dialog input", "Night Shift");
   await press(page, "Cancel the event");
   await page.locator(".state.is-cancelled").waitFor();
+  await tab(page, "Overview");
+  await see(page, "Your staff hand back €50.00 in total");
 });
 
 scenario("a colleague joins the team, and finds nothing of another's event", async (device) => {

@@ -34,6 +34,10 @@ c-charged-back = und { $amount } durch Anfechtungen verloren
 c-disputed = { $amount } angefochten
 c-with-tax = enthält { $amount } Steuer ({ $percent } %)
 c-refund-progress = { $done } von { $orders } Bestellungen sind erstattet. { $pending } laufen noch, { $failed } sind fehlgeschlagen.
+c-refund-recorded = Für { $done } von { $orders } Bestellungen ist eine Erstattung gebucht.
+    { $pending } laufen noch, { $failed } sind fehlgeschlagen.
+c-hand-back-cash = Bargeld wird nicht automatisch erstattet. Dein Team gibt an der Kasse insgesamt { $amount } zurück.
+c-hand-back-terminal = Zahlungen per Terminal werden nicht automatisch erstattet. Dein Team erstattet dort insgesamt { $amount }.
 c-no-sales = Noch keine Bestellungen. Teile diesen Link:
 c-open-order = Öffnen ({ $number })
 c-daily = Einnahmen pro Tag
@@ -167,6 +171,7 @@ c-attempt-voided = Zahlung zurückgenommen
 c-attempt-capture_failed = Zahlung nicht eingezogen
 c-refund-requested = Erstattung läuft
 c-refund-done = Erstattung erfolgt
+c-refund-by-staff = An der Kasse zurückzugeben
 c-refund-failed = Erstattung fehlgeschlagen
 c-dispute-inquiry = Die Bank fragt nach
 c-dispute-closed = Nachfrage der Bank erledigt
@@ -274,6 +279,7 @@ c-move-pause = Verkauf pausieren
 c-move-resume = Verkauf fortsetzen
 c-move-close = Verkauf beenden
 c-move-reopen = Verkauf wieder öffnen
+c-sold-or-held = Verkauft oder reserviert
 c-correct = Korrigieren
 c-correct-text = Verkaufte und reservierte Tickets behalten ihren Preis.
 c-correct-price = Preis korrigieren
@@ -284,12 +290,17 @@ c-details = Angaben und Bedingungen
 c-details-text = Änderungen gelten sofort. Plan und Währung stehen fest.
 c-start-text = In der Ortszeit ({ $zone }). Zum Verlegen nutze „Verschieben“ unten.
 c-save-changes = Änderungen speichern
+c-save-and-mail = Speichern und E-Mails senden
 c-discard = Verwerfen
 c-call-off = Verschieben oder absagen
 c-call-off-text = Du siehst, wer betroffen ist, bevor etwas passiert.
 c-postpone = Verschieben
 c-set-date = Neuen Termin festlegen
 c-postpone-text = Die Tickets bleiben gültig, und alle bekommen eine E-Mail.
+c-stay-scanned = { $count ->
+    [one] 1 Ticket ist schon gescannt und bleibt entwertet.
+   *[other] { $count } Tickets sind schon gescannt und bleiben entwertet.
+} Nimm die Scans unter „Bestellungen“ oder am Eingang zurück, um diese Gäste wieder einzulassen.
 c-new-start = Neuer Beginn
 c-new-start-text = In der Ortszeit ({ $zone }). Lass das Feld leer, wenn der Termin noch offen ist.
 c-cancel-event = Veranstaltung absagen

@@ -1,12 +1,13 @@
 // Selling at the box office: choose seats, hold them, take the money, print the tickets.
 
+import { ApiError } from "../../../api.js";
 import { countdown, money } from "../../../format.js";
-import { useNow } from "../../../shop.js";
+import { session, useNow } from "../../../shop.js";
 import { t } from "../../../texts.js";
 import { Failure } from "../../../ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../../vendor/preact.js";
 import { Stepper } from "../../buy/parts.js";
-import { write } from "../data.js";
+import { read, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
 import { placeOf, printTickets } from "./print.js";
@@ -25,17 +26,39 @@ function Step({ children }) {
   return html`<h2 ref=${node} tabindex="-1">${children}</h2>`;
 }
 
+/** The hold that the seller is taking money for. The tab remembers it, so that it survives a reload. @param {string} event */
+function useHold(event) {
+  const key = `boxoffice.console.${session.user?.id}.hold.${event}`;
+  const [state, setState] = useState(/** @type {{hold?: Schema<"Hold"> | null, error?: unknown}} */ ({}));
+  const setHold = (/** @type {Schema<"Hold"> | null} */ hold) => {
+    if (hold) sessionStorage.setItem(key, hold.id);
+    else sessionStorage.removeItem(key);
+    setState({ hold });
+  };
+  const resume = () => {
+    const id = sessionStorage.getItem(key);
+    if (!id) return setHold(null);
+    read(`/event/${event}/hold/${id}`).then(
+      (hold) => setHold(hold.state === "active" ? hold : null),
+      (error) => (error instanceof ApiError && [404, 410].includes(error.status) ? setHold(null) : setState({ error })),
+    );
+  };
+  useLayoutEffect(resume, [key]);
+  return { ...state, setHold, resume };
+}
+
 /** @param {import("../event.js").TabProps} props */
 export function BoxOffice({ event }) {
   const { sale, error, load } = useStaffSale(event);
-  const [hold, setHold] = useState(/** @type {Schema<"Hold"> | null} */ (null));
+  const { hold, setHold, error: holdError, resume } = useHold(event.id);
   const [sold, setSold] = useState(/** @type {Sold | null} */ (null));
   // Seats that were not paid go back on sale when the seller leaves.
   const open = useRef(hold);
   open.current = hold;
   const release = () => open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`, undefined, QUIET).catch(() => {});
-  useLayoutEffect(() => () => void release(), []);
+  useLayoutEffect(() => () => void (release() && setHold(null)), []);
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
+  if (hold === undefined) return html`<${Failure} error=${holdError} retry=${resume} />`;
   const paid = (/** @type {Sold} */ result) => (setHold(null), setSold(result), sale.selection.clear());
   const cancel = async () => (await release(), setHold(null));
   let side = html`<${Choice} sale=${sale} held=${setHold} />`;
@@ -84,7 +107,7 @@ function Payment({ event, hold, setHold, paid, cancel }) {
   const types = event.ticket_types ?? [];
   const places = [...hold.seats.map((seat) => ({ seat })), ...(hold.areas ?? []).flatMap((area) => Array(area.quantity).fill({ area }))];
   const [tender, setTender] = useState("cash");
-  const [names, setNames] = useState(() => places.map(() => ""));
+  const [names, setNames] = useState(() => places.map((_, at) => types[hold.tickets?.[at].ticket_type ?? -1]?.name ?? ""));
   const [typing, setTyping] = useState(/** @type {{isBusy?: boolean, error?: unknown}} */ ({}));
   const changes = useRef({ last: Promise.resolve(), count: 0 }).current;
   const choose = (/** @type {string[]} */ next) => {

@@ -12,6 +12,8 @@ import { placeOf, printTickets } from "./print.js";
 /** @typedef {Schema<"EventTicket">} Ticket */
 
 const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });
+/** Staff hand such money back. The API records their refunds as done at once. @param {Schema<"Order">} order */
+const isPaidToStaff = (order) => order.in_person === "cash" || order.in_person === "terminal";
 
 /** @param {{event: FullEvent, id: string}} props */
 export function Order({ event, id }) {
@@ -50,6 +52,11 @@ export function Order({ event, id }) {
     </div>
     ${said && html`<p class="notice good">${said}</p>`} ${failure}
     ${order.owed && html`<${Owed} id=${id} owed=${order.owed} />`}
+    ${
+      isPaidToStaff(order) &&
+      order.refunded.amount > 0 &&
+      html`<p class="notice">${t(`c-hand-back-${order.in_person}`, { amount: exact(order.refunded) })}</p>`
+    }
     <${Figures} items=${figures} />
     <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
     <${Movements} order=${order} zone=${event.time_zone} />
@@ -143,7 +150,7 @@ function Movements({ order, zone }) {
     ]),
     ...refunds.map((one) => [
       one.requested_at,
-      t(`c-refund-${one.state}`),
+      t(isPaidToStaff(order) ? "c-refund-by-staff" : `c-refund-${one.state}`),
       one.failure_code ?? one.reason,
       one.provider_id,
       `−${exact(one.amount)}`,

@@ -38,11 +38,20 @@ export function Overview({ event, status }) {
   const url = `${location.origin}/e/${event.id}`;
   return html`<div class="stack roomy">
     <${Incidents} event=${event.id} incidents=${status.incidents} />
-    ${refunds && html`<p class="notice">${t("c-refund-progress", { ...refunds })}</p>`}
+    ${refunds && html`<${Refunds} refunds=${refunds} report=${report} />`}
     <${Figures} items=${figures} />
     <${Failure} error=${error} retry=${reload} />
     ${report?.orders === 0 && html`<p class="lead">${t("c-no-sales")} <a class="link" href=${url}>${url}</a></p>`}
     ${report && report.orders > 0 && html`<${DailyChart} report=${report} zone=${event.time_zone} /><${Breakdowns} report=${report} />`}
+  </div>`;
+}
+
+/** The refunds of a cancelled event. @param {{refunds: Schema<"RefundCounts">, report?: Report}} props */
+function Refunds({ refunds, report }) {
+  const byStaff = report?.by_payment.filter(({ key, takings }) => (key === "cash" || key === "terminal") && takings.gross > 0) ?? [];
+  return html`<div class="notice">
+    <p>${t(byStaff.length > 0 ? "c-refund-recorded" : "c-refund-progress", { ...refunds })}</p>
+    ${report && byStaff.map(({ key, takings }) => html`<p>${t(`c-hand-back-${key}`, { amount: sum(takings.gross, report.currency) })}</p>`)}
   </div>`;
 }
 

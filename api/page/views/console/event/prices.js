@@ -26,7 +26,7 @@ export function Prices({ event }) {
     html`<${Opens} look="link" label=${t("c-correct")} title=${level.name}
       draw=${(/** @type {() => void} */ close) => html`<${Correction} event=${event} level=${level} close=${close} />`} />`,
   ]);
-  const head = [t("c-by-level"), t("c-fold-pricing"), t("c-sold"), t("c-price"), ""];
+  const head = [t("c-by-level"), t("c-fold-pricing"), t("c-sold-or-held"), t("c-price"), ""];
   return html`<${Section} title=${t("c-prices")} text=${t("c-correct-text")}>
     <${Table} label=${t("c-prices")} main=${0} head=${head} right=${[2, 3, 4]} rows=${rows} /><${Failure} error=${error} retry=${reload} />
   <//>`;

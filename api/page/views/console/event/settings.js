@@ -2,7 +2,7 @@
 
 import { ApiError } from "../../../api.js";
 import { t } from "../../../texts.js";
-import { announce, Failure, useAction } from "../../../ui.js";
+import { announce, Dialog, Failure, useAction } from "../../../ui.js";
 import { html, useLayoutEffect, useState } from "../../../vendor/preact.js";
 import { read, useList, useRead, write } from "../data.js";
 import { showRefusal, VenueFields } from "../editor.js";
@@ -25,6 +25,9 @@ const MOVES = {
   closed: ["reopen"],
   cancelled: [],
 };
+
+/** Ticket holders get an e-mail if one of these fields changes. */
+const MAILED = ["name", "starts_at", "venue", "performers"];
 
 /**
  * Corrections that are typed but not saved, by event. They survive a visit to another tab.
@@ -72,6 +75,7 @@ function Details({ event, layout, hasOpened }) {
   const venues = useList("/venue", { pages: 10 });
   const { isBusy, run } = useAction();
   const [isSaved, setSaved] = useState(false);
+  const [isAsking, setAsking] = useState(false);
   // Only what was changed here is sent, so a colleague's correction of another field stays.
   const changes = changesOf(correctable(form), correctable(base));
   const isChanged = Object.keys(changes).length > 0;
@@ -82,11 +86,12 @@ function Details({ event, layout, hasOpened }) {
   };
   useLayoutEffect(() => void (isChanged ? unsaved.set(event.id, { form, base }) : unsaved.delete(event.id)));
   useLayoutEffect(() => void (isChanged || reset(event)), [event.version]);
-  const save = async () => {
+  const save = async (/** @type {boolean} */ isConfirmed) => {
     const { errors } = bodyOf(form);
     binding.refuse(errors);
     if (Object.keys(errors).length > 0) return;
     const path = `/event/${event.id}`;
+    if (!isConfirmed && MAILED.some((name) => name in changes) && (await read(`${path}/sale`)).sold > 0) return setAsking(true);
     const send = (/** @type {number} */ version) => write("PATCH", path, changes, { version });
     await send(event.version).catch(async (error) => {
       if (!(error instanceof ApiError && error.code === "version_mismatch")) throw error;
@@ -95,6 +100,7 @@ function Details({ event, layout, hasOpened }) {
     reset(await read(`${path}?expand=venue,performers`));
     setSaved(true);
   };
+  const submit = (isConfirmed = false) => (setAsking(false), run(() => save(isConfirmed).catch((error) => showRefusal(binding, error))));
   const time = { type: "datetime-local", disabled: event.date_unknown };
   return html`<div class="stack" ref=${binding.root}>
     <div class="fields">
@@ -109,12 +115,21 @@ function Details({ event, layout, hasOpened }) {
     <div class=${isChanged ? "save-bar" : "actions"}>
       <${Failure} error=${binding.unplaced.join(" ")} />
       <button type="button" class="button" aria-disabled=${isBusy || !isChanged}
-        onClick=${() => isChanged && run(() => save().catch((error) => showRefusal(binding, error)))}>${t("c-save-changes")}</button>
+        onClick=${() => isChanged && submit()}>${t("c-save-changes")}</button>
       ${isChanged && html`<button type="button" class="link" onClick=${() => reset(event)}>${t("c-discard")}</button>`}
       <p class="good" role="status">${isSaved && !isChanged && t("c-saved")}</p>
     </div>
+    ${isAsking && html`<${Confirm} id=${event.id} isMoved=${"starts_at" in changes} close=${() => setAsking(false)} save=${submit} />`}
   </div>`;
 }
+
+/** @param {{id: string, isMoved: boolean, close: () => void, save: (isConfirmed: boolean) => void}} props */
+const Confirm = ({ id, isMoved, close, save }) =>
+  html`<${Dialog} title=${t("c-save-changes")} close=${close}>
+    <${Affected} id=${id} />
+    ${isMoved && html`<${Scanned} id=${id} />`}
+    <p><button type="button" class="button" onClick=${() => save(true)}>${t("c-save-and-mail")}</button></p>
+  <//>`;
 
 /** @param {{event: FullEvent}} props */
 function CallOff({ event }) {
@@ -131,7 +146,7 @@ function CallOff({ event }) {
     <div class="actions">
       <${Ask} label=${t(event.date_unknown ? "c-set-date" : "c-postpone")} send=${postpone}
         fields=${[{ name: "starts_at", type: "datetime-local", label: t("c-new-start"), hint, wide: true }]}>
-        <${Affected} id=${event.id} />
+        <${Affected} id=${event.id} /><${Scanned} id=${event.id} />
       <//>
       <${Ask} look="button outline signal" label=${t("c-cancel-event")} send=${cancel}
         fields=${[{ name: "name", label: t("c-type-name", { name: event.name }), required: true, wide: true }]}>
@@ -139,6 +154,14 @@ function CallOff({ event }) {
       <//>
     </div>
   <//>`;
+}
+
+/** A new date does not reset the scans. @param {{id: string}} props */
+function Scanned({ id }) {
+  /** @type {import("../data.js").Read<Schema<"Report">>} */
+  const { data: report, error, reload, isFresh } = useRead(`/event/${id}/scan?limit=1`);
+  if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
+  return report.admitted > 0 && html`<p class="notice error">${t("c-stay-scanned", { count: report.admitted })}</p>`;
 }
 
 /** @param {{id: string, isCancelled?: boolean}} props */
