@@ -10,6 +10,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::merkle::{Hash, sha256};
+use boxoffice_ledger::queue::Identity;
 use ring::hmac;
 
 use crate::check::mailbox;
@@ -49,8 +50,10 @@ pub enum Pass {
     Email(PersonId),
     /// The same, proved by a session. It needs an account that has confirmed the address, so a thief loses it with the session.
     Account(PersonId),
-    /// A person who was identified in another way.
-    Other(PersonId),
+    /// Somebody who solved a proof of work.
+    Work(PersonId),
+    /// A person whom a partner identified.
+    Partner(PersonId),
     /// An account that has entered, and can send holds.
     Session(UserId),
 }
@@ -58,8 +61,16 @@ pub enum Pass {
 impl Pass {
     /// The holder of an identity pass.
     pub fn person(self) -> Option<PersonId> {
+        self.identity().map(|(person, _)| person)
+    }
+
+    /// The holder of an identity pass, and how they proved who they are.
+    pub fn identity(self) -> Option<(PersonId, Identity)> {
         match self {
-            Self::Email(person) | Self::Account(person) | Self::Other(person) => Some(person),
+            Self::Email(person) => Some((person, Identity::Mail)),
+            Self::Account(person) => Some((person, Identity::Account)),
+            Self::Work(person) => Some((person, Identity::Work)),
+            Self::Partner(person) => Some((person, Identity::Partner)),
             Self::Session(_) => None,
         }
     }
@@ -92,9 +103,10 @@ impl Passes {
     pub fn issue(&self, event: EventId, pass: Pass) -> String {
         let (kind, id) = match pass {
             Pass::Email(person) => (0, person.0),
-            Pass::Other(person) => (1, person.0),
+            Pass::Work(person) => (1, person.0),
             Pass::Session(user) => (2, user.0),
             Pass::Account(person) => (3, person.0),
+            Pass::Partner(person) => (4, person.0),
         };
         let mut bytes = [0; 49];
         bytes[0] = kind;
@@ -157,9 +169,10 @@ fn decoded(text: &str) -> Option<([u8; 49], Pass)> {
     let id = u128::from_be_bytes(bytes[1..17].try_into().ok()?);
     let pass = match bytes[0] {
         0 => Pass::Email(PersonId(id)),
-        1 => Pass::Other(PersonId(id)),
+        1 => Pass::Work(PersonId(id)),
         2 => Pass::Session(UserId(id)),
         3 => Pass::Account(PersonId(id)),
+        4 => Pass::Partner(PersonId(id)),
         _ => return None,
     };
     Some((bytes, pass))
@@ -203,7 +216,8 @@ mod tests {
     #[test]
     fn a_pass_is_valid_on_every_node_for_its_event_only() {
         let (one, node, stranger) = (Passes::new(&[1; 32]), Passes::new(&[1; 32]), Passes::new(&[2; 32]));
-        for pass in [Pass::Email(PersonId(5)), Pass::Account(PersonId(5)), Pass::Other(PersonId(5)), Pass::Session(UserId(5))] {
+        let kinds = [Pass::Email, Pass::Account, Pass::Work, Pass::Partner];
+        for pass in kinds.map(|kind| kind(PersonId(5))).into_iter().chain([Pass::Session(UserId(5))]) {
             let text = one.issue(EVENT, pass);
             assert_eq!((text.len(), node.read(EVENT, &text)), (66, Some(pass)));
             assert_eq!(holder(&text), (!matches!(pass, Pass::Session(_))).then_some(PersonId(5)));

@@ -35,6 +35,7 @@ pub mod price_policy;
 pub mod promo;
 pub mod queue;
 pub mod queue_control;
+pub mod queue_crowd;
 pub mod queue_draw;
 pub mod queue_pass;
 pub mod refund;
@@ -91,6 +92,7 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
         &[
             queue::routes,
             queue_pass::routes,
+            queue_crowd::routes,
             queue_draw::routes,
             queue_control::routes,
             queue_control::limit_routes,

@@ -22,6 +22,7 @@ pub use money::{MoneyCommand, RefundPolicy, RefundWho};
 pub use places::{Performer, Venue};
 
 use crate::ids::{PlanHash, UserId};
+use crate::origin::Origin;
 use crate::plan::{AreaIndex, SeatIndex, SectionIndex};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
@@ -59,10 +60,10 @@ pub struct HoldBounds {
     /// The time at which the sale ends; `None` = never.
     #[n(0)]
     pub sales_end: Option<Timestamp>,
-    /// A keyed hash of the buyer's network address. Buyers with the same address share a limit. `None` = no such limit, as for staff.
+    /// Buyers with the same address or network share limits. `None` = no such limits, as for staff.
     #[n(1)]
-    pub origin: Option<u64>,
-    /// Whether the buyer has confirmed an e-mail address. Such buyers have a higher limit and a different `origin`.
+    pub origin: Option<Origin>,
+    /// Whether the buyer has confirmed an e-mail address. Such buyers have higher limits.
     #[n(2)]
     pub is_confirmed: bool,
     /// The lowest total that can be paid, apart from zero; 0 = no minimum.

@@ -29,6 +29,7 @@ pub mod money;
 #[cfg(feature = "next-level")]
 pub mod next_level;
 pub mod orders;
+pub mod origin;
 pub mod outbox;
 pub mod outcome;
 pub mod plan;

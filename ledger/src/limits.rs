@@ -77,3 +77,9 @@ pub const QUEUE_SPREAD_MAX: Millis = Millis::from_mins(10);
 
 /// The longest name or value of a public beacon, in bytes.
 pub const QUEUE_BEACON_BYTES_MAX: usize = 255;
+
+/// The longest time for which seats can be held for a buyer on a waiting list.
+pub const OFFER_TTL_MAX: Millis = Millis::from_mins(7 * 24 * 60);
+
+/// The most people whose places in a queue one command voids.
+pub const QUEUE_VOIDS_MAX: usize = 500;

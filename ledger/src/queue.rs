@@ -64,10 +64,10 @@ pub enum Identity {
     Partner,
 }
 
-/// The terms of a queue. They are public. Staff can change only `active_max` and `rate_max`.
+/// The terms of a queue. They are public. Staff can change only `active_max` and `rate_max`, and postpone `closes_at`.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct QueueTerms {
-    /// When early joining ends. A restore from a backup can move it to a later time.
+    /// When early joining ends. Until the list is closed, it can move to a later time: see [`CloseCause`].
     #[n(0)]
     pub closes_at: Timestamp,
     /// The accepted proofs of identity, ascending. The nodes check them.
@@ -101,6 +101,11 @@ impl QueueTerms {
         if self.identities.is_empty() || !self.identities.is_sorted_by(|left, right| left < right) {
             return Some(("/identities", "at least one, ascending, without duplicates".into()));
         }
+        let is_strict = |identity: &Identity| matches!(identity, Identity::Account | Identity::Partner);
+        if self.opened_before.is_some() && !(self.identities.contains(&Identity::Account) && self.identities.iter().all(is_strict)) {
+            let detail = "needs `identities` with `account`, and without `mail` and `work`: with those, newer accounts could still join";
+            return Some(("/opened_before", detail.into()));
+        }
         if self.active_max == 0 {
             return Some(("/active_max", "at least 1".into()));
         }
@@ -115,6 +120,11 @@ impl QueueTerms {
         }
         let is_named = self.beacon.as_ref().is_none_or(|name| (1..=QUEUE_BEACON_BYTES_MAX).contains(&name.len()));
         (!is_named).then(|| ("/beacon", format!("a name of 1 to {QUEUE_BEACON_BYTES_MAX} bytes")))
+    }
+
+    /// Whether a tout cannot get this proof by the hundred. People with such a proof have no limits by address.
+    pub(crate) fn is_strong(&self, proof: Identity) -> bool {
+        proof == Identity::Partner || (proof == Identity::Account && self.opened_before.is_some())
     }
 
     /// The length of a session in seconds.
@@ -143,6 +153,43 @@ pub struct Commitment {
     /// [`commitment`] of the secret.
     #[n(1)]
     pub hash: Hash,
+}
+
+/// An announcement of when early joining ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct CloseTime {
+    /// When it was announced.
+    #[n(0)]
+    pub at: Timestamp,
+    /// The length of the join list at that time.
+    #[n(1)]
+    pub joined: u64,
+    #[n(2)]
+    pub closes_at: Timestamp,
+    /// The commitment from then on. Only a restore changes it.
+    #[n(3)]
+    pub commitment: Hash,
+    #[n(4)]
+    pub cause: CloseCause,
+}
+
+/// Why the end of early joining was announced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum CloseCause {
+    /// The queue was created.
+    #[n(0)]
+    Created,
+    /// Staff postponed it.
+    #[n(1)]
+    Postponed,
+    /// Nobody could join for a while in the last minute.
+    #[n(2)]
+    Outage,
+    /// The cluster was restored from a backup.
+    #[n(3)]
+    Restored,
 }
 
 /// The hash that is published before the secret.
@@ -200,13 +247,16 @@ pub enum QueueAction {
     /// Let a person enter once, as soon as anyone may, with three times the usual session: for people who cannot wait or be quick.
     #[n(3)]
     Bypass(#[n(0)] PersonId),
-    /// Change how many people may choose seats at a time, and how many turns come within a second; `None` = unchanged. Positions stay.
+    /// Change how many people may choose seats at a time and how many turns come within a second, or postpone the end of early joining;
+    /// `None` = unchanged. Positions stay.
     #[n(4)]
-    Limit {
+    Change {
         #[n(0)]
         active_max: Option<u32>,
         #[n(1)]
         rate_max: Option<u32>,
+        #[n(2)]
+        closes_at: Option<Timestamp>,
     },
 }
 
@@ -284,6 +334,8 @@ mod tests {
         assert_eq!(fault(|_| ()), None);
         assert_eq!(fault(|terms| terms.identities = vec![]), Some("/identities"));
         assert_eq!(fault(|terms| terms.identities = vec![Identity::Mail; 2]), Some("/identities"));
+        assert_eq!(fault(|terms| terms.opened_before = Some(Timestamp(1))), Some("/opened_before"));
+        assert_eq!(fault(|terms| (terms.opened_before, terms.identities) = (Some(Timestamp(1)), vec![Identity::Account])), None);
         assert_eq!(fault(|terms| terms.active_max = 0), Some("/active_max"));
         assert_eq!(fault(|terms| terms.rate_max = 0), Some("/rate_max"));
         assert_eq!(fault(|terms| terms.session = Millis(9_999)), Some("/session"));

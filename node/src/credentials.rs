@@ -7,6 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use boxoffice_ledger::ids::{EventId, Request, SecretHash, UserId};
 use boxoffice_ledger::merkle::Hash;
+use boxoffice_ledger::origin::Origin;
 
 use crate::new_id;
 
@@ -128,14 +129,13 @@ impl Credentials {
         UserId(u128::from_le_bytes(bytes))
     }
 
-    /// A keyed hash that identifies the guests, or the confirmed accounts, of a network address without revealing it. IPv6 addresses count
-    /// by their first 56 bits, which is one household.
-    pub fn origin(&self, address: IpAddr, is_confirmed: bool) -> u64 {
-        let block = match address.to_canonical() {
-            IpAddr::V4(address) => u128::from(address.to_bits()),
-            IpAddr::V6(address) => address.to_bits() >> 72 << 72,
+    /// Identifies an address and its network without revealing them. An IPv6 address counts by its first 56 bits, which is one household.
+    pub fn origin(&self, address: IpAddr) -> Origin {
+        let [network, address] = match address.to_canonical() {
+            IpAddr::V4(address) => [8, 0].map(|bits| u128::from(address.to_bits() >> bits << bits)),
+            IpAddr::V6(address) => [80, 72].map(|bits| address.to_bits() >> bits << bits),
         };
-        self.short_hash(&(block | u128::from(is_confirmed) << 64).to_le_bytes())
+        Origin::new(self.short_hash(&network.to_le_bytes()), self.short_hash(&address.to_le_bytes()))
     }
 
     /// A short keyed hash: the ledger recognises a value that others must not learn. Never zero, which means none.

@@ -9,7 +9,6 @@ use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::Client;
 use boxoffice_tests::people::{self, PASSWORD, new_email};
 use boxoffice_tests::shop::{self, Terms};
-use reqwest::header::HeaderMap;
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
@@ -132,24 +131,20 @@ async fn guests_of_one_address_do_not_hold_the_whole_house() {
     let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], log_ins_per_minute: 10_000, ..Limits::default() });
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { per_user_limit: 4, ..Terms::free(200) }).await;
     let visitor = cluster.anonymous_client(1);
-    let hold = async |from: &str, seats: [u32; 4]| {
-        let mut headers = HeaderMap::new();
-        headers.insert("x-forwarded-for", from.parse().expect("an address"));
-        let opened = visitor.request("POST", "/user/guest").headers(headers.clone()).json(&json!({"email": new_email("gus")}));
-        let session = visitor.send(opened).await.expect("a response").expect(201);
-        let guest = visitor.with_token(session["access_token"].as_str().expect("a token"));
-        let path = format!("/event/{event}/hold");
-        let asked = guest.request("POST", &path).headers(headers).header("Idempotency-Key", new_email("key"));
-        guest.send(asked.json(&json!({"seats": seats}))).await.expect("a response")
+    let hold = async |from: &str, first: u32| {
+        let guest = people::guest(&visitor.at_address(from), &new_email("gus")).await;
+        shop::hold(&guest, &event, &[first, first + 1, first + 2, first + 3]).await
     };
     let mut held = 0;
-    for first in (0..200).step_by(4) {
-        let reply = hold("198.51.100.1", [first, first + 1, first + 2, first + 3]).await;
-        match reply.status {
-            201 => held += 4,
-            _ => drop(reply.problem(409, "address_limit")),
+    for (addresses, most) in [(1, 24), (9, 60)] {
+        for number in 0..20 {
+            let reply = hold(&format!("198.51.100.{}", 1 + number % addresses), held).await;
+            match reply.status {
+                201 => held += 4,
+                _ => drop(reply.problem(409, "address_limit")),
+            }
         }
+        assert_eq!(held, most, "of 200 seats, from {addresses} addresses of one network");
     }
-    assert_eq!(held, 24, "of 200 seats");
-    assert_eq!(hold("198.51.100.2", [100, 101, 102, 103]).await.status, 201, "a guest from elsewhere");
+    assert_eq!(hold("198.51.101.2", 100).await.status, 201, "a guest from elsewhere");
 }

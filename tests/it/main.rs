@@ -61,6 +61,7 @@ mod team;
 mod texts;
 mod tidy;
 mod tls;
+mod touts;
 mod upgrade;
 mod view_event;
 mod waitlist;

@@ -18,15 +18,6 @@ use crate::cli::run::Caller;
 use crate::gate::at_second;
 use crate::shared::{buyer, cluster, coordinator};
 
-/// Waits until a person may enter. Returns the session.
-async fn enter(fan: &Fan) -> Value {
-    shop::eventually("a person's turn", TIMEOUT, async || {
-        let reply = fan.enter().await;
-        (reply.status == 200).then_some(reply.body)
-    })
-    .await
-}
-
 /// A person's place, once their node knows their position.
 async fn placed(fan: &Fan) -> Value {
     shop::eventually("a position", TIMEOUT, async || {
@@ -54,8 +45,8 @@ async fn only_people_who_entered_can_hold_seats() {
     let _ = staff.post(&format!("{}/pause", queue.path()), &reason).await.expect(204);
     let _ = staff.post(&format!("{}/drain", queue.path()), &reason).await.expect(204);
     let there = fan.at(&nodes[2]);
-    let session = enter(&there).await;
-    assert_eq!(enter(&there).await["pass"], session["pass"], "entering again changes nothing");
+    let session = there.enter_in_turn().await;
+    assert_eq!(there.enter_in_turn().await["pass"], session["pass"], "entering again changes nothing");
     let held = there.hold(&session, &[0]).await.expect(201);
     assert_eq!(there.join().await["number"], 0, "during the session, another device finds the same place");
     let _ = buyer(1).get(&format!("{}/entry?consistency=linearizable", queue.path())).await.expect(200);
@@ -125,7 +116,7 @@ async fn everyone_can_recompute_the_draw() {
     }
 
     for fan in &fans {
-        enter(fan).await;
+        fan.enter_in_turn().await;
     }
     let entries = staff.get(&format!("{}/entry?consistency=linearizable", queue.path())).await.expect(200);
     let entries = entries["data"].as_array().expect("a list").clone();

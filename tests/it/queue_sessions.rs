@@ -8,7 +8,7 @@ use boxoffice_api::backend::{Backend, Caller, Freshness, HoldInput, Payment, Wai
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
 use boxoffice_ledger::plan::SeatIndex;
-use boxoffice_ledger::queue::QueueAction;
+use boxoffice_ledger::queue::{Identity, QueueAction};
 use boxoffice_node::sim::{Idle, Node};
 use boxoffice_tests::budget::permit;
 use boxoffice_tests::http::TIMEOUT;
@@ -90,7 +90,7 @@ async fn open_queue(world: &World) -> EventId {
 /// Lets [`PERSON`] enter with an account. Their session moves to it, which ends it for the previous account.
 async fn enter(world: &World, node: u64, event: EventId, user: UserId) {
     let (backend, rng) = (world.inspect(node, Node::backend).expect("the node runs"), Rng::new(1, "entering"));
-    let enter = async || backend.enter_queue(context(&rng, Freshness::Local), user, event, PERSON).await.ok();
+    let enter = async || backend.enter_queue(context(&rng, Freshness::Local), user, event, PERSON, Identity::Mail).await.ok();
     eventually("a session", TIMEOUT, async || enter().await.filter(|session| session.user == user)).await;
 }
 
@@ -138,7 +138,7 @@ async fn enter_at_an_isolated_node(world: &World) {
     let behind = enter_at_node_3(world, event, ended).await;
     isolate_node_3(world);
     enter(world, 1, event, open).await;
-    let response = behind.enter_queue(context(&Rng::new(1, "isolated"), Freshness::Local), ended, event, PERSON).await;
+    let response = behind.enter_queue(context(&Rng::new(1, "isolated"), Freshness::Local), ended, event, PERSON, Identity::Mail).await;
     assert!(response.is_err(), "{response:?}");
 }
 
@@ -158,7 +158,7 @@ async fn join_the_waiting_list_at_a_node_with_a_full_disk(world: &World) {
     world.disks[&3].set_capacity(Some(world.disks[&3].used()));
     eventually("a full disk", TIMEOUT, async || world.inspect(3, |node| node.raft().status().writable).filter(|has_room| !has_room)).await;
     buy_all(world, event, buyer).await;
-    let (rng, input) = (Rng::new(1, "waiting list"), WaitlistInput { quantity: 1, max_price: None, person: Some(PERSON) });
+    let (rng, input) = (Rng::new(1, "waiting list"), WaitlistInput { quantity: 1, max_price: None, person: Some(PERSON), mailbox: None });
     let write = WriteContext { cx: context(&rng, Freshness::Local), caller: customer(second), request: fresh_request(&rng) };
     let response = behind.join_waitlist(write, event, input).await;
     let current = world.inspect(1, Node::backend).expect("the node runs");

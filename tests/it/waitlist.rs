@@ -1,19 +1,15 @@
 //! The waiting list of a sold-out event: a ticket that comes back is offered to the first person on the list.
 
 use boxoffice_tests::http::Client;
-use boxoffice_tests::people::{self, PASSWORD, as_person};
+use boxoffice_tests::people;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
 use crate::gate::at_second;
 use crate::shared::{buyer, cluster, coordinator};
 
-/// Creates an account and logs in at a node. Returns the client and the e-mail address.
 async fn account(node: u64, name: &str) -> (Client, String) {
-    let client = cluster().anonymous_client(node);
-    let person = people::register(&client, name).await;
-    let session = people::log_in(&client, &person.email, PASSWORD).await.expect(201);
-    (as_person(&client, &session), person.email)
+    people::confirmed(cluster(), &cluster().anonymous_client(node), name).await
 }
 
 #[tokio::test]
@@ -21,7 +17,7 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &Terms { name: "Turandot".into(), ..Terms::free(1).priced(2550) }).await;
     let path = format!("/event/{event}/waitlist");
-    let ((ada, email), (ben, _)) = (account(2, "ada").await, account(3, "ben").await);
+    let ((ada, email), (ben, bens_email)) = (account(2, "ada").await, account(3, "ben").await);
     let wanted = json!({"quantity": 1, "max_price": 3000});
     let _ = ada.post(&path, &wanted).await.problem(409, "wrong_state");
     let order = shop::buy(&buyer(1), &event, 0).await;
@@ -46,6 +42,26 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
 
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
     let _ = ben.get(&format!("{path}?consistency=linearizable")).await.problem(404, "not_found");
+    let message = cluster().email_with(&bens_email, "Cancelled: Turandot").await.expect("an e-mail about the cancellation");
+    assert!(message.contains("no longer on its waiting list"), "{message}");
+}
+
+#[tokio::test]
+async fn an_offer_lasts_for_hours_unless_the_organiser_chooses_its_time() {
+    let (staff, (ada, _)) = (coordinator(), account(2, "ada").await);
+    for (chosen, seconds) in [(None, 86_400), (Some(7200), 7200)] {
+        let more = json!({"starts_at": at_second(30 * 86_400), "offer_ttl_s": chosen});
+        let (event, first) = (shop::put_on_sale(&staff, &Terms { more, ..Terms::free(1) }).await, buyer(1));
+        let (hold, path) = (shop::id(&shop::hold(&first, &event, &[0]).await.expect(201)), format!("/event/{event}/waitlist"));
+        let _ = ada.post(&path, &json!({"quantity": 1})).await.expect(200);
+        let earliest = at_second(seconds - 10);
+        assert_eq!(first.delete(&format!("/event/{event}/hold/{hold}")).await.status, 204);
+        let entry = ada.get(&path).await.expect(200);
+        assert!(
+            (earliest..at_second(seconds + 10)).contains(&entry["offer"]["expires_at"].as_str().expect("an offer").to_owned()),
+            "{entry}"
+        );
+    }
 }
 
 #[tokio::test]

@@ -71,6 +71,8 @@ pub struct Client {
     http: reqwest::Client,
     base: String,
     token: Option<String>,
+    /// The address that a proxy would report.
+    forwarded_for: Option<String>,
 }
 
 impl Client {
@@ -95,7 +97,7 @@ impl Client {
         boxoffice_tls::install();
         let http =
             reqwest::Client::builder().timeout(RESPONSE_MAX).no_proxy().tls_certs_only(root).build().expect("the client can be built");
-        Self { http, base: base.trim_end_matches('/').to_owned(), token: None }
+        Self { http, base: base.trim_end_matches('/').to_owned(), token: None, forwarded_for: None }
     }
 
     /// The same client for another node.
@@ -108,10 +110,16 @@ impl Client {
         Self { token: Some(token.to_owned()), ..self.clone() }
     }
 
+    /// The same client at another network address. The node must trust the test as a proxy.
+    pub fn at_address(&self, address: &str) -> Self {
+        Self { forwarded_for: Some(address.to_owned()), ..self.clone() }
+    }
+
     /// A request that can be changed before it is sent.
     pub fn request(&self, method: &str, path: &str) -> reqwest::RequestBuilder {
         let method = reqwest::Method::from_bytes(method.as_bytes()).expect("a method");
         let request = self.http.request(method, format!("{}{path}", self.base));
+        let request = self.forwarded_for.iter().fold(request, |request, address| request.header("X-Forwarded-For", address));
         match &self.token {
             Some(token) => request.bearer_auth(token),
             None => request,

@@ -55,6 +55,19 @@ pub fn as_person(client: &Client, session: &Value) -> Client {
     client.with_token(session["access_token"].as_str().unwrap_or_else(|| panic!("no token in {session}")))
 }
 
+/// The same client as a new guest with this e-mail address.
+pub async fn guest(client: &Client, email: &str) -> Client {
+    as_person(client, &client.post("/user/guest", &serde_json::json!({"email": email})).await.expect(201))
+}
+
+/// The same client with a new account whose e-mail address is confirmed, and that address.
+pub async fn confirmed(cluster: &Cluster, client: &Client, name: &str) -> (Client, String) {
+    let email = register(client, name).await.email;
+    let person = as_person(client, &log_in(client, &email, PASSWORD).await.expect(201));
+    confirm(cluster, &person, &email).await;
+    (person, email)
+}
+
 /// The cookie that identifies a known device after a log-in.
 ///
 /// # Panics

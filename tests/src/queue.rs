@@ -3,7 +3,8 @@
 use boxoffice_ledger::merkle::{Hash, sha256};
 use serde_json::{Value, json};
 
-use crate::http::{Client, Reply, new_key};
+use crate::cluster::Cluster;
+use crate::http::{Client, Reply, TIMEOUT, new_key};
 use crate::shop::{self, Terms};
 
 /// An event on sale that people enter from a queue.
@@ -36,10 +37,15 @@ impl Queue {
     /// # Panics
     /// When a response is not as documented.
     pub async fn for_event(staff: &Client, event: String, closes_at: impl Fn() -> String, beacon: Option<&str>) -> Self {
-        let terms = json!({
-            "closes_at": closes_at(), "identities": ["mail", "partner"], "active_max": 50, "rate_max": 50, "session_s": 600, "spread_s": 0,
-            "beacon": beacon,
-        });
+        Self::with_terms(staff, event, json!({"closes_at": closes_at(), "active_max": 50, "beacon": beacon})).await
+    }
+
+    /// The same with `closes_at`, `active_max` and perhaps other terms.
+    ///
+    /// # Panics
+    /// When a response is not as documented.
+    pub async fn with_terms(staff: &Client, event: String, mut terms: Value) -> Self {
+        (terms["identities"], terms["rate_max"], terms["spread_s"]) = (json!(["mail", "partner"]), json!(50), json!(0));
         let _ = staff.post(&format!("/event/{event}/queue/create"), &terms).await.expect(201);
         let status = staff.get(&format!("/event/{event}/queue/status")).await.expect(200);
         Self { event, partner_key: status["partner_key"].as_str().expect("a key").to_owned() }
@@ -55,7 +61,21 @@ impl Queue {
     /// # Panics
     /// When the response is not a pass.
     pub async fn person(&self, client: Client, name: &str) -> Fan {
-        let pass = client.post(&format!("{}/pass", self.path()), &proof(&self.partner_key, name)).await.expect(200);
+        self.fan(client, &proof(&self.partner_key, name)).await
+    }
+
+    /// The owner of a mailbox, who has a pass.
+    ///
+    /// # Panics
+    /// When no code arrives, or the response is not a pass.
+    pub async fn mailbox(&self, cluster: &Cluster, client: Client, email: &str) -> Fan {
+        let _ = client.post(&format!("{}/pass", self.path()), &json!({"email": email})).await.expect(202);
+        let message = cluster.email_with(email, "Your code for the queue").await.expect("an e-mail");
+        self.fan(client, &json!({"email": email, "code": code_in(&message)})).await
+    }
+
+    async fn fan(&self, client: Client, proof: &Value) -> Fan {
+        let pass = client.post(&format!("{}/pass", self.path()), proof).await.expect(200);
         Fan { client, event: self.event.clone(), pass: pass["pass"].as_str().expect("a pass").to_owned() }
     }
 }
@@ -90,6 +110,14 @@ impl Fan {
     /// Enters from the queue.
     pub async fn enter(&self) -> Reply {
         self.post("queue/enter", &self.pass, Value::Null).await
+    }
+
+    /// Waits for their turn, and enters. Returns the session.
+    ///
+    /// # Panics
+    /// When their turn does not come.
+    pub async fn enter_in_turn(&self) -> Value {
+        shop::eventually("a person's turn", TIMEOUT, async || Some(self.enter().await).filter(|reply| reply.status == 200)).await.body
     }
 
     /// Holds seats in this session.

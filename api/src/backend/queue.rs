@@ -7,8 +7,8 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::queue::{QueueAction, QueueSession, QueueTerms};
-use boxoffice_ledger::seats::{Closing, Draw, QueueEntry, QueueState};
+use boxoffice_ledger::queue::{CloseTime, Identity, QueueAction, QueueSession, QueueTerms};
+use boxoffice_ledger::seats::{Closing, Draw, Inside, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::future::{BoxFuture, FutureExt};
@@ -24,6 +24,8 @@ use crate::wire::{Text, object};
 pub struct QueueView {
     pub state: QueueState,
     pub sale: SaleStage,
+    /// When early joining ends.
+    pub closes_at: Timestamp,
     /// The length of the join list.
     pub count: u64,
     /// People who joined early, so far.
@@ -58,6 +60,8 @@ pub struct DrawView {
     pub terms: QueueTerms,
     /// The hash of the secret, which is published before the secret.
     pub commitment: Hash,
+    /// Every announcement of when early joining ends, oldest first.
+    pub closes: Vec<CloseTime>,
     pub closing: Option<Closing>,
     pub draw: Option<Draw>,
     pub seed: Option<Hash>,
@@ -118,6 +122,8 @@ pub struct QueueStatus {
     pub holding: u32,
     /// People who may bypass the queue, and have not entered yet.
     pub bypasses: usize,
+    /// How often staff voided the places of a person.
+    pub voided: u32,
 }
 
 /// Queues. Joining and entering can be repeated without a further effect.
@@ -125,11 +131,15 @@ pub struct QueueStatus {
 pub trait Queues: Send + Sync + 'static {
     /// Gives an event a queue.
     async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>>;
-    /// Pauses, resumes or drains a queue, or lets a person bypass it.
+    /// Changes, pauses, resumes or drains a queue, or lets a person bypass it.
     async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>>;
     /// Performs the draw with the value of the public beacon.
     async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> BackendResult<Written<()>>;
     async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>>;
+    /// The first `limit` people who have a session or hold seats, those of the most crowded networks first.
+    async fn queue_inside(&self, cx: Context, caller: Caller, event: EventId, limit: usize) -> BackendResult<Read<Vec<Inside>>>;
+    /// Voids the places of people who are in the join list.
+    async fn void_places(&self, write: WriteContext, event: EventId, people: Vec<PersonId>, reason: String) -> BackendResult<Written<()>>;
 
     /// The present state of a queue.
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>>;
@@ -152,5 +162,12 @@ pub trait Queues: Send + Sync + 'static {
     /// Adds a person to the join list, unless they have a place that is not used up. Either response needs a quorum.
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_>;
     /// Lets a person in whose turn has come. The session may belong to another account of theirs, if that one holds seats.
-    async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> BackendResult<QueueSession>;
+    async fn enter_queue(
+        &self,
+        cx: Context,
+        user: UserId,
+        event: EventId,
+        person: PersonId,
+        proof: Identity,
+    ) -> BackendResult<QueueSession>;
 }

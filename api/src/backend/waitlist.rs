@@ -15,6 +15,8 @@ pub struct WaitlistInput {
     pub max_price: Option<u64>,
     /// Who the buyer is in the event's queue; `None` = they have not proved it.
     pub person: Option<PersonId>,
+    /// The owner of the account's mailbox; `None` = the caller has no account.
+    pub mailbox: Option<PersonId>,
 }
 
 #[async_trait]

@@ -164,6 +164,8 @@ pub struct EventOut<'a> {
     per_user_limit: u32,
     lapses_max: u32,
     hold_ttl_s: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    offer_ttl_s: Option<u64>,
     orphan_rule: bool,
     refunds: PolicyOut,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -300,6 +302,7 @@ impl<'a> EventOut<'a> {
             per_user_limit: event.terms.per_user_limit,
             lapses_max: event.terms.lapses_max,
             hold_ttl_s: event.terms.hold_ttl.0 / 1000,
+            offer_ttl_s: event.terms.offer_ttl.map(|ttl| ttl.0 / 1000),
             orphan_rule: event.terms.orphan_rule,
             refunds: PolicyOut::new(event),
             on_sale_at: event.terms.opens_at.map(Rfc3339),

@@ -22,7 +22,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use self::terms::{EntryBody, HOLD_TTL_S_MAX, LAPSES_MAX, RefundPolicyBody, TicketTypeBody};
+use self::terms::{EntryBody, HOLD_TTL_S_MAX, LAPSES_MAX, OFFER_TTL_S_MAX, RefundPolicyBody, TicketTypeBody};
 pub use self::terms::{PER_USER, PER_USER_MAX};
 use super::price_policy::{PricePolicyBody, policies};
 use crate::backend::{EventInput, PerformerRef, WriteContext};
@@ -81,6 +81,10 @@ pub struct EventBody {
     lapses_max: Option<u32>,
     #[schemars(range(min = HOLD_TTL_S_MIN, max = HOLD_TTL_S_MAX))]
     hold_ttl_s: Option<u64>,
+    /// How long seats are held for a buyer on the waiting list. By default, a twelfth of what is left of the sale: 30 minutes to 24 hours.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u64>", range(min = HOLD_TTL_S_MIN, max = OFFER_TTL_S_MAX))]
+    offer_ttl_s: Option<Option<u64>>,
     orphan_rule: Option<bool>,
     /// Whether the sale opens by itself. Otherwise, POST /event/{id}/open opens it.
     open_sale: Option<bool>,
@@ -330,8 +334,8 @@ fn has_start(check: &Check) -> bool {
 
 /// A text that looks like any id must be that of a performer. All others are names.
 fn performer(check: &mut Check, pointer: &str, text: &str) -> Option<PerformerRef> {
-    let is_id = |(kind, rest): (&str, &str)| kind == PerformerId::PREFIX || (kind.len() == 3 && rest.len() == 26 && !rest.contains(' '));
-    if text.split_once('_').is_some_and(is_id) {
+    let is_id = |(kind, rest): (&str, &str)| kind.len() == 3 && rest.len() == 26 && !rest.contains(' ');
+    if text.starts_with(PerformerId::PREFIX) || text.split_once('_').is_some_and(is_id) {
         return check.id(pointer, text).map(PerformerRef::Id);
     }
     Some(PerformerRef::Name(check.line(pointer, text, NAME_CHARS_MAX)))

@@ -18,7 +18,7 @@ use serde_json::json;
 
 use super::queue_pass::PassHeader;
 use super::seat::{AreaOut, SeatOut};
-use crate::backend::{Caller, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext};
+use crate::backend::{Caller, Context, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{BOOK, GUEST, Routes};
 use crate::error::Code::{
@@ -114,7 +114,7 @@ async fn create(
     let (choice, expect_total) = choice(&body, shape, &offer)?;
     let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
     let input = HoldInput { choice, expect_total, promo, sale_round, has_entered, is_in_person: body.in_person };
-    let done = app.backend.hold(buyer_context(&app, write), event, input).await.map_err(|failure| {
+    let done = app.backend.hold(WriteContext { cx: buyer_context(&app, write.cx), ..write }, event, input).await.map_err(|failure| {
         if let Failure::Rejected(Rejection::PromoRefused { reason: PromoReason::Unknown }, _) = failure {
             app.limits.wrong_promo(from);
         }
@@ -131,9 +131,8 @@ async fn create(
 }
 
 /// The context of a request for seats. Trusted addresses have no limits of their own.
-pub fn buyer_context(app: &AppState, mut write: WriteContext) -> WriteContext {
-    write.cx.from = write.cx.from.filter(|address| !app.limits.trusts(*address));
-    write
+pub fn buyer_context(app: &AppState, cx: Context) -> Context {
+    Context { from: cx.from.filter(|address| !app.limits.trusts(*address)), ..cx }
 }
 
 async fn show(

@@ -11,8 +11,8 @@ use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::queue_pass::PassHeader;
-use super::queue_pass::invalid_pass;
+use super::hold::buyer_context;
+use super::queue_pass::{PassHeader, invalid_pass};
 use crate::backend::{Caller, Context, Freshness, QueuePlace, QueueView, SaleRound, SaleStage};
 use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::error::Code::{AdmissionRequired, JoinAgain, NotYourTurn, SaleNotOn, WrongState};
@@ -95,8 +95,8 @@ async fn enter(
     Path(event): Path<EventId>,
     pass: PassHeader,
 ) -> JsonResult<QueueSessionOut> {
-    let person = pass.person(&app, cx, caller, event).await?;
-    let session = app.backend.enter_queue(cx, caller.user, event, person).await?;
+    let (person, proof) = pass.identity(&app, cx, caller, event).await?;
+    let session = app.backend.enter_queue(buyer_context(&app, cx), caller.user, event, person, proof).await?;
     if session.user != caller.user {
         let detail = "You have entered with another account, which holds seats. Use that one, or release its seats.";
         return Err(HttpProblem::new(Code::WrongState, detail));
@@ -127,6 +127,8 @@ pub struct QueueOut {
     object: &'static str,
     state: Named<QueueState>,
     sale: Named<SaleStage>,
+    /// When early joining ends. It can move to a later time while the state is `joining`.
+    closes_at: Rfc3339,
     /// People in the join list, including those who joined twice.
     count: u64,
     /// Those who joined early.
@@ -176,6 +178,7 @@ impl QueueOut {
             object: "queue",
             state: Named(queue.state),
             sale: Named(queue.sale),
+            closes_at: Rfc3339(queue.closes_at),
             count: queue.count,
             early: queue.early,
             distinct: queue.distinct,

@@ -7,7 +7,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::queue::{Identity, QueueAction, QueueTerms};
-use boxoffice_ledger::time::Millis;
+use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -18,6 +18,7 @@ use crate::backend::{Caller, Context, QueueStatus, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::error::Code::{SaleNotOn, WrongState};
+use crate::error::HttpProblem;
 use crate::extract::{Json, Path};
 use crate::json::{LINE, Named, Rfc3339, Text};
 use crate::pass::Subject;
@@ -92,11 +93,11 @@ pub fn routes(routes: &mut Routes) {
 /// The route that corrects the terms of a queue.
 pub fn limit_routes(routes: &mut Routes) {
     routes
-        .patch("/event/{id}/queue", COORDINATOR, EVENTS, set_limits)
-        .summary("changeQueue", "Change how fast a queue admits")
-        .description("Possible at any time. Nobody's position changes.")
+        .patch("/event/{id}/queue", COORDINATOR, EVENTS, change)
+        .summary("changeQueue", "Change how fast a queue admits, or postpone its close")
+        .description("The limits can change at any time, and nobody's position changes. `closes_at` is final once the list is closed.")
         .request(json!({"active_max": 5_000, "rate_max": 200, "reason": "The cluster has room for more."}))
-        .response(204, "The queue has these limits.")
+        .response(204, "The queue has these terms.")
         .written()
         .problems(&[WrongState]);
 }
@@ -104,7 +105,10 @@ pub fn limit_routes(routes: &mut Routes) {
 /// Body of `PATCH /event/{id}/queue`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-struct QueueLimitsBody {
+struct QueueChangeBody {
+    /// A later end of early joining.
+    #[schemars(with = "Option<Rfc3339>")]
+    closes_at: Option<String>,
     /// How many people may choose seats or hold them at a time.
     #[schemars(range(min = 1))]
     active_max: Option<u32>,
@@ -116,19 +120,20 @@ struct QueueLimitsBody {
     reason: Option<String>,
 }
 
-async fn set_limits(
+async fn change(
     State(app): State<App>,
     write: WriteContext,
     Path(event): Path<EventId>,
-    Json(QueueLimitsBody { active_max, rate_max, reason }): Json<QueueLimitsBody>,
+    Json(QueueChangeBody { closes_at, active_max, rate_max, reason }): Json<QueueChangeBody>,
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
-    if active_max.is_none() && rate_max.is_none() {
-        check.add_problem("/active_max", "missing", "one of active_max and rate_max is required");
+    if active_max.is_none() && rate_max.is_none() && closes_at.is_none() {
+        check.add_problem("/active_max", "missing", "one of active_max, rate_max and closes_at is required");
     }
+    let closes_at = closes_at.map(|text| check.timestamp("/closes_at", &text));
     let reason = check.optional_line("/reason", reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
     check.done()?;
-    Ok(NoContent::written(&app.backend.control_queue(write, event, QueueAction::Limit { active_max, rate_max }, reason).await?))
+    Ok(NoContent::written(&app.backend.control_queue(write, event, QueueAction::Change { active_max, rate_max, closes_at }, reason).await?))
 }
 
 async fn create(
@@ -137,14 +142,21 @@ async fn create(
     Path(event): Path<EventId>,
     Json(body): Json<QueueBody>,
 ) -> JsonResult<QueueDrawOut<'static>> {
-    let done = app.backend.create_queue(write, event, terms(&body)?).await?;
+    let done = app.backend.create_queue(write, event, terms(&body, app.now())?).await?;
     Ok(JsonResponse::written(&done, QueueDrawOut::new(event, &done.value)).created(format!("/event/{event}/queue")))
 }
 
-fn terms(body: &QueueBody) -> HttpResult<QueueTerms> {
+fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
     let mut check = Check::default();
     let closes_at = check.timestamp("/closes_at", &body.closes_at);
     let opened_before = body.opened_before.as_ref().map(|text| check.timestamp("/opened_before", text));
+    if opened_before.is_some_and(|before| before > now) {
+        check.add_problem(
+            "/opened_before",
+            "in_the_future",
+            "must not be in the future: anyone who reads the terms could still open accounts",
+        );
+    }
     let mut identities = BTreeSet::new();
     for (at, name) in body.identities.iter().flatten().enumerate() {
         match name.parse() {
@@ -167,7 +179,8 @@ fn terms(body: &QueueBody) -> HttpResult<QueueTerms> {
     check.done()?;
     let (session, spread) = (Millis::from_secs(session_s), Millis::from_secs(spread_s));
     let (active_max, rate_max, identities) = (body.active_max, body.rate_max, identities.into_iter().collect());
-    Ok(QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon })
+    let terms = QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon };
+    terms.invalid_field().map_or(Ok(terms), |(pointer, detail)| Err(HttpProblem::field(pointer, "conflict", detail)))
 }
 
 async fn control(
@@ -228,7 +241,7 @@ struct QueueBody {
     /// The accepted proofs of identity. The default is `account` and `mail`.
     #[schemars(with = "Option<Vec<Named<Identity>>>")]
     identities: Option<Vec<String>>,
-    /// Accounts that were opened or changed their e-mail address later cannot join with `account`.
+    /// Accounts that were opened or changed their e-mail address later cannot join. It needs `identities` without `mail` and `work`.
     #[schemars(with = "Option<Rfc3339>")]
     opened_before: Option<String>,
     /// How many people may choose or hold seats at a time.
@@ -286,13 +299,15 @@ struct QueueStatusOut {
     holding: u32,
     /// People who may bypass the queue, and have not entered yet.
     bypasses: usize,
+    /// How often the places of a person were voided.
+    voided: u32,
     /// The key with which a partner signs names. Keep it secret.
     partner_key: Text<Hash>,
 }
 
 impl QueueStatusOut {
     fn new(event: EventId, status: &QueueStatus, partner_key: Hash) -> Self {
-        let QueueStatus { entered, holding, bypasses } = *status;
-        Self { object: "queue_status", event: Text(event), entered, holding, bypasses, partner_key: Text(partner_key) }
+        let QueueStatus { entered, holding, bypasses, voided } = *status;
+        Self { object: "queue_status", event: Text(event), entered, holding, bypasses, voided, partner_key: Text(partner_key) }
     }
 }

@@ -194,7 +194,7 @@ impl<'a> QueueDrawOut<'a> {
     }
 }
 
-/// A person who entered.
+/// A person who entered, or whose places were voided.
 #[derive(Serialize, JsonSchema)]
 struct QueueEntryOut {
     #[schemars(extend("const" = "queue_entry"))]
@@ -207,11 +207,15 @@ struct QueueEntryOut {
     threshold: Text<Position>,
     /// Whether staff let them bypass the queue.
     bypass: bool,
+    /// Whether they continue the session of their previous entry on another device.
+    moved: bool,
+    /// Whether staff voided all places that the person had, instead. Then `number` is 0.
+    void: bool,
 }
 
 impl QueueEntryOut {
     fn new(entry: &QueueEntry) -> Self {
-        let QueueEntry { person, number, joined, threshold, is_bypass, .. } = *entry;
-        Self { object: "queue_entry", person: Text(person), number, joined, threshold: Text(Position(threshold)), bypass: is_bypass }
+        let QueueEntry { person, number, joined, threshold, is_bypass: bypass, is_moved: moved, is_void: void, .. } = *entry;
+        Self { object: "queue_entry", person: Text(person), number, joined, threshold: Text(Position(threshold)), bypass, moved, void }
     }
 }

@@ -75,17 +75,13 @@ pub async fn prove(
     body: &QueuePassBody,
 ) -> HttpResult<Option<(PersonId, Pass)>> {
     let draw = app.backend.queue_draw(cx, event).await?.value;
-    let owner = |person| (person, Pass::Email(person));
-    let other = |person| (person, Pass::Other(person));
-    Ok(match proof_of(body)? {
-        Identity::Mail => prove_by_mail(app, from, event, &draw, body)?.map(owner),
-        Identity::Account => {
-            let person = prove_by_account(app, cx, caller, event, &draw).await?;
-            Some((person, Pass::Account(person)))
-        }
-        Identity::Work => Some(other(prove_by_work(app, event, &draw, body)?)),
-        Identity::Partner => Some(other(prove_by_partner(app, event, &draw, body)?)),
-    })
+    let pass = match proof_of(body)? {
+        Identity::Mail => prove_by_mail(app, from, event, &draw, body)?.map(Pass::Email),
+        Identity::Account => Some(Pass::Account(prove_by_account(app, cx, caller, event, &draw).await?)),
+        Identity::Work => Some(Pass::Work(prove_by_work(app, event, &draw, body)?)),
+        Identity::Partner => Some(Pass::Partner(prove_by_partner(app, event, &draw, body)?)),
+    };
+    Ok(pass.and_then(|pass| Some((pass.person()?, pass))))
 }
 
 /// The proof that a body contains.
@@ -190,28 +186,25 @@ impl PassHeader {
         app.passes.read(event, self.0.as_ref()?.to_str().ok()?)
     }
 
-    /// The person for whom the caller can act with this pass.
+    /// The person for whom the caller can act with this pass, and how they proved who they are.
     ///
     /// # Errors
     /// 422 if the pass does not identify a person, or belongs to somebody else.
-    pub async fn person(&self, app: &AppState, cx: Context, caller: Caller, event: EventId) -> HttpResult<PersonId> {
-        match self.read(app, event) {
-            Some(Pass::Other(person)) => Ok(person),
-            Some(pass @ (Pass::Email(person) | Pass::Account(person))) => {
-                // Anyone can register with an address that leads to the same mailbox, but only its owner can confirm it.
-                if matches!(pass, Pass::Account(_)) && !is_confirmed(app, cx, caller).await? {
-                    return Err(HttpProblem::field("Boxoffice-Pass", "other_person", "belongs to an account: log in to use it"));
-                }
-                // Otherwise, a place in the queue could be sold.
-                let account = app.backend.account(cx, caller.user).await?.value;
-                if app.passes.person(event, Subject::Email(&account.email)) != person {
-                    let detail = "belongs to another e-mail address than your account";
-                    return Err(HttpProblem::field("Boxoffice-Pass", "other_person", detail));
-                }
-                Ok(person)
-            }
-            Some(Pass::Session(_)) | None => Err(invalid_pass()),
+    pub async fn identity(&self, app: &AppState, cx: Context, caller: Caller, event: EventId) -> HttpResult<(PersonId, Identity)> {
+        let (person, proof) = self.read(app, event).and_then(Pass::identity).ok_or_else(invalid_pass)?;
+        // Anyone can register with an address that leads to the same mailbox, but only its owner can confirm it.
+        if proof == Identity::Account && !is_confirmed(app, cx, caller).await? {
+            return Err(HttpProblem::field("Boxoffice-Pass", "other_person", "belongs to an account: log in to use it"));
         }
+        // Otherwise, a place in the queue could be sold.
+        if matches!(proof, Identity::Account | Identity::Mail) {
+            let account = app.backend.account(cx, caller.user).await?.value;
+            if app.passes.person(event, Subject::Email(&account.email)) != person {
+                let detail = "belongs to another e-mail address than your account";
+                return Err(HttpProblem::field("Boxoffice-Pass", "other_person", detail));
+            }
+        }
+        Ok((person, proof))
     }
 }
 

@@ -369,6 +369,7 @@ mod tests {
     #[test]
     fn people_learn_their_chances_without_a_script() {
         let queue = QueueView {
+            closes_at: Timestamp(0),
             state: QueueState::Open,
             sale: SaleStage::OnSale,
             count: 10_000_000,

@@ -9,13 +9,14 @@ use serde_json::json;
 
 use super::hold::{HoldOut, buyer_context};
 use super::queue_pass::PassHeader;
-use crate::backend::{Caller, Context, WaitlistInput, WriteContext};
+use crate::backend::{Caller, Context, Failure, WaitlistInput, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{BOOK, Routes, USER};
-use crate::error::Code::{AdmissionRequired, LimitReached, PaymentInProgress, Restoring, SaleNotOn, WrongState};
+use crate::error::Code::{AdmissionRequired, EmailUnconfirmed, LimitReached, PaymentInProgress, Restoring, SaleNotOn, WrongState};
 use crate::extract::{Json, Linearizable, Path};
 use crate::json::{self, ListOut, Text};
 use crate::layout::PriceList;
+use crate::pass::Subject;
 use crate::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::state::App;
 
@@ -24,16 +25,16 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/waitlist", USER, BOOK, join)
         .summary("joinWaitlist", "Join the waiting list of an event")
         .description(
-            "For buyers who find nothing on sale. Seats that come back are held for 30 minutes for the first person on the list who can \
-             use them. They get an e-mail, and can pay this hold like any other. If the event has a queue, its positions are the order, \
-             and people without one follow. As long as seats are on sale, only people who entered from the queue can join. Anyone who is \
-             on the list can join again to change the number of seats or the price, and keeps their place.",
+            "For buyers who find nothing on sale, with one confirmed account per mailbox. Seats that come back are held for the first \
+             person on the list who can use them. They get an e-mail, and can pay this hold like any other. If the event has a queue, its \
+             positions are the order, and people without one follow. Anyone who is on the list can join again to change their terms. \
+             With fewer seats or a higher price, they count as joining now.",
         )
         .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/pass, for the caller's position in the queue.")
         .request(json!({"quantity": 2, "max_price": 5000}))
         .response(200, "The caller's entry in the list.")
         .written()
-        .problems(&[AdmissionRequired, LimitReached, SaleNotOn, Restoring, WrongState]);
+        .problems(&[AdmissionRequired, EmailUnconfirmed, LimitReached, SaleNotOn, Restoring, WrongState]);
     routes
         .get("/event/{id}/waitlist", USER, BOOK, show)
         .summary("getWaitlistEntry", "Retrieve the caller's entry in a waiting list")
@@ -63,8 +64,16 @@ async fn join(
     let mut check = Check::default();
     check.range("/quantity", quantity.into(), 1, app.config.seats_per_hold_max as u64);
     check.done()?;
-    let person = if pass.0.is_some() { Some(pass.person(&app, write.cx, write.caller, event).await?) } else { None };
-    let done = app.backend.join_waitlist(buyer_context(&app, write), event, WaitlistInput { quantity, max_price, person }).await?;
+    let WriteContext { cx, caller, .. } = write;
+    let person = if pass.0.is_some() { Some(pass.identity(&app, cx, caller, event).await?.0) } else { None };
+    let mailbox = match app.backend.queue_email(cx, caller, None).await {
+        Ok(email) => Some(app.passes.person(event, Subject::Email(&email))),
+        // Only operators can issue a token without an account.
+        Err(Failure::NotFound(_)) => None,
+        Err(failure) => return Err(failure.into()),
+    };
+    let input = WaitlistInput { quantity, max_price, person, mailbox };
+    let done = app.backend.join_waitlist(WriteContext { cx: buyer_context(&app, cx), ..write }, event, input).await?;
     let names = app.offers.of_event(&*app.backend, write.cx, event).await.ok();
     Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, names.as_deref())))
 }

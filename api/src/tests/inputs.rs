@@ -137,7 +137,7 @@ async fn bad_events_are_refused_at_the_edge() {
         ("description", json!("x".repeat(8_001)), "/description"),
         ("venue", json!("../venue"), "/venue"),
         ("venue", json!(performer_id().to_string()), "/venue"),
-        ("performers", json!(["_x"]), "/performers/0"),
+        ("performers", json!(["prf_x"]), "/performers/0"),
         ("performers", json!([venue_id().to_string()]), "/performers/0"),
         ("performers", json!([performer_id().to_string(), performer_id().to_string()]), "/performers/1"),
         ("performers", json!(vec!["x"; 33]), "/performers"),

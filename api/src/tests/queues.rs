@@ -125,9 +125,9 @@ async fn a_person_joins_enters_and_holds() {
 
     let token = format!("authorization: Bearer {}", app.token(Role::Customer, 1));
     let enter = async |pass| app.send("POST", &path("/enter"), &[&token, &header(pass)], "").await;
-    let entered = enter(Pass::Other(PersonId(2))).await;
+    let entered = enter(Pass::Partner(PersonId(2))).await;
     assert_eq!((entered.status.as_u16(), &entered.json["object"]), (200, &json!("queue_session")), "{}", entered.text);
-    let early = enter(Pass::Other(PersonId(3))).await;
+    let early = enter(Pass::Partner(PersonId(3))).await;
     assert_eq!((early.status.as_u16(), early.code(), &early.json["reason"]), (409, "not_your_turn", &json!("wait")));
     let bob = passes.person(event_id(), Subject::Email("bob@example.org"));
     assert_eq!(enter(Pass::Email(bob)).await.json["errors"][0]["code"], "other_person");
@@ -264,7 +264,7 @@ async fn a_browser_without_scripts_remembers_a_bypass() {
 async fn the_fast_path_responds_like_the_routes() {
     let app = TestApp::with(ApiConfig { clock: Arc::new(|| EXPIRES.0), allowed_origins: vec!["https://shop.example".into()], ..config() });
     let passes = &app.api.state().passes;
-    let pass = passes.issue(event_id(), Pass::Other(passes.person(event_id(), Subject::Partner("ada"))));
+    let pass = passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
     let headers = [&format!("boxoffice-pass: {pass}"), "x-request-id: same", "origin: https://shop.example"];
     for method in ["GET", "POST"] {
         let mut routed = app.send(method, &path("?"), &headers, "").await;
@@ -281,7 +281,7 @@ async fn the_fast_path_keeps_the_limit_of_an_address() {
     config.limits.address = Rate { per_minute: 1, burst: 1 };
     let app = TestApp::with(config);
     let passes = &app.api.state().passes;
-    let pass = passes.issue(event_id(), Pass::Other(passes.person(event_id(), Subject::Partner("ada"))));
+    let pass = passes.issue(event_id(), Pass::Partner(passes.person(event_id(), Subject::Partner("ada"))));
     assert_eq!(app.get(&path("")).await.status, 200);
     for method in ["GET", "POST"] {
         let refused = app.send(method, &path(""), &[&format!("boxoffice-pass: {pass}")], "").await;

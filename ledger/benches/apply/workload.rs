@@ -84,6 +84,7 @@ pub fn on_sale(price: u64) -> (SeatLedger, Clock) {
         apply(SeatCommand::PlanChunk(BlobChunk { hash, total: bytes.len() as u32, offset, bytes: piece.to_vec() }));
     }
     let terms = SaleTerms {
+        offer_ttl: None,
         currency: Currency::parse("EUR").unwrap(),
         prices: vec![price],
         per_user_limit: 4,

@@ -124,7 +124,7 @@ impl AccountLedger {
                 true
             }
             Delivery::Ticket(_) | Delivery::Order(_) => false,
-            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => {
+            Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => {
                 self.queue_notice(record, purchase);
                 false
             }
@@ -193,7 +193,7 @@ fn purchase_of(record: &Delivery) -> (UserId, Option<OrderId>) {
     let order = match record {
         Delivery::Ticket(ticket) => Some(order_of(ticket.id).0),
         Delivery::Order(order) => Some(order.id),
-        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => None,
+        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => None,
     };
     (record.user(), order)
 }

@@ -138,6 +138,9 @@ pub enum News {
     /// The offer of the user's ticket ended, because the account of its recipient is erased.
     #[n(17)]
     OfferDeclined(#[n(0)] TicketId),
+    /// The event was cancelled while the user was on its waiting list.
+    #[n(18)]
+    WaitlistEnded,
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -166,7 +169,7 @@ impl News {
     /// The queue for this notice. Refunds come in large numbers when an event is cancelled.
     pub(super) fn mail(&self) -> Mail {
         match self {
-            Self::Changed { .. } | Self::Refunded { .. } | Self::Lost(_) | Self::Incident(_) => Mail::Bulk,
+            Self::Changed { .. } | Self::Refunded { .. } | Self::Lost(_) | Self::Incident(_) | Self::WaitlistEnded => Mail::Bulk,
             _ => Mail::Transactional,
         }
     }
@@ -192,6 +195,7 @@ impl AccountLedger {
                 return self.queue_once(*user, *event, news);
             }
             Delivery::Incident { user, event, incident } => return self.queue_once(*user, *event, News::Incident(*incident)),
+            Delivery::WaitlistEnded { user, event } => return self.queue_once(*user, *event, News::WaitlistEnded),
         };
         if let Some(news) = news {
             self.queue(Notice { user, event: Some(event), news, to: None });

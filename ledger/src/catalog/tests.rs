@@ -43,6 +43,7 @@ fn status(line: &Line<'_>) -> EventStatus {
 
 fn terms(line: &Line<'_>) -> SaleTerms {
     SaleTerms {
+        offer_ttl: Some(Millis::from_mins(30)),
         currency: Currency::parse(line.text("currency").unwrap_or("EUR")).unwrap(),
         prices: numbers(line, "prices", "100,200"),
         per_user_limit: 8,

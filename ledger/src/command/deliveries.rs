@@ -75,6 +75,14 @@ pub enum Delivery {
         #[n(2)]
         incident: Incident,
     },
+    /// The event of a waiting list was cancelled. The receiver stores only the e-mail about it.
+    #[n(4)]
+    WaitlistEnded {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        event: EventId,
+    },
 }
 
 /// Something that happened to the payment of an order.
@@ -108,7 +116,7 @@ impl Delivery {
         match self {
             Self::Ticket(ticket) => ticket.user,
             Self::Order(order) => order.user,
-            Self::SeatsHeld { user, .. } | Self::Incident { user, .. } => *user,
+            Self::SeatsHeld { user, .. } | Self::Incident { user, .. } | Self::WaitlistEnded { user, .. } => *user,
         }
     }
 
@@ -116,7 +124,7 @@ impl Delivery {
         match self {
             Self::Ticket(ticket) => ticket.event,
             Self::Order(order) => order.event,
-            Self::SeatsHeld { event, .. } | Self::Incident { event, .. } => *event,
+            Self::SeatsHeld { event, .. } | Self::Incident { event, .. } | Self::WaitlistEnded { event, .. } => *event,
         }
     }
 

@@ -1,8 +1,8 @@
 //! Commands of an event's queue, in the order in which they usually come. Nodes send `Join` and `Enter` for people. The leader of the
-//! group sends `Close`, `Draw` and `Admit` when [`EventSale::queue_step`](crate::seats::EventSale::queue_step) says so. Repeats of these
-//! three and of `Enter` have no second effect.
+//! group sends `Watch`, `Close`, `Draw` and `Admit` when [`EventSale::queue_step`](crate::seats::EventSale::queue_step) says so. Repeats of
+//! these and of `Enter` have no second effect.
 //!
-//! The last three commands are about the waiting list, which events without a queue have, too.
+//! `JoinWaitlist`, `LeaveWaitlist` and `SalesEnd` are about the waiting list, which events without a queue have, too.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,7 +10,8 @@ use alloc::vec::Vec;
 use super::HoldBounds;
 use crate::ids::{EventId, PersonId, Request, UserId};
 use crate::merkle::Hash;
-use crate::queue::{Commitment, QueueAction, QueueTerms};
+use crate::origin::Origin;
+use crate::queue::{Commitment, Identity, QueueAction, QueueTerms};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -73,6 +74,12 @@ pub enum QueueCommand {
         /// The account that will hold the seats.
         #[n(3)]
         user: UserId,
+        /// How the person proved who they are.
+        #[n(4)]
+        proof: Identity,
+        /// Where they connect from; `None` = from a trusted address.
+        #[n(5)]
+        origin: Option<Origin>,
     },
     /// Raise the threshold, once a second while the sale is on. Everything else that decides how far is read from the state.
     #[n(5)]
@@ -106,7 +113,7 @@ pub enum QueueCommand {
         #[n(1)]
         commitment: Commitment,
     },
-    /// Put a buyer on the waiting list, because nothing that fits is on sale. A buyer who is on it gets other seats, and keeps their place.
+    /// Put a buyer on the waiting list, because nothing that fits is on sale. A buyer who is on it gets other seats.
     #[n(8)]
     JoinWaitlist {
         #[n(0)]
@@ -127,6 +134,9 @@ pub enum QueueCommand {
         /// The limits of the hold that the buyer will be offered.
         #[n(6)]
         bounds: HoldBounds,
+        /// The owner of the account's mailbox; `None` = unknown. A person can be on the list with one account.
+        #[n(7)]
+        person: Option<PersonId>,
     },
     /// Take a buyer off the waiting list. Seats that are held for them are released.
     #[n(9)]
@@ -146,6 +156,29 @@ pub enum QueueCommand {
         #[n(1)]
         at: Timestamp,
     },
+    /// Show that the group takes joins, twice a second in the last minute of early joining. After a gap, the close moves to a later time.
+    #[n(11)]
+    Watch {
+        #[n(0)]
+        event: EventId,
+        /// The leader's Raft term.
+        #[n(1)]
+        term: u64,
+    },
+    /// Void all places that these people have, end their sessions and revoke their unpaid holds. They can join again, at the end.
+    #[n(12)]
+    Void {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        /// 1 to 500.
+        #[cbor(n(2), with = "crate::queue::packed")]
+        people: Vec<PersonId>,
+        /// The reason, at most 255 characters.
+        #[n(3)]
+        reason: String,
+    },
 }
 
 impl QueueCommand {
@@ -161,6 +194,8 @@ impl QueueCommand {
             | Self::Restored { event, .. }
             | Self::JoinWaitlist { event, .. }
             | Self::LeaveWaitlist { event, .. }
+            | Self::Watch { event, .. }
+            | Self::Void { event, .. }
             | Self::SalesEnd { event, .. } => *event,
         }
     }
@@ -170,6 +205,7 @@ impl QueueCommand {
         match self {
             Self::Create { request, .. }
             | Self::Control { request, .. }
+            | Self::Void { request, .. }
             | Self::JoinWaitlist { request, .. }
             | Self::LeaveWaitlist { request, .. } => Some(*request),
             _ => None,

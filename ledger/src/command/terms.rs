@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::RefundPolicy;
-use crate::limits::{HOLD_TTL_RANGE, PRICE_MAX};
+use crate::limits::{HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
 use crate::money::Currency;
 use crate::outcome::Rejection;
 use crate::pricing::{Policy, invalid_policies_field};
@@ -56,6 +56,9 @@ pub struct SaleTerms {
     /// The number of corrections since the event was published. Set only by the catalog.
     #[n(12)]
     pub version: u32,
+    /// How long seats are held for a buyer on the waiting list; `None` = the longer, the more time is left of the sale.
+    #[n(13)]
+    pub offer_ttl: Option<Millis>,
 }
 
 impl SaleTerms {
@@ -75,6 +78,7 @@ impl SaleTerms {
             pricing: Vec::new(),
             ticket_types: Vec::new(),
             version: 0,
+            offer_ttl: None,
         }
     }
 
@@ -95,6 +99,9 @@ impl SaleTerms {
         let malformed = |pointer: &str, detail: &str| Err(Rejection::Malformed { pointer: pointer.into(), detail: detail.into() });
         if self.hold_ttl < HOLD_TTL_RANGE.0 || self.hold_ttl > HOLD_TTL_RANGE.1 {
             return malformed("/terms/hold_ttl", "1 second to 30 minutes");
+        }
+        if self.offer_ttl.is_some_and(|ttl| ttl < HOLD_TTL_RANGE.0 || ttl > OFFER_TTL_MAX) {
+            return malformed("/terms/offer_ttl", "1 second to 7 days");
         }
         if let Some((pointer, detail)) = self.refunds.invalid_field() {
             return malformed(pointer, detail);

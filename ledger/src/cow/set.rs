@@ -88,11 +88,15 @@ impl<K: Ord + Copy> CowSet<K> {
         self.chunks.iter().flat_map(|chunk| chunk.iter().copied())
     }
 
+    /// The elements from `key` on, ascending.
+    pub fn starting_at(&self, key: K) -> impl Iterator<Item = K> + '_ {
+        let chunks = self.chunks[self.chunk_index(key)..].iter();
+        chunks.flat_map(move |chunk| chunk[chunk.partition_point(|&other| other < key)..].iter().copied())
+    }
+
     /// The elements above `key`, ascending.
     pub fn after(&self, key: K) -> impl Iterator<Item = K> + '_ {
-        let place = self.chunk_index(key).min(self.chunks.len());
-        let rest = self.chunks[place..].iter().flat_map(|chunk| chunk.iter().copied());
-        rest.skip_while(move |&other| other <= key)
+        self.starting_at(key).skip_while(move |&other| other == key)
     }
 
     /// The elements below `key`, descending.

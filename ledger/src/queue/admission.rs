@@ -29,6 +29,8 @@ pub(crate) struct AdmissionInputs {
     pub(crate) free: u32,
     /// People who hold seats.
     pub(crate) holding: u32,
+    /// People inside who do not count towards `active_max`, because their network has filled its part.
+    pub(crate) uncounted: u32,
     /// People in the draw.
     pub(crate) drawn: u64,
     /// People who joined late.
@@ -118,7 +120,7 @@ impl Admission {
         let expected = below(0).saturating_sub(below(ON_THEIR_WAY)).saturating_mul(came) / 100;
         let coming = expected.saturating_sub(entered(ON_THEIR_WAY));
         let choosing = self.choosing(terms);
-        let inside = choosing.saturating_add(crowd.holding.into());
+        let inside = choosing.saturating_add(crowd.holding.into()).saturating_sub(crowd.uncounted.into());
         let buyers = (u64::from(crowd.free) * BUYERS_OF_TEN).div_ceil(10);
         let room = u64::from(terms.active_max).saturating_sub(inside).min(buyers.saturating_sub(choosing)).saturating_sub(coming);
         (room.saturating_mul(100) / came).min(self.rate.into())
@@ -162,6 +164,18 @@ impl Admission {
         let current = self.current();
         current.entered = current.entered.saturating_add(1);
         current.choosing = current.choosing.saturating_add(1);
+    }
+
+    /// Whether somebody's turn has not come, or has come so recently that they may be on their way.
+    pub(crate) fn is_awaited(&self, crowd: &AdmissionInputs) -> bool {
+        let below = crowd.below(self.threshold);
+        let entered: u64 = self.last(ON_THEIR_WAY).iter().map(|second| u64::from(second.entered)).sum();
+        below < crowd.drawn.saturating_add(crowd.late) || below.saturating_sub(self.past[REMEMBERED - 1 - ON_THEIR_WAY].below) > entered
+    }
+
+    /// The first second whose people count as choosing, unless they have held seats.
+    pub(crate) fn choosing_since(&self, terms: &QueueTerms) -> u32 {
+        self.second.saturating_add(1).saturating_sub(terms.choosing_seconds().min(REMEMBERED as u32))
     }
 
     /// People who entered recently and have not held anything yet.

@@ -72,11 +72,13 @@ impl Transaction<'_> {
             }
         }
         freed.sort_unstable();
-        self.set_seats(freed, Cell::FREE);
-        for &(area, count) in areas {
-            self.change_kept(number, area, |kept| kept.saturating_sub(count));
-            self.move_places(area, SeatState::Blocked, SeatState::Available, count);
-        }
+        self.release_wave(|tx| {
+            tx.set_seats(freed, Cell::FREE);
+            for &(area, count) in areas {
+                tx.change_kept(number, area, |kept| kept.saturating_sub(count));
+                tx.move_places(area, SeatState::Blocked, SeatState::Available, count);
+            }
+        });
         Ok(SeatOutcome::Done)
     }
 

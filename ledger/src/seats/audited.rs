@@ -83,6 +83,9 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditA
         SeatCommand::Queue(QueueCommand::Control { event, action, reason, .. }) => {
             (Some(AuditAction::QueueChanged), text(*event), format!("{}: {reason}", describe_queue(*action)))
         }
+        SeatCommand::Queue(QueueCommand::Void { event, people, reason, .. }) => {
+            (Some(AuditAction::QueueChanged), text(*event), format!("void the places of {} people: {reason}", people.len()))
+        }
         _ => (None, String::new(), String::new()),
     }
 }
@@ -93,9 +96,10 @@ fn describe_queue(action: QueueAction) -> String {
         QueueAction::Resume => "resume".into(),
         QueueAction::Drain => "drain".into(),
         QueueAction::Bypass(person) => format!("bypass by {person}"),
-        QueueAction::Limit { active_max, rate_max } => {
-            let set = [("active_max", active_max), ("rate_max", rate_max)].into_iter();
-            set.filter_map(|(name, limit)| Some(format!("{name} {}", limit?))).collect::<Vec<_>>().join(", ")
+        QueueAction::Change { active_max, rate_max, closes_at } => {
+            let close = closes_at.map(|at| at.as_millis() / 1000);
+            let set = [("active_max", active_max.map(u64::from)), ("rate_max", rate_max.map(u64::from)), ("closes at Unix time", close)];
+            set.into_iter().filter_map(|(name, value)| Some(format!("{name} {}", value?))).collect::<Vec<_>>().join(", ")
         }
     }
 }

@@ -70,7 +70,7 @@ impl Transaction<'_> {
         self.digest.add(self.sale.head_hash());
     }
 
-    /// Adds places to an area, or removes free ones. Like all places that become free, added ones go to the waiting list first.
+    /// Adds places to an area, or removes free ones.
     pub(crate) fn set_capacity(&mut self, area: AreaIndex, capacity: u32) -> Result<SeatOutcome, Rejection> {
         if self.sale.head.state == SaleState::Cancelled {
             return Err(Rejection::SaleMove { state: SaleState::Cancelled });
@@ -85,7 +85,7 @@ impl Transaction<'_> {
             let added = capacity - cell.capacity;
             self.sale.totals.total().checked_add(added).ok_or_else(|| wrong("the event would have too many places"))?;
             self.resize_area(area, capacity, |blocked| blocked.saturating_add(added));
-            self.move_places(area, SeatState::Blocked, SeatState::Available, added);
+            self.release_wave(|tx| tx.move_places(area, SeatState::Blocked, SeatState::Available, added));
         } else if capacity < cell.capacity {
             let removed = cell.capacity - capacity;
             self.move_places(area, SeatState::Available, SeatState::Blocked, removed);

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::free_seats::FreeSeats;
 use super::hashes;
+use super::persons::Persons;
 use super::prices::PriceBook;
 use super::promos::PromoBook;
 use super::queue::Queue;
@@ -46,6 +47,7 @@ pub struct EventSale {
     pub(crate) prices: PriceBook,
     pub(crate) queue: Option<Arc<Queue>>,
     pub(crate) waitlist: Waitlist,
+    pub(crate) persons: Persons,
     // Everything below is derived from the fields above, and not part of snapshots.
     pub(crate) board: FreeSeats,
     pub(crate) sections: Vec<Counts>,
@@ -54,12 +56,14 @@ pub struct EventSale {
     pub(crate) free_by_level: Vec<u32>,
     /// Tickets whose epoch was raised, so that their older codes are invalid.
     pub(crate) dead: CowSet<TicketId>,
-    /// Unpaid seats and places by the `origin` of their holds.
+    /// Unpaid seats and places by the address and by the network of their holds.
     pub(crate) origins: CowMap<u64, u32>,
     /// Seats and places by the payment card that pays or paid for them.
     pub(crate) cards: CowMap<u64, u32>,
     /// The number of users who hold seats or places.
     pub(crate) holders: u32,
+    /// Those users, if the event has a queue.
+    pub(crate) holding: CowSet<UserId>,
     /// The sum of [`Order::net`] over all orders. It wraps, so that changes can be taken back exactly.
     pub(crate) revenue: u64,
 }
@@ -99,6 +103,7 @@ impl EventSale {
             prices: PriceBook::new(&terms),
             queue: None,
             waitlist: Waitlist::default(),
+            persons: Persons::default(),
             board: FreeSeats::taken(&seating),
             sections: Vec::new(),
             totals: Counts::default(),
@@ -107,6 +112,7 @@ impl EventSale {
             origins: CowMap::new(),
             cards: CowMap::new(),
             holders: 0,
+            holding: CowSet::new(),
             revenue: 0,
             head: Head { terms_hash: hashes::terms(id, plan_hash, &terms), state: SaleState::Published, receipts: 0 },
             terms: Arc::new(terms),

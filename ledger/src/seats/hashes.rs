@@ -87,7 +87,7 @@ pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
     } = hold;
     let flags = u64::from(*extends_unpaid) << 9 | u64::from(*is_offer) << 8 | *state as u64;
     let hasher = RecordHasher::new(HOLD).u64(event.0 as u64).u128(id.0).u128(user.0).u64((items.as_slice().len() as u64) << 16 | flags);
-    let hasher = hasher.u64(created_at.0).u64(expires_at.0).u64(extended_at.0).u64(ended_at.0).u64(*origin);
+    let hasher = hasher.u64(created_at.0).u64(expires_at.0).u64(extended_at.0).u64(ended_at.0).u64(origin.map_or(0, |origin| origin.0));
     let hasher = items.as_slice().iter().fold(hasher, |hasher, item| hasher.u64(place(item.place)).u32(item.count).u64(item.price));
     let hasher = order.map_or(hasher, |order| hasher.u128(order.0));
     records(records(hasher, promo.as_deref()), extras.as_deref()).finish()
@@ -136,7 +136,9 @@ pub(crate) fn delivery(record: &Delivery) -> u128 {
     match record {
         Delivery::Ticket(ticket) => ticket_record(ticket),
         Delivery::Order(order) => order_record(order),
-        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => RecordHasher::new(DELIVERY).record(record).finish(),
+        Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => {
+            RecordHasher::new(DELIVERY).record(record).finish()
+        }
     }
 }
 

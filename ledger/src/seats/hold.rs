@@ -65,9 +65,13 @@ impl Transaction<'_> {
         let allocation = usable.and_then(|usable| usable.allocation);
         let items = self.quote(&seats, &areas);
         let (has, count) = (self.sale.user_count(user), items.count());
+        let origin = self.sale.origin_of(user, &bounds, is_offer);
         if !bounds.is_in_person {
-            self.check_user_limit(has, count)?;
-            self.check_origin_limit(&bounds, has, count, is_offer)?;
+            self.check_user_limit(user, count)?;
+            self.check_unpaid_limit(&bounds, has, count)?;
+            if let Some((_, limit)) = origin.and_then(|origin| self.sale.full_origin(origin, count)) {
+                return Err(Rejection::AddressLimit { limit });
+            }
         }
         let promo = usable.map(|usable| self.promo_effect(usable, &items, &bounds)).transpose()?;
         let extras = bounds.is_in_person.then(|| {
@@ -86,7 +90,7 @@ impl Transaction<'_> {
             ended_at: Steady(0),
             order: None,
             promo,
-            origin: bounds.origin.unwrap_or(0),
+            origin,
             extends_unpaid: bounds.is_confirmed,
             is_offer,
             extras,
@@ -234,14 +238,22 @@ impl Transaction<'_> {
         }
     }
 
-    pub(crate) fn check_user_limit(&self, has: UserCount, count: u32) -> Result<(), Rejection> {
-        let limit = self.sale.terms.per_user_limit;
+    /// The most seats that a buyer may hold or own; 0 = no limit.
+    pub(crate) fn user_limit(&self) -> u32 {
         #[cfg(feature = "next-level")]
-        let limit = crate::next_level::per_user_limit(self.level, limit);
-        if limit == 0 {
-            return Ok(());
-        }
-        let have = has.total();
-        if have.saturating_add(count) > limit { Err(Rejection::LimitReached { limit, have }) } else { Ok(()) }
+        return crate::next_level::per_user_limit(self.level, self.sale.terms.per_user_limit);
+        #[cfg(not(feature = "next-level"))]
+        self.sale.terms.per_user_limit
+    }
+
+    /// Refuses seats beyond the limit. Those of all accounts of the same person count.
+    pub(crate) fn check_user_limit(&self, user: UserId, count: u32) -> Result<(), Rejection> {
+        self.check_room(self.sale.persons.total(user).unwrap_or_else(|| self.sale.user_count(user).total()), count)
+    }
+
+    /// Refuses seats beyond the limit for a buyer who has so many.
+    pub(crate) fn check_room(&self, have: u32, count: u32) -> Result<(), Rejection> {
+        let limit = self.user_limit();
+        if limit > 0 && have.saturating_add(count) > limit { Err(Rejection::LimitReached { limit, have }) } else { Ok(()) }
     }
 }

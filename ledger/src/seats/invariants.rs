@@ -15,6 +15,7 @@ use crate::digest::Accumulator;
 use crate::ids::UserId;
 use crate::limits::HOLD_TTL_RANGE;
 use crate::orders::{Attempt, Order, TicketPlace};
+use crate::origin::Origin;
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
 use crate::tickets::Reentry;
@@ -119,6 +120,7 @@ impl EventSale {
         self.prices.add_hashes(event, &mut digest);
         self.queue().into_iter().for_each(|queue| queue.add_hashes(event, &mut digest));
         self.waitlist.add_hashes(event, &mut digest);
+        self.persons.add_hashes(event, &mut digest);
         digest
     }
 }
@@ -143,8 +145,8 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
         if hold.is_live() {
             claim_hold(hold, &mut cells, &mut areas).map_err(|what| format!("hold {id}: {what}"))?;
             users.entry(hold.user).or_default().held += hold.items.count();
-            if hold.origin != 0 {
-                *origins.entry(hold.origin).or_default() += hold.items.count();
+            for key in hold.origin.into_iter().flat_map(Origin::keys) {
+                *origins.entry(key).or_default() += hold.items.count();
             }
         }
         if hold.is_lapsed() {
@@ -161,7 +163,7 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
         if owned > 0 {
             users.entry(order.user).or_default().owned += owned;
         }
-        if let Some((card, count)) = sale.card_use(order) {
+        for (card, count) in sale.card_use(order).into_iter().flatten() {
             *cards.entry(card).or_default() += count;
         }
         must!(order.receipt == 0 || receipts.insert(order.receipt), "receipt {} was issued twice", order.receipt);
@@ -174,6 +176,8 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     check_users(sale, &users)?;
     must!(sale.origins.sorted().into_iter().eq(origins.iter()), "the seats of guests by address do not match the holds: {origins:?}");
     must!(sale.cards.sorted().into_iter().eq(cards.iter()), "the seats paid by card do not match the orders: {cards:?}");
+    must!(sale.persons.totals.sorted() == sale.person_totals().sorted(), "the seats of people do not match those of their accounts");
+    must!(sale.holding.iter().eq(sale.holders_in_queue().iter()), "the users who hold seats do not match the holds");
     check_book(sale)?;
     promo::check(sale)?;
     price::check(sale)?;

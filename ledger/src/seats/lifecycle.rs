@@ -31,7 +31,7 @@ impl Transaction<'_> {
         let ttl = self.sale.terms.hold_ttl;
         let hold = self.active_hold(id, actor)?;
         // Buyers without a confirmed e-mail address must start a payment first. Otherwise they could keep seats from others at no cost.
-        if hold.origin != 0 && hold.order.is_none() && !hold.extends_unpaid {
+        if hold.origin.is_some() && hold.order.is_none() && !hold.extends_unpaid {
             let detail = "pay first or confirm your e-mail address: then the hold can be extended";
             return Err(Rejection::WrongState { detail: detail.into() });
         }

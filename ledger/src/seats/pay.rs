@@ -259,9 +259,10 @@ impl Transaction<'_> {
             order.confirmed_at = at;
             order.tickets = tickets.into();
         };
+        let origin = hold.origin.map_or(0, |origin| origin.0);
         match payment {
             Payment::Free if !self.sale.orders.contains(&id) => {
-                let mut order = Order { card: hold.origin, ..new_order(hold, id) };
+                let mut order = Order { card: origin, ..new_order(hold, id) };
                 confirm(&mut order);
                 self.add_order(order);
             }
@@ -271,7 +272,7 @@ impl Transaction<'_> {
                 self.add_order(order);
             }
             Payment::Free => self.change_order(id, |order| {
-                order.card = hold.origin;
+                order.card = origin;
                 confirm(order);
             }),
             Payment::Attempt(attempt, reference) => {
@@ -292,7 +293,7 @@ impl Transaction<'_> {
     fn count_tickets(&mut self, hold: &Hold, buyer: UserId) {
         let count = hold.items.count();
         self.count_sale(hold, buyer);
-        self.sale.uncount_origin(hold.origin, count);
+        self.sale.count_origin(hold.origin, -i64::from(count));
         self.update_demand(hold.id, false);
         self.mark_bought(hold.user);
         let kept = if buyer == hold.user { count } else { 0 };

@@ -20,7 +20,7 @@ use crate::ids::{EventId, PersonId, Request, UserId};
 use crate::merkle::{Hash, Tree};
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::queue::{
-    Admission, AdmissionInputs, BEACON_DELAY, CLOSE_DELAY, Commitment, Positions, QueueReason, QueueSession, QueueTerms, commitment,
+    Admission, BEACON_DELAY, CLOSE_DELAY, CloseCause, CloseTime, Commitment, Positions, QueueReason, QueueSession, QueueTerms, commitment,
     late_position, seed,
 };
 use crate::time::{Millis, Now, Timestamp};
@@ -52,9 +52,15 @@ pub struct Queue {
     pub(crate) is_paused: bool,
     #[n(7)]
     pub(crate) admission: Admission,
-    /// Whether everything was sold once.
+    /// The second of the admission from which free seats go to the waiting list first; `None` until everything was sold once.
     #[n(8)]
-    pub(crate) was_sold_out: bool,
+    pub(crate) waitlist_from: Option<u32>,
+    /// Oldest first, never empty.
+    #[n(9)]
+    pub(crate) closes: Vec<CloseTime>,
+    /// When the group was last known to take joins, and the term of its leader then; 0 = unknown.
+    #[n(10)]
+    pub(crate) watched: (Timestamp, u64),
     /// By their number, from 0.
     #[cbor(skip)]
     pub(crate) entries: CowMap<u32, QueueEntry>,
@@ -64,6 +70,9 @@ pub struct Queue {
     people: CowMap<PersonId, u32>,
     #[cbor(skip)]
     users: CowMap<UserId, u32>,
+    /// The number of entries that void places.
+    #[cbor(skip)]
+    voided: u32,
 }
 
 /// The end of early joining.
@@ -93,7 +102,7 @@ pub struct Draw {
     pub distinct: u64,
 }
 
-/// A person who entered. The record is kept, so that everyone can check who was let in.
+/// A person who entered, or whose places were voided. The record is kept, so that everyone can check who was let in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct QueueEntry {
     #[n(0)]
@@ -121,6 +130,18 @@ pub struct QueueEntry {
     /// Whether staff let the person bypass the queue.
     #[n(8)]
     pub is_bypass: bool,
+    /// Whether the person continues the session of their previous entry, with another account.
+    #[n(9)]
+    pub is_moved: bool,
+    /// Whether staff voided the person's places instead. Such an entry has no account, number or session.
+    #[n(10)]
+    pub is_void: bool,
+    /// Whether their proof exempts them from the limits by address.
+    #[n(11)]
+    pub(crate) is_proven: bool,
+    /// The [network](crate::origin::Origin::network) from which they entered; 0 = a trusted one.
+    #[n(12)]
+    pub network: u32,
 }
 
 /// The stage of a queue.
@@ -144,13 +165,15 @@ pub enum QueueState {
 /// What the leader of the group must propose next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QueueStep {
+    Watch,
     Close,
     Draw,
     Admit,
 }
 
 impl Queue {
-    pub(crate) fn new(terms: QueueTerms, commitment: Commitment) -> Self {
+    pub(crate) fn new(terms: QueueTerms, commitment: Commitment, at: Timestamp) -> Self {
+        let close = CloseTime { at, joined: 0, closes_at: terms.closes_at, commitment: commitment.hash, cause: CloseCause::Created };
         Self {
             admission: Admission::new(terms.rate_max),
             terms,
@@ -160,7 +183,10 @@ impl Queue {
             closing: None,
             draw: None,
             is_paused: false,
-            was_sold_out: false,
+            waitlist_from: None,
+            closes: alloc::vec![close],
+            watched: (at, 0),
+            voided: 0,
             entries: CowMap::new(),
             bypasses: CowSet::new(),
             people: CowMap::new(),
@@ -286,7 +312,7 @@ impl Queue {
 
     /// Whether the waiting list comes before those who enter: everything was sold, or everyone may enter.
     pub(crate) fn serves_waitlist(&self) -> bool {
-        self.was_sold_out || self.is_drained()
+        self.waitlist_from.is_some_and(|from| from <= self.admission.second) || self.is_drained()
     }
 
     /// The open session of an account.
@@ -319,7 +345,12 @@ impl Queue {
 
     /// How often people entered.
     pub fn entered(&self) -> u32 {
-        self.entries.len() as u32
+        self.entries.len() as u32 - self.voided
+    }
+
+    /// How often staff voided the places of a person.
+    pub fn voided(&self) -> u32 {
+        self.voided
     }
 
     /// The number of people whom staff let bypass the queue, and who have not entered yet.
@@ -343,11 +374,39 @@ impl Queue {
         (self.people.get(&entry.person) == Some(&number)).then_some((number, entry))
     }
 
+    /// The last entry of an account, even if its person has gone on without it.
+    pub(crate) fn last_entry_with(&self, user: UserId) -> Option<&QueueEntry> {
+        self.entries.get(self.users.get(&user)?)
+    }
+
+    /// An entry of a person at this moment, without an account or a session.
+    pub(crate) fn new_entry(&self, person: PersonId) -> QueueEntry {
+        QueueEntry {
+            person,
+            user: UserId(0),
+            number: 0,
+            joined: self.list.count(),
+            threshold: self.admission.threshold,
+            second: self.admission.second,
+            until: 0,
+            has_held: false,
+            is_bypass: false,
+            is_moved: false,
+            is_void: false,
+            is_proven: false,
+            network: 0,
+        }
+    }
+
     /// Adds an entry. Returns its number.
     pub(crate) fn push(&mut self, entry: QueueEntry) -> u32 {
         let number = self.entries.len() as u32;
         self.people.insert(entry.person, number);
-        self.users.insert(entry.user, number);
+        if entry.is_void {
+            self.voided += 1;
+        } else {
+            self.users.insert(entry.user, number);
+        }
         self.entries.insert(number, entry);
         number
     }
@@ -399,6 +458,7 @@ impl EventSale {
         let queue = self.queue()?;
         let is_due = |from: Timestamp, delay| from.plus(delay) <= now.clock;
         match queue.state() {
+            QueueState::Joining if queue.must_watch(now.clock) => Some(QueueStep::Watch),
             QueueState::Joining => is_due(queue.terms.closes_at, CLOSE_DELAY).then_some(QueueStep::Close),
             QueueState::Drawing => (queue.terms.beacon.is_none() || is_due(queue.closing?.at, BEACON_DELAY)).then_some(QueueStep::Draw),
             QueueState::Ready | QueueState::Open | QueueState::Paused | QueueState::Drained => {
@@ -406,30 +466,6 @@ impl EventSale {
                 let is_on_sale = self.check_open(now.clock).is_ok();
                 (can_sell && is_on_sale && queue.admission.next_at <= now.steady).then_some(QueueStep::Admit)
             }
-        }
-    }
-
-    /// The number of users who hold seats or places.
-    pub fn holders(&self) -> u32 {
-        self.holders
-    }
-
-    /// The free seats for which people are admitted. Most people cannot use accessible seats, so these count only when the others are gone.
-    fn free_for_admission(&self, queue: &Queue) -> u32 {
-        let ordinary = self.ordinary_free();
-        let are_gone = ordinary == 0 && (self.totals.held == 0 || queue.was_sold_out);
-        if are_gone { self.totals.available } else { ordinary }
-    }
-
-    /// What decides the next step of the admission.
-    pub(crate) fn admission_inputs(&self, queue: &Queue, is_slow: bool) -> AdmissionInputs {
-        AdmissionInputs {
-            free: self.free_for_admission(queue),
-            holding: self.holders,
-            drawn: queue.distinct(),
-            late: queue.list.count().saturating_sub(queue.early()),
-            is_slow,
-            is_paused: queue.is_paused,
         }
     }
 }

@@ -1,8 +1,8 @@
-//! Commands of an event's queue, and its effects on holds and payments. Those of the waiting list are in `waitlist`.
+//! Commands of an event's queue, and its effects on holds and payments. Those of the waiting list are in `waitlist`, and those
+//! of the close in `queue_close`.
 
 use alloc::sync::Arc;
 
-use super::event::EventSale;
 use super::lifecycle::not_found;
 use super::pay::{Decision, wrong};
 use super::queue::{Closing, Draw, Queue, QueueEntry, QueueStep, hash_bypass, hash_entry, hash_queue};
@@ -12,8 +12,9 @@ use crate::change::Change;
 use crate::command::QueueCommand;
 use crate::ids::{PersonId, UserId};
 use crate::limits::QUEUE_PEOPLE_MAX;
+use crate::origin::Origin;
 use crate::outcome::{Rejection, SeatOutcome};
-use crate::queue::{Commitment, FIRST_LATE, QueueAction, QueueReason, QueueSession, QueueTerms, REJOIN_TIME, SESSIONS_MAX};
+use crate::queue::{Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, SESSIONS_MAX};
 use crate::states::SaleState;
 
 const DONE: Decision = Ok((SeatOutcome::Done, false));
@@ -34,13 +35,17 @@ impl Transaction<'_> {
             QueueCommand::Draw { secret, beacon, distinct, .. } => {
                 self.draw(Draw { secret: *secret, beacon: beacon.clone(), distinct: *distinct })
             }
-            QueueCommand::Enter { person, number, user, .. } => self.enter(*person, *number, *user),
+            QueueCommand::Enter { person, number, user, proof, origin, .. } => {
+                self.enter(*person, *number, *user, *proof, origin.map_or(0, Origin::network))
+            }
+            QueueCommand::Watch { term, .. } => self.watch_queue(*term),
+            QueueCommand::Void { people, .. } => self.void_places(people),
             QueueCommand::Admit { is_slow, .. } => self.admit(*is_slow),
             QueueCommand::Control { action, .. } => self.control_queue(*action),
             QueueCommand::Restored { commitment, .. } => self.queue_restored(*commitment),
-            QueueCommand::JoinWaitlist { user, position, quantity, max_price, bounds, .. } => {
+            QueueCommand::JoinWaitlist { user, position, quantity, max_price, bounds, person, .. } => {
                 let (position, since) = (position.unwrap_or(NO_PLACE), self.now.steady);
-                self.join_waitlist(Waiting { position, since, user: *user, quantity: *quantity, max_price: *max_price }, *bounds)
+                self.join_waitlist(Waiting { position, since, user: *user, quantity: *quantity, max_price: *max_price }, *person, *bounds)
             }
             QueueCommand::LeaveWaitlist { user, .. } => self.leave_waitlist(*user),
             QueueCommand::SalesEnd { at, .. } => {
@@ -50,12 +55,12 @@ impl Transaction<'_> {
         }
     }
 
-    fn queue(&self) -> Result<&Queue, Rejection> {
+    pub(crate) fn queue(&self) -> Result<&Queue, Rejection> {
         self.sale.queue().ok_or_else(|| not_found("queue"))
     }
 
     /// Changes the queue's own record.
-    fn change_queue(&mut self, change: impl FnOnce(&mut Queue)) {
+    pub(crate) fn change_queue(&mut self, change: impl FnOnce(&mut Queue)) {
         let event = self.sale.id;
         let Some(queue) = self.sale.queue.as_mut().map(Arc::make_mut) else { return };
         let served = queue.serves_waitlist();
@@ -75,7 +80,7 @@ impl Transaction<'_> {
     }
 
     /// Refuses a step that is not the next one, or not due.
-    fn check_step_due(&self, step: QueueStep) -> Result<(), Rejection> {
+    pub(crate) fn check_step_due(&self, step: QueueStep) -> Result<(), Rejection> {
         if self.sale.queue_step(self.now) == Some(step) { Ok(()) } else { Err(wrong("this step of the queue is not due")) }
     }
 
@@ -91,9 +96,10 @@ impl Transaction<'_> {
         if self.sale.queue.is_some() {
             return Err(wrong("the event already has a queue"));
         }
-        let queue = Queue::new(terms.clone(), commitment);
+        let queue = Queue::new(terms.clone(), commitment, self.now.clock);
         self.digest.add(hash_queue(self.sale.id, &queue));
         self.sale.queue = Some(Arc::new(queue));
+        self.sale.holding = self.sale.holders_in_queue();
         self.changes.push(Change::Queue { event: self.sale.id });
         DONE
     }
@@ -108,22 +114,6 @@ impl Transaction<'_> {
         self.change_queue(|queue| queue.list.extend(people));
         self.changes.push(Change::Joined { event: self.sale.id, first, people: people.to_vec() });
         Ok((SeatOutcome::Joined { first, early }, false))
-    }
-
-    fn close_queue(&mut self) -> Decision {
-        if self.queue()?.closing.is_some() {
-            return DONE_BEFORE;
-        }
-        self.check_step_due(QueueStep::Close)?;
-        let at = self.now.clock;
-        self.change_queue(|queue| {
-            queue.closing = Some(Closing { at, early: queue.list.count(), root: queue.list.root() });
-            if queue.list.count() == 0 {
-                // There is nobody to draw: the first late position is next.
-                queue.admission.threshold = FIRST_LATE;
-            }
-        });
-        DONE
     }
 
     fn draw(&mut self, draw: Draw) -> Decision {
@@ -146,12 +136,18 @@ impl Transaction<'_> {
 
     fn admit(&mut self, is_slow: bool) -> Decision {
         self.check_step_due(QueueStep::Admit)?;
+        if !self.queue()?.serves_waitlist() {
+            self.defer_waitlist();
+        }
         let (crowd, now) = (self.sale.admission_inputs(self.queue()?, is_slow), self.now.steady);
         self.change_queue(|queue| queue.admission.step(now, &queue.terms, &crowd));
         DONE
     }
 
     fn control_queue(&mut self, action: QueueAction) -> Decision {
+        if let QueueAction::Change { closes_at: Some(closes_at), .. } = action {
+            self.postpone_close(closes_at)?;
+        }
         let queue = self.queue()?;
         if let QueueAction::Bypass(person) = action {
             if queue.bypasses.contains(person) {
@@ -164,7 +160,7 @@ impl Transaction<'_> {
             QueueAction::Resume => queue.is_paused = false,
             QueueAction::Drain => (queue.is_paused, queue.admission.threshold) = (false, u64::MAX),
             QueueAction::Bypass(person) => _ = queue.bypasses.insert(person),
-            QueueAction::Limit { active_max, rate_max } => {
+            QueueAction::Change { active_max, rate_max, .. } => {
                 queue.terms.active_max = active_max.unwrap_or(queue.terms.active_max);
                 queue.terms.rate_max = rate_max.unwrap_or(queue.terms.rate_max);
                 queue.admission.limit_rate(queue.terms.rate_max);
@@ -173,53 +169,39 @@ impl Transaction<'_> {
         DONE
     }
 
-    fn queue_restored(&mut self, commitment: Commitment) -> Decision {
-        if commitment.incarnation <= self.queue()?.incarnation().0 {
-            return DONE_BEFORE;
-        }
-        let rejoin = self.now.clock.plus(REJOIN_TIME);
-        self.change_queue(|queue| {
-            queue.incarnations.push((commitment.incarnation, queue.list.count()));
-            if queue.closing.is_none() {
-                queue.commitment = commitment;
-                queue.terms.closes_at = queue.terms.closes_at.max(rejoin);
-            }
-        });
-        DONE
-    }
-
-    fn enter(&mut self, person: PersonId, number: u64, user: UserId) -> Decision {
+    fn enter(&mut self, person: PersonId, number: u64, user: UserId, proof: Identity, network: u32) -> Decision {
         let queue = self.queue()?;
         if let Some(session) = queue.session(user, self.now).or_else(|| queue.session_of(person, self.now)) {
-            return self.resume_session(session, user);
+            return self.resume_session(session, user, network);
         }
         self.check_on_sale(None)?;
         if queue.is_paused {
             return Err(refused(QueueReason::Paused));
         }
-        let joined = queue.list.count();
-        if number >= joined || queue.is_used_up(person, number) {
+        if number >= queue.list.count() || queue.is_used_up(person, number) {
             return Err(refused(QueueReason::JoinAgain));
         }
         if !queue.may_enter(person, number) {
             return Err(refused(QueueReason::NotYourTurn));
         }
-        let (second, threshold, is_bypass) = (queue.admission.second, queue.admission.threshold, queue.bypasses.contains(person));
+        let (is_bypass, is_proven) = (queue.bypasses.contains(person), queue.terms.is_strong(proof));
         let length = queue.terms.session_seconds().saturating_mul(if is_bypass { SESSIONS_MAX } else { 1 });
-        let until = second.saturating_add(length);
-        let entry = QueueEntry { person, user, number, joined, threshold, second, until, has_held: false, is_bypass };
-        if is_bypass {
-            self.change_queue(|queue| {
-                queue.bypasses.remove(person);
-            });
+        let until = queue.admission.second.saturating_add(length);
+        let entry = QueueEntry { user, number, until, is_bypass, is_proven, network, ..queue.new_entry(person) };
+        self.take_bypass(person);
+        self.admit_person(entry)
+    }
+
+    pub(crate) fn take_bypass(&mut self, person: PersonId) {
+        if self.sale.queue().is_some_and(|queue| queue.bypasses.contains(person)) {
+            self.change_queue(|queue| _ = queue.bypasses.remove(person));
             self.digest.remove(hash_bypass(self.sale.id, person));
         }
-        self.admit_person(entry)
     }
 
     /// A person with an open session enters again. If they use another account now, such as that of a guest on another device, the session
     /// moves to it, unless the previous account holds seats. Each move takes a second of the session, so nobody can add records forever.
-    fn resume_session(&mut self, session: QueueSession, user: UserId) -> Decision {
+    fn resume_session(&mut self, session: QueueSession, user: UserId, network: u32) -> Decision {
         let queue = self.queue()?;
         let (joined, threshold, second) = (queue.list.count(), queue.admission.threshold, queue.admission.second);
         let moves = session.user != user && self.sale.user_count(session.user).held == 0;
@@ -230,16 +212,19 @@ impl Transaction<'_> {
         // Otherwise the person would count twice among those who are choosing, and fewer others could enter.
         self.mark_chosen(session.user);
         self.change_entry(number, |entry| entry.until = 0);
-        self.admit_person(QueueEntry { user, joined, threshold, second, until: last.until - 1, has_held: false, ..last })
+        let until = last.until - 1;
+        self.admit_person(QueueEntry { user, joined, threshold, second, until, has_held: false, is_moved: true, network, ..last })
+    }
+
+    pub(crate) fn add_entry(&mut self, entry: QueueEntry) {
+        let Some(queue) = self.sale.queue.as_mut().map(Arc::make_mut) else { return };
+        self.digest.add(hash_entry(self.sale.id, queue.push(entry), &entry));
     }
 
     fn admit_person(&mut self, entry: QueueEntry) -> Decision {
-        let mut place = 0;
-        self.change_queue(|queue| {
-            queue.admission.enter();
-            place = queue.push(entry);
-        });
-        self.digest.add(hash_entry(self.sale.id, place, &entry));
+        self.change_queue(|queue| queue.admission.enter());
+        self.add_entry(entry);
+        self.set_person(entry.user, entry.person);
         let session = self.queue()?.session_of(entry.person, self.now).ok_or_else(|| not_found("session"))?;
         Ok((SeatOutcome::Entered(session), false))
     }
@@ -271,20 +256,16 @@ impl Transaction<'_> {
     pub(crate) fn mark_bought(&mut self, user: UserId) {
         let waits_with = self.sale.waitlist.buyers.get(&user).map_or(NO_PLACE, |entry| entry.waiting.position);
         self.use_up_place(waits_with);
+        self.end_session(user);
+    }
+
+    /// Ends the session of an account, and uses up its place in the queue.
+    pub(crate) fn end_session(&mut self, user: UserId) {
         let Some(queue) = self.sale.queue() else { return };
         let Some((number, entry)) = queue.entry_of(user) else { return };
         let position = queue.position(entry.person, entry.number);
         self.change_entry(number, |entry| entry.until = 0);
         self.use_up_place(position.unwrap_or(NO_PLACE));
-    }
-
-    /// Notes when everything is sold for the first time.
-    pub(crate) fn mark_sold_out(&mut self) {
-        let is_new = self.sale.queue().is_some_and(|queue| !queue.was_sold_out);
-        let has_sold_all = |sale: &EventSale| sale.holders() == 0 && sale.totals.sold > 0 && sale.ordinary_free() == 0;
-        if is_new && has_sold_all(self.sale) && self.check_on_sale(None).is_ok() {
-            self.change_queue(|queue| queue.was_sold_out = true);
-        }
     }
 
     /// After a payment that failed, the person has time to choose other seats, even if the session ended in the meantime.

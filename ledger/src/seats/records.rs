@@ -9,6 +9,7 @@ use crate::command::SaleTerms;
 use crate::ids::{HoldId, OrderId, UserId};
 use crate::limits::HOLD_ITEMS_MAX;
 use crate::orders::TicketPlace;
+use crate::origin::Origin;
 use crate::outcome::HoldInfo;
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::promos::{AllocationIndex, Applied};
@@ -19,9 +20,6 @@ use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 
 /// The hard limit of a hold, in TTLs after its creation. No extension goes beyond it, and a payment that fails after it ends the hold.
 pub(crate) const TTLS_MAX: u64 = 3;
-
-/// How long seats are held for a buyer on the waiting list. Such a hold cannot be extended, because others are waiting.
-pub(crate) const OFFER_TIME: Millis = Millis::from_mins(30);
 
 /// One line of a hold: a seat, or several places of an area, at the price fixed for each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -134,9 +132,9 @@ pub struct Hold {
     pub(crate) order: Option<OrderId>,
     #[cbor(n(9), with = "crate::codec::shared", has_nil)]
     pub(crate) promo: Option<Arc<Applied>>,
-    /// A keyed hash of the buyer's network address; zero = none, as for staff.
+    /// `None` for staff and trusted addresses.
     #[n(10)]
-    pub(crate) origin: u64,
+    pub(crate) origin: Option<Origin>,
     /// Whether the buyer can extend it before a payment starts, because they confirmed their e-mail address.
     #[n(11)]
     pub(crate) extends_unpaid: bool,
@@ -207,7 +205,9 @@ impl Hold {
 
     /// The latest time to which the hold can be extended. `ttl` is that of the event's holds, which may have been shortened since.
     pub(crate) fn hard_limit(&self, ttl: Millis) -> Steady {
-        self.created_at.plus(if self.is_offer { OFFER_TIME } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) }).max(self.expires_at)
+        // An offer cannot be extended, because others are waiting.
+        let longest = if self.is_offer { Millis(0) } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) };
+        self.created_at.plus(longest).max(self.expires_at)
     }
 
     /// The hold as its owner sees it at `now`.

@@ -308,7 +308,7 @@ impl Transaction<'_> {
                 let what = if ticket.void { TicketChange::Void } else { TicketChange::Issued };
                 Some(Change::Ticket { event, ticket: ticket.id, user: ticket.user, what })
             }
-            Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => None,
+            Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => None,
         }));
     }
 }

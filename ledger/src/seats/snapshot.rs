@@ -20,7 +20,7 @@ use super::stubs;
 use super::waitlist::{ListedPlace, WaitlistEntry};
 use crate::codec::{CodecError, read_record};
 use crate::command::SaleTerms;
-use crate::ids::{EventId, PlanHash};
+use crate::ids::{EventId, PersonId, PlanHash, UserId};
 use crate::machine::Machine;
 use crate::orders::{Order, TicketPlace};
 use crate::plan::{AreaIndex, SeatIndex};
@@ -38,6 +38,7 @@ const TARGET: u8 = 20;
 const DELIVERY: u8 = 21;
 const WAITLIST: u8 = 73;
 const LISTED_PLACE: u8 = 74;
+const PERSON: u8 = 75;
 const AUDIT_ROOT: u8 = 60;
 const AUDIT_ENTRY: u8 = 61;
 
@@ -121,6 +122,7 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
         queue::QUEUE..=queue::BYPASSES => queue::read(sale?, kind, bytes),
         WAITLIST => read_waiting(sale?, read_record(bytes)?),
         LISTED_PLACE => read_listed_place(sale?, read_record(bytes)?),
+        PERSON => read_person(sale?, read_record(bytes)?),
         scans::GATES..=scans::SCANS => scans::read(&mut sale?.book, kind, bytes),
         _ => Err(CodecError::unknown("a kind of snapshot record")),
     }
@@ -134,6 +136,7 @@ fn finish_event(mut sale: EventSale) -> Result<EventSale, CodecError> {
     sale.derive_promos();
     sale.derive_prices();
     sale.derive_cards();
+    (sale.persons.totals, sale.holding) = (sale.person_totals(), sale.holders_in_queue());
     Ok(sale)
 }
 
@@ -203,6 +206,7 @@ fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
     sale.queue().into_iter().for_each(|queue| queue::write(queue, writer));
     sale.waitlist.buyers.sorted().into_iter().for_each(|(_, entry)| writer.record(WAITLIST, entry));
     sale.waitlist.places.sorted().into_iter().for_each(|(_, place)| writer.record(LISTED_PLACE, place));
+    sale.persons.of.sorted().into_iter().for_each(|person| writer.record(PERSON, &person));
 }
 
 fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, CodecError> {
@@ -260,7 +264,7 @@ fn read_hold(sale: &mut EventSale, hold: Hold) -> Result<(), CodecError> {
         let count = sale.users.get_or_insert_with(hold.user, Default::default);
         sale.holders += u32::from(count.held == 0);
         count.held = count.held.saturating_add(hold.items.count());
-        sale.count_origin(hold.origin, hold.items.count());
+        sale.count_origin(hold.origin, hold.items.count().into());
     }
     if hold.is_lapsed() {
         sale.users.get_or_insert_with(hold.user, Default::default).lapses.add(hold.ended_at);
@@ -282,6 +286,13 @@ fn read_listed_place(sale: &mut EventSale, place: ListedPlace) -> Result<(), Cod
     match sale.waitlist.places.insert(place.position, place) {
         None => Ok(()),
         Some(_) => Err(CodecError::broken("a duplicate place in a waiting list")),
+    }
+}
+
+fn read_person(sale: &mut EventSale, (user, person): (UserId, PersonId)) -> Result<(), CodecError> {
+    match sale.persons.of.insert(user, person) {
+        None => Ok(()),
+        Some(_) => Err(CodecError::broken("an account of two people")),
     }
 }
 

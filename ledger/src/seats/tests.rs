@@ -59,6 +59,7 @@ fn request(number: u128) -> Request {
 
 fn terms() -> SaleTerms {
     SaleTerms {
+        offer_ttl: Some(Millis::from_mins(30)),
         currency: Currency::parse("EUR").unwrap(),
         prices: vec![2500, 0],
         per_user_limit: 6,

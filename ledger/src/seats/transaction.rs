@@ -133,12 +133,18 @@ impl Transaction<'_> {
         change(count);
         self.digest.add(hashes::user(event, user, *count));
         let (holds, is_empty) = (count.held > 0, *count == UserCount::default());
-        // A user below their limit may use seats that they could not use before.
-        self.sale.waitlist.is_outdated |= count.total() < total;
+        let change = i64::from(count.total()) - i64::from(total);
         if is_empty {
             self.sale.users.remove(&user);
         }
         self.sale.holders = self.sale.holders.saturating_add(holds.into()).saturating_sub(held.into());
+        if self.sale.queue.is_some() && holds != held {
+            _ = if holds { self.sale.holding.insert(user) } else { self.sale.holding.remove(user) };
+        }
+        let person = self.sale.persons.count(user, change);
+        // A buyer below their limit may use seats that they could not use before.
+        self.sale.waitlist.is_outdated |= change < 0;
+        self.sale.waitlist.lines.wake(user, person);
     }
 
     /// Stores a new hold. Returns `false` and does nothing if its id is taken. The caller moves its seats and emits the hold.
@@ -153,7 +159,7 @@ impl Transaction<'_> {
         if added {
             self.digest.add(hash);
             self.agenda.deadlines.push(due);
-            self.sale.count_origin(origin, count);
+            self.sale.count_origin(origin, count.into());
         }
         added
     }
@@ -202,7 +208,7 @@ impl Transaction<'_> {
         self.count_hold(user, promo.as_ref(), false);
         self.update_demand(id, false);
         let count = items.count();
-        self.sale.uncount_origin(origin, count);
+        self.sale.count_origin(origin, -i64::from(count));
         let now = self.now.steady;
         self.change_hold(id, |hold| {
             hold.state = state;
@@ -225,7 +231,7 @@ impl Transaction<'_> {
         self.digest.add(hashes::order(self.sale.id, &order));
         self.changes.push(Change::Order { event: self.sale.id, order: order.id, user: order.user, state: order.state });
         let paid = self.sale.card_use(&order);
-        self.sale.recount_card(None, paid);
+        self.sale.recount_card(Default::default(), paid);
         self.sale.revenue = self.sale.revenue.wrapping_add(order.net());
         self.sale.orders.insert(order.id, order);
     }
@@ -233,7 +239,7 @@ impl Transaction<'_> {
     /// Changes an order. Emits a `Change` if its state or its refunded amount is different.
     pub(crate) fn change_order(&mut self, id: OrderId, change: impl FnOnce(&mut Order)) {
         let event = self.sale.id;
-        let paid = self.sale.orders.get(&id).and_then(|order| self.sale.card_use(order));
+        let paid = self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
         let (before, net) = ((order.state, order.refunded), order.net());
         self.digest.remove(hashes::order(event, order));
@@ -243,7 +249,7 @@ impl Transaction<'_> {
         if before != (order.state, order.refunded) {
             self.changes.push(Change::Order { event, order: id, user: order.user, state: order.state });
         }
-        let pays = self.sale.orders.get(&id).and_then(|order| self.sale.card_use(order));
+        let pays = self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
         self.sale.recount_card(paid, pays);
     }
 

@@ -34,6 +34,7 @@ impl Transaction<'_> {
             self.start_prices();
         }
         if next == Cancelled {
+            self.dismiss_waitlist();
             let holds = self.sale.holds.sorted().into_iter();
             let live: Vec<_> = holds.filter(|(_, hold)| hold.is_live()).map(|(&id, hold)| (id, hold.state, hold.order)).collect();
             for (hold, state, order) in live {
@@ -85,7 +86,7 @@ impl Transaction<'_> {
         seats.retain(|&seat| self.sale.cells.get(seat.0 as usize) != Some(to(self.sale, seat)));
         match action {
             BlockAction::Block => self.set_seats(seats, Cell::new(Blocked, 0)),
-            BlockAction::Unblock => self.free_seats(seats),
+            BlockAction::Unblock => self.release_wave(|tx| tx.free_seats(seats)),
             BlockAction::Kill => self.set_seats(seats, Cell::new(Killed, 0)),
         }
         Ok(SeatOutcome::Blocked { revoked })

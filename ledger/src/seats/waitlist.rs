@@ -3,30 +3,26 @@
 //! back on sale. If the event has a queue, this begins when everything was sold: until then, seats that come back are for those who enter.
 //!
 //! ```text
-//!  a refund, a hold that ended, unblocked seats, a lower price --> an offer: a hold of 30 minutes
+//!  a refund, a hold that ended, unblocked seats, a lower price --> an offer, which is a hold (`waitlist_offers.rs`)
 //!  the offer is bought, released or expires                    --> the buyer leaves the list
 //!  staff revoke the offer                                      --> the buyer waits again, at the same place
 //! ```
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::event::EventSale;
-use super::hold::{Buyer, Picked};
 use super::lifecycle::not_found;
 use super::pay::{Decision, wrong};
-use super::queue::Queue;
-use super::records::OFFER_TIME;
 use super::transaction::Transaction;
-use crate::command::{Choice, Delivery, HoldBounds};
-use crate::cow::{CowMap, CowSet};
+use super::waitlist_lines::Lines;
+use crate::command::{Delivery, HoldBounds};
+use crate::cow::CowMap;
 use crate::digest::{Accumulator, RecordHasher};
-use crate::ids::{EventId, HoldId, UserId};
+use crate::ids::{EventId, HoldId, PersonId, UserId};
 use crate::orders::Actor;
-use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
+use crate::outcome::{HoldInfo, SeatOutcome};
 use crate::plan::LevelIndex;
-use crate::states::HoldState;
-use crate::time::{Millis, Now, Steady, Timestamp};
+use crate::time::{Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
 /// The most buyers on a list. Unit tests have a smaller limit.
@@ -34,7 +30,6 @@ pub(crate) const BUYERS_MAX: usize = if cfg!(test) { 20 } else { 100_000 };
 
 const ENTRY: u32 = 180;
 const SALES_END: u32 = 181;
-const OFFER: u32 = 182;
 const PLACE: u32 = 183;
 
 /// The position of buyers without a place in the event's queue.
@@ -48,15 +43,13 @@ pub(crate) struct Waitlist {
     pub(crate) places: CowMap<u64, ListedPlace>,
     /// Nothing is offered after the end of the sale; `None` = it does not end.
     pub(crate) sales_end: Option<Timestamp>,
-    /// The buyers without an offer, in the order of their turns. Those who want the same stand in one line, because thousands can wait for
-    /// what comes back rarely, such as adjacent seats. Derived from `buyers`.
-    pub(crate) lines: BTreeMap<Wanted, CowSet<Waiting>>,
+    /// The buyers without an offer. Derived from `buyers`.
+    pub(crate) lines: Lines,
+    /// The account with which each person is on the list. Derived from `buyers`.
+    accounts: CowMap<PersonId, UserId>,
     /// Whether there may be seats that a buyer could not use before. Always false between two commands.
     pub(crate) is_outdated: bool,
 }
-
-/// The number of seats that a buyer wants, and the highest price of a seat.
-type Wanted = (u32, Option<u64>);
 
 /// A buyer who waits. Sorted by their turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
@@ -88,6 +81,9 @@ pub(crate) struct WaitlistEntry {
     /// The hold that they are offered; `None` = they wait.
     #[n(2)]
     pub(crate) offer: Option<HoldId>,
+    /// The owner of the account's mailbox; `None` = unknown.
+    #[n(3)]
+    pub(crate) person: Option<PersonId>,
 }
 
 /// A place in the event's queue that somebody used to join the list. It serves one account, and only until that has had an offer or bought
@@ -115,8 +111,9 @@ pub struct WaitlistView {
 }
 
 impl Waiting {
-    pub(crate) fn wanted(self) -> Wanted {
-        (self.quantity, self.max_price)
+    /// Whether seats can fit these terms that do not fit the others.
+    fn takes_more_than(self, other: Self) -> bool {
+        self.quantity < other.quantity || self.max_price.unwrap_or(u64::MAX) > other.max_price.unwrap_or(u64::MAX)
     }
 }
 
@@ -128,17 +125,10 @@ impl Waitlist {
             None => self.buyers.remove(&user),
         };
         let in_line = |entry: Option<WaitlistEntry>| entry.filter(|entry| entry.offer.is_none()).map(|entry| entry.waiting);
-        if let Some(old) = in_line(old)
-            && let Some(line) = self.lines.get_mut(&old.wanted())
-        {
-            line.remove(old);
-            if line.is_empty() {
-                self.lines.remove(&old.wanted());
-            }
-        }
-        if let Some(new) = in_line(entry) {
-            self.lines.entry(new.wanted()).or_default().insert(new);
-        }
+        in_line(old).into_iter().for_each(|old| self.lines.remove(old));
+        in_line(entry).into_iter().for_each(|new| self.lines.insert(new));
+        old.and_then(|old| old.person).into_iter().for_each(|person| _ = self.accounts.remove(&person));
+        entry.and_then(|new| new.person).into_iter().for_each(|person| _ = self.accounts.insert(person, user));
         old
     }
 
@@ -167,8 +157,7 @@ impl EventSale {
     /// A buyer's entry in the waiting list; `None` = they are not on it.
     pub fn waitlist_entry(&self, user: UserId, now: Now) -> Option<WaitlistView> {
         let WaitlistEntry { waiting, offer, .. } = *self.waitlist.buyers.get(&user)?;
-        let before = || self.waitlist.lines.values().map(|line| line.rank(waiting)).sum::<usize>();
-        let position = offer.is_none().then(|| before() + 1);
+        let position = offer.is_none().then(|| self.waitlist.lines.order().rank(waiting) + 1);
         let offer = offer.and_then(|hold| self.hold(hold, now));
         Some(WaitlistView { quantity: waiting.quantity, max_price: waiting.max_price, position, offer })
     }
@@ -192,6 +181,11 @@ impl EventSale {
         self.waitlist.buyers.len()
     }
 
+    /// How often this replica has looked at an entry of the waiting list to offer it seats, since it loaded the event.
+    pub fn waitlist_checks(&self) -> u64 {
+        self.waitlist.lines.checks
+    }
+
     /// The end of the sale, as far as the waiting list knows; `None` if nobody is on it.
     pub fn waitlist_end(&self) -> Option<Timestamp> {
         self.waitlist.sales_end.filter(|_| !self.waitlist.buyers.is_empty())
@@ -205,8 +199,9 @@ impl EventSale {
 }
 
 impl Transaction<'_> {
-    /// Adds a buyer for whom nothing is on sale. A buyer who is on the list keeps their place, or gets a better one.
-    pub(crate) fn join_waitlist(&mut self, new: Waiting, bounds: HoldBounds) -> Decision {
+    /// Adds a buyer for whom nothing is on sale. A buyer who is on the list keeps their place, or gets a better one. But with terms that
+    /// more seats fit, they count as joining now. Otherwise anyone could join early, with terms that no seat fits.
+    pub(crate) fn join_waitlist(&mut self, new: Waiting, person: Option<PersonId>, bounds: HoldBounds) -> Decision {
         self.check_on_sale(bounds.sales_end)?;
         let known = self.sale.waitlist.buyers.get(&new.user).copied();
         if known.is_some_and(|known| known.offer.is_some()) {
@@ -216,14 +211,25 @@ impl Transaction<'_> {
             return Err(wrong("the waiting list is full"));
         }
         let has = self.sale.user_count(new.user);
-        self.check_user_limit(has, new.quantity)?;
+        if person.and_then(|person| self.sale.waitlist.accounts.get(&person)).is_some_and(|user| *user != new.user) {
+            return Err(wrong("you are on the waiting list with another account"));
+        }
+        // An account with a queue session must stay with the person who entered.
+        let unlinked = person.filter(|_| !self.sale.persons.of.contains(&new.user));
+        if let Some(person) = unlinked {
+            let have = self.sale.persons.totals.get(&person).map_or(0, |total| *total).saturating_add(has.total());
+            self.check_room(have, new.quantity)?;
+        }
+        self.check_user_limit(new.user, new.quantity)?;
         if self.sale.highest_affordable_price(new.max_price).is_some_and(|price| self.seats_for(new.quantity, price).is_ok()) {
             return Err(wrong("seats that fit are on sale"));
         }
-        let (since, position) = known.map_or((new.since, NO_PLACE), |known| (known.waiting.since, known.waiting.position));
+        unlinked.into_iter().for_each(|person| self.set_person(new.user, person));
+        let since = known.filter(|known| !new.takes_more_than(known.waiting)).map_or(new.since, |known| known.waiting.since);
+        let position = known.map_or(NO_PLACE, |known| known.waiting.position);
         let position = if position == NO_PLACE && has.owned == 0 { self.claim_place(new.position, new.user) } else { position };
         let waiting = Waiting { position, since, ..new };
-        let entry = WaitlistEntry { waiting, bounds: HoldBounds { sales_end: None, ..bounds }, offer: None };
+        let entry = WaitlistEntry { waiting, bounds: HoldBounds { sales_end: None, ..bounds }, offer: None, person };
         self.set_waitlist_entry(new.user, Some(entry));
         self.set_sales_end(bounds.sales_end);
         Ok((SeatOutcome::Done, false))
@@ -285,89 +291,15 @@ impl Transaction<'_> {
         }
     }
 
-    /// Offers free seats to all buyers on the list who can use them now, in the order of their turns.
-    pub(crate) fn offer_seats(&mut self) {
-        self.mark_sold_out();
-        while core::mem::take(&mut self.sale.waitlist.is_outdated) && self.has_offers() {
-            let (lines, mut unfit) = (self.sale.waitlist.lines.clone(), BTreeSet::new());
-            // The next buyer of each line, with those behind them.
-            let mut turns: BTreeMap<Waiting, _> = BTreeMap::new();
-            for line in lines.values() {
-                let mut others = line.iter();
-                turns.extend(others.next().map(|first| (first, others)));
-            }
-            while let Some((next, mut others)) = turns.pop_first() {
-                let Some(price) = self.sale.highest_affordable_price(next.max_price) else { continue };
-                if unfit.contains(&(next.quantity, price)) {
-                    continue;
-                }
-                match self.offer_to(next, price) {
-                    // The offer changed a price, so somebody who comes first may be able to use seats now.
-                    Ok(()) if self.sale.waitlist.is_outdated || !self.has_offers() => break,
-                    // The others in this line want the same.
-                    Err(Rejection::NothingFits) => _ = unfit.insert((next.quantity, price)),
-                    _ => turns.extend(others.next().map(|next| (next, others))),
-                }
-            }
+    /// Tells everyone who waits that the event is cancelled. Those with an offer learn it when that is revoked.
+    pub(crate) fn dismiss_waitlist(&mut self) {
+        let event = self.sale.id;
+        for Waiting { user, .. } in self.sale.waitlist.lines.order().clone().iter() {
+            self.deliver(user, [Delivery::WaitlistEnded { user, event }]);
         }
     }
 
-    /// Whether somebody waits, and there is something to offer.
-    fn has_offers(&self) -> bool {
-        let Waitlist { lines, sales_end, .. } = &self.sale.waitlist;
-        let is_served = !lines.is_empty() && self.sale.queue().is_none_or(Queue::serves_waitlist);
-        is_served && self.check_on_sale(*sales_end).is_ok() && self.sale.has_ordinary_on_sale(self.now.clock)
-    }
-
-    fn offer_to(&mut self, next: Waiting, max_price: u64) -> Result<(), Rejection> {
-        let (event, user) = (self.sale.id, next.user);
-        let entry = self.sale.waitlist.buyers.get(&user).copied().ok_or_else(|| not_found("waiting list entry"))?;
-        // `reserve` checks these limits, too. But a search for seats costs more.
-        let has = self.sale.user_count(user);
-        self.check_lapses(has)?;
-        self.check_user_limit(has, next.quantity)?;
-        self.check_origin_limit(&entry.bounds, has, next.quantity, true)?;
-        let picked = self.seats_for(next.quantity, max_price)?;
-        // The same on every replica. Offers to one buyer at the same time differ in the number of holds.
-        let hash = RecordHasher::new(OFFER).u128(event.0).u128(user.0).u64(self.now.steady.0).u64(self.sale.holds.len() as u64).finish();
-        let hold = HoldId::new(self.now.at.as_millis(), event.slot(), hash);
-        self.reserve(&Buyer { hold, user, expect_total: None, bounds: entry.bounds, is_offer: true }, picked, None)?;
-        self.set_waitlist_entry(user, Some(WaitlistEntry { offer: Some(hold), ..entry }));
-        self.deliver(user, [Delivery::SeatsHeld { user, event, hold, is_revoked: false }]);
-        Ok(())
-    }
-
-    /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any other hold.
-    pub(crate) fn offer_time(&self) -> Millis {
-        let end = self.sale.waitlist.sales_end;
-        end.map_or(OFFER_TIME, |end| end.since(self.now.clock).max(self.sale.terms.hold_ttl).min(OFFER_TIME))
-    }
-
-    /// The best free seats for a party, or places of an area if no seats fit.
-    fn seats_for(&mut self, quantity: u32, max_price: u64) -> Result<Picked, Rejection> {
-        let choice = Choice::Best { quantity, section: None, max_price: Some(max_price), split: false, accessible: false };
-        self.best(&choice, None, true)
-    }
-
-    /// Updates the list after a hold that was offered has changed its state.
-    pub(crate) fn offer_changed(&mut self, user: UserId, state: HoldState) {
-        let entry = self.sale.waitlist.buyers.get(&user).copied();
-        match state {
-            HoldState::Active | HoldState::Paying => {}
-            HoldState::Revoked => {
-                self.set_waitlist_entry(user, entry.map(|entry| WaitlistEntry { offer: None, ..entry }));
-                if let Some(hold) = entry.and_then(|entry| entry.offer) {
-                    self.deliver(user, [Delivery::SeatsHeld { user, event: self.sale.id, hold, is_revoked: true }]);
-                }
-            }
-            HoldState::Converted | HoldState::Released | HoldState::Expired => {
-                self.use_up_place(entry.map_or(NO_PLACE, |entry| entry.waiting.position));
-                self.set_waitlist_entry(user, None);
-            }
-        }
-    }
-
-    fn set_waitlist_entry(&mut self, user: UserId, entry: Option<WaitlistEntry>) {
+    pub(crate) fn set_waitlist_entry(&mut self, user: UserId, entry: Option<WaitlistEntry>) {
         let event = self.sale.id;
         if let Some(old) = self.sale.waitlist.set(user, entry) {
             self.digest.remove(hash_entry(event, &old));

@@ -28,6 +28,7 @@ pub fn event() -> EventId {
 
 pub fn terms() -> SaleTerms {
     SaleTerms {
+        offer_ttl: None,
         currency: Currency::parse("EUR").unwrap(),
         prices: vec![5000, 3000],
         per_user_limit: 0,

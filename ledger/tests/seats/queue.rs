@@ -1,21 +1,24 @@
 //! Commands about the queue, as text:
 //! `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand] [incarnation=1]`, `queue join p1 p2`,
 //! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=07ab]`, `queue enter p1 number=0 user=1`,
-//! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue limit [active=N] [rate=N]`,
-//! `queue restored incarnation=2`.
+//! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue limit [active=N] [rate=N] [closes=20s]`,
+//! `queue restored incarnation=2`, `queue watch term=1`, `queue void p1 p2`. `create` may have `old` for `opened_before`, and `enter` may have
+//! `proof=partner` and `net=3`.
 //!
-//! Those about the waiting list: `queue wait user=1 best=2 [max=N] [position=N] [until=600s]`, `queue leave user=1`, `queue ends end=600s`.
+//! Those about the waiting list: `queue wait user=1 best=2 [max=N] [position=N] [person=p1] [until=600s]`,
+//! `queue leave user=1`, `queue ends end=600s`.
 //!
 //! The secret of the draw has 32 times the byte 7 + `incarnation`.
 
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{PersonId, Request};
 use boxoffice_ledger::merkle::Hash;
+use boxoffice_ledger::origin::Origin;
 use boxoffice_ledger::queue::{Commitment, Identity, QueueAction, QueueTerms, commitment};
 use boxoffice_ledger::seats::Queue;
 use boxoffice_ledger::time::Millis;
 
-use crate::house::event;
+use crate::house::{START, event};
 use crate::script::{Words, bounds, moment, number, repeated, user_id};
 
 pub fn person(name: &str) -> PersonId {
@@ -37,8 +40,8 @@ fn terms(words: &Words<'_>) -> QueueTerms {
     };
     QueueTerms {
         closes_at: moment(words.get("closes").unwrap()),
-        identities: vec![Identity::Account, Identity::Mail],
-        opened_before: None,
+        identities: vec![Identity::Account, if words.has("old") { Identity::Partner } else { Identity::Mail }],
+        opened_before: words.has("old").then(|| moment("0s")),
         active_max: words.number("active").unwrap_or(1000) as u32,
         rate_max: words.number("rate").unwrap_or(1000) as u32,
         session: interval("session", 600),
@@ -64,7 +67,16 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
             let beacon = words.get("beacon").map(repeated);
             QueueCommand::Draw { event, secret: secret(incarnation), beacon, distinct: words.number("distinct").unwrap() }
         }
-        "enter" => QueueCommand::Enter { event, person: person(words.plain[2]), number: words.number("number").unwrap(), user: user() },
+        "enter" => QueueCommand::Enter {
+            event,
+            person: person(words.plain[2]),
+            number: words.number("number").unwrap(),
+            user: user(),
+            proof: words.get("proof").map_or(Identity::Mail, |name| name.parse().unwrap()),
+            origin: words.number("net").map(|network| Origin::new(network, 1)),
+        },
+        "watch" => QueueCommand::Watch { event, term: words.number("term").unwrap() },
+        "void" => QueueCommand::Void { request, event, people: people().collect(), reason },
         "admit" => QueueCommand::Admit { event, is_slow: words.has("slow") },
         "pause" => control(QueueAction::Pause),
         "resume" => control(QueueAction::Resume),
@@ -72,7 +84,11 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
         "bypass" => control(QueueAction::Bypass(person(words.plain[2]))),
         "limit" => {
             let limit = |name| words.number(name).map(|limit| limit as u32);
-            control(QueueAction::Limit { active_max: limit("active"), rate_max: limit("rate") })
+            control(QueueAction::Change {
+                active_max: limit("active"),
+                rate_max: limit("rate"),
+                closes_at: words.get("closes").map(moment),
+            })
         }
         "restored" => QueueCommand::Restored { event, commitment: promise(incarnation) },
         "wait" => QueueCommand::JoinWaitlist {
@@ -83,6 +99,7 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
             quantity: words.number("best").unwrap() as u32,
             max_price: words.number("max"),
             bounds: bounds(words),
+            person: words.get("person").map(person),
         },
         "leave" => QueueCommand::LeaveWaitlist { request, event, user: user() },
         "ends" => QueueCommand::SalesEnd { event, at: moment(words.get("end").unwrap()) },
@@ -92,6 +109,8 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
 
 pub fn view(queue: &Queue) -> String {
     let (count, early, distinct) = (queue.list().count(), queue.early(), queue.distinct());
-    let (state, threshold, entered) = (queue.state(), queue.threshold(), queue.entries(0).count());
-    format!("{state:?} count={count} early={early} distinct={distinct} threshold={threshold:016x} entered={entered}")
+    let (state, threshold, entered) = (queue.state(), queue.threshold(), queue.entered());
+    let moves = queue.closes()[1..].iter().map(|close| format!(" {:?}={}s", close.cause, close.closes_at.since(START).0 / 1000));
+    let moves: String = moves.collect();
+    format!("{state:?} count={count} early={early} distinct={distinct} threshold={threshold:016x} entered={entered}{moves}")
 }

@@ -2,11 +2,12 @@
 //! same state.
 
 use boxoffice_ledger::change::Change;
-use boxoffice_ledger::command::{Choice, HoldBounds, QueueCommand, SaleAction, SeatCommand};
+use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, QueueCommand, SaleAction, SeatCommand};
 use boxoffice_ledger::ids::{PersonId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::merkle::{Hash, leaf, root};
 use boxoffice_ledger::orders::Actor;
+use boxoffice_ledger::origin::Origin;
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::queue::{Commitment, Identity, Positions, QueueAction, QueueTerms, late_position, seed};
@@ -44,17 +45,21 @@ enum Action {
 fn action() -> impl Strategy<Value = Action> {
     let numbers = (0_u64..9, 0_u64..12, 0_u64..6, 0..SEATS, any::<bool>());
     let request = (0_u128..600).prop_map(|id| Request { id: RequestId(id), fingerprint: 0 });
-    (0_u8..37, numbers, request).prop_map(|(kind, (who, number, user, seat, flag), request)| {
+    (0_u8..40, numbers, request).prop_map(|(kind, (who, number, user, seat, flag), request)| {
         let (event, person, user) = (event(), PersonId(who.into()), user_id(user));
         let control = |action| QueueCommand::Control { request, event, action, reason: String::new() };
         let command = match kind {
             0..=8 => return Action::Step { is_slow: flag && number == 0 },
             9 | 10 => QueueCommand::Join { event, people: (0..=number).map(|more| PersonId((who + more * 5 % 9).into())).collect() },
-            11..=17 => QueueCommand::Enter { event, person, number: number * if flag { 1 } else { 3 }, user },
+            11..=17 => {
+                let (proof, origin) = (if seat > 8 { Identity::Partner } else { Identity::Mail }, Some(Origin::new(who % 2, 1)));
+                QueueCommand::Enter { event, person, number: number * if flag { 1 } else { 3 }, user, proof, origin }
+            }
             18 => control([QueueAction::Pause, QueueAction::Resume, QueueAction::Bypass(person)][number as usize % 3]),
             19 if number == 0 && flag => control(QueueAction::Drain),
             19 if flag => {
-                control(QueueAction::Limit { active_max: (who > 2).then_some(seat), rate_max: (who < 6).then_some(number as u32 / 2) })
+                let (active_max, rate_max) = ((who > 2).then_some(seat), (who < 6).then_some(number as u32 / 2));
+                control(QueueAction::Change { active_max, rate_max, closes_at: (seat < 4).then(|| START.plus(Millis::from_secs(number))) })
             }
             19 => control(QueueAction::Resume),
             20 if flag && number < 2 => QueueCommand::Restored { event, commitment: promise(who % 3) },
@@ -62,9 +67,16 @@ fn action() -> impl Strategy<Value = Action> {
             21 => QueueCommand::Draw { event, secret: secret(number), beacon: flag.then(|| "x".into()), distinct: who },
             34 | 35 => {
                 let (position, quantity) = (flag.then_some(who), 1 + number as u32);
-                QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price: None, bounds: HoldBounds::default() }
+                let (bounds, person) = (HoldBounds::default(), Some(person));
+                QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price: None, bounds, person }
             }
             36 => QueueCommand::LeaveWaitlist { request, event, user },
+            37 if flag => QueueCommand::Void { request, event, people: vec![person], reason: String::new() },
+            37 | 38 => QueueCommand::Watch { event, term: number },
+            39 => {
+                let (seats, action) = (vec![SeatIndex(seat)], if flag { BlockAction::Block } else { BlockAction::Unblock });
+                return Action::Send(Box::new(SeatCommand::Block { request, event, seats, action, reason: String::new() }));
+            }
             _ => return Action::Send(Box::new(purchase(kind, request, number % 4, seat))),
         };
         Action::Send(Box::new(SeatCommand::Queue(command)))
@@ -84,7 +96,7 @@ fn purchase(kind: u8, request: Request, number: u64, seat: u32) -> SeatCommand {
             choice: Choice::Chosen { seats: vec![SeatIndex(seat)], areas: vec![] },
             expect_total: None,
             promo: None,
-            bounds: HoldBounds { origin: Some(7), ..HoldBounds::default() },
+            bounds: HoldBounds { origin: Some(Origin::new(7, 7)), ..HoldBounds::default() },
         },
         25..=27 => SeatCommand::PayBegin { request, event, hold, user, order, attempt, method: "tok".into(), card: None },
         28..=31 => SeatCommand::Confirm { event, order, attempt, authorized: 5000, reference: String::new() },
@@ -118,6 +130,7 @@ impl Run {
         let queue = sale.queue().unwrap();
         let Some(step) = sale.queue_step(at.into()) else { return SeatCommand::Pulse };
         SeatCommand::Queue(match step {
+            QueueStep::Watch => QueueCommand::Watch { event, term: 1 },
             QueueStep::Close => QueueCommand::Close { event },
             QueueStep::Admit => QueueCommand::Admit { event, is_slow },
             QueueStep::Draw => {
@@ -239,10 +252,10 @@ proptest! {
                 2 => QueueCommand::Join { event, people: vec![person; a as usize % 4000] },
                 3 => QueueCommand::Close { event },
                 4 => QueueCommand::Draw { event, secret: Hash([a as u8; 32]), beacon: Some(text.clone()), distinct: b },
-                5 => QueueCommand::Enter { event, person, number: b, user: user_id(1) },
+                5 => QueueCommand::Enter { event, person, number: b, user: user_id(1) , proof: Identity::Mail, origin: None },
                 6 => QueueCommand::Admit { event, is_slow: a > b },
                 7 => QueueCommand::Control { request, event, action: QueueAction::Bypass(person), reason: text.clone() },
-                8 => QueueCommand::JoinWaitlist {
+                8 => QueueCommand::JoinWaitlist { person: None,
                     request, event, user: user_id(b), position: Some(a), quantity: a as u32 % 60, max_price: Some(b),
                     bounds: HoldBounds::default(),
                 },

@@ -291,6 +291,7 @@ pub fn delivery(record: &Delivery) -> String {
             order.tickets
         ),
         Delivery::Incident { user, incident, .. } => format!("tell {}: {:?} {}", user_name(*user), incident.kind, incident.amount),
+        Delivery::WaitlistEnded { user, .. } => format!("waiting list ended for {}", user_name(*user)),
         Delivery::SeatsHeld { user, is_revoked: true, .. } => format!("seats revoked for {}", user_name(*user)),
         Delivery::SeatsHeld { user, .. } => format!("seats held for {}", user_name(*user)),
     }

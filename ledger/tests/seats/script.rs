@@ -25,6 +25,7 @@ use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, Sea
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::orders::Actor;
+use boxoffice_ledger::origin::Origin;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::promos::PromoAction;
@@ -402,12 +403,15 @@ fn set_gate(words: &Words<'_>) -> TicketAction {
 }
 
 /// `until=600s` is the end of the sale. `guest=7` is the network address of a guest, and `confirmed=7` that of an account with a confirmed
-/// e-mail address. `office=yes` is a hold of the box office.
+/// e-mail address. Each address has its own network, unless `net=3` names one. `office=yes` is a hold of the box office.
 pub fn bounds(words: &Words<'_>) -> HoldBounds {
     let number = |name| words.number(name).unwrap_or(0);
     HoldBounds {
         sales_end: words.get("until").map(moment),
-        origin: words.number("guest").or(words.number("confirmed")),
+        origin: words
+            .number("guest")
+            .or(words.number("confirmed"))
+            .map(|address| Origin::new(words.number("net").unwrap_or(address), address)),
         is_confirmed: words.get("confirmed").is_some(),
         least_total: number("least"),
         total_step: number("step"),

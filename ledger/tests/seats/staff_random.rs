@@ -70,7 +70,7 @@ fn build(kind: u8, request: u128, (number, user): (u64, u64), (a, b, c): (u64, u
         }
         12 => ticket(TicketAction::AddScanner { gate: text, user }),
         13 => {
-            let action = QueueAction::Limit { active_max: Some(a as u32), rate_max: (c > 0).then_some(b as u32) };
+            let action = QueueAction::Change { active_max: Some(a as u32), rate_max: (c > 0).then_some(b as u32), closes_at: None };
             SeatCommand::Queue(QueueCommand::Control { request, event, action, reason: text })
         }
         _ => {

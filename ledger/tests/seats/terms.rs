@@ -1,6 +1,7 @@
 //! The terms of a sale, as text.
 //!
-//! `limit=4`, `lapses=3`, `ttl=8m`, `orphan`, `prices=1,2`, `pricing=fixed|tiers:...` (see `price.rs`), `opens=10s|now`, `by-hand=true`.
+//! `limit=4`, `lapses=3`, `ttl=8m`, `offer=60m`, `orphan`, `prices=1,2`, `pricing=fixed|tiers:...` (see `price.rs`), `opens=10s|now`,
+//! `by-hand=true`.
 //! Refunds: `refunds=buyer`, `until=10s`, `before=10s`, `keep=1000+50`. Entry: `times=2`, `out-then-in`, `daily`, `stay`, `stay-from=10s`.
 //!
 //! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`, `:accompanied` and `:off`.
@@ -24,6 +25,7 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
         ("limit", value) => terms.per_user_limit = value.parse().unwrap(),
         ("lapses", value) => terms.lapses_max = value.parse().unwrap(),
         ("ttl", value) => terms.hold_ttl = Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap()),
+        ("offer", value) => terms.offer_ttl = Some(Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap())),
         ("prices", value) => terms.prices = value.split(',').map(|price| price.parse().unwrap()).collect(),
         ("opens", value) => terms.opens_at = (value != "now").then(|| moment(value)),
         ("by-hand", value) => terms.opens_by_hand = value.parse().unwrap(),

@@ -91,7 +91,7 @@ fn sell_twice(is_rough: bool) -> Sale {
         // Every other buyer has been in the queue. Their positions are in no order.
         let (user, position) = (user_id(1000 + number), number.is_multiple_of(2).then_some(number * 7919 % 401));
         let (request, bounds) = (sale.request(), HoldBounds::default());
-        let join = QueueCommand::JoinWaitlist { request, event, user, position, quantity: 2, max_price: None, bounds };
+        let join = QueueCommand::JoinWaitlist { request, event, user, position, quantity: 2, max_price: None, bounds, person: None };
         assert_eq!(sale.apply(&SeatCommand::Queue(join)), SeatOutcome::Done);
         line.insert((position.unwrap_or(u64::MAX), number), user);
     }
@@ -158,37 +158,72 @@ fn an_offer_cannot_be_extended_and_a_revoked_one_does_not_cost_the_place() {
     assert_ne!(entry(&script, 1).offer.unwrap().hold, offer.hold);
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, rng_seed: RngSeed::Fixed(35), failure_persistence: None, ..ProptestConfig::default() })]
+#[test]
+fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
+    let terms = SaleTerms { per_user_limit: 50, lapses_max: 1, ..house::terms() };
+    let mut script = Script::new(house::on_sale(&house::plan("S A=1 | Floor*150"), &terms));
+    let mut run = |line: String| assert!(!script.run(&line).starts_with("refused"), "{line}");
+    run("hold A1 Floor*49 user=1 id=h1".into());
+    (2..=5).for_each(|user| run(format!("hold Floor*24 user={user} id=h{user} confirmed=7")));
+    run("hold Floor*5 user=6 id=h6".into());
+    for number in 0..100 {
+        run(format!("queue wait user={} best=1 max={}", 100 + number, 1 + number));
+        run(format!("queue wait user={} best={} max={}", 200 + number, 2 + number % 2, 5000 + number));
+        run(format!("queue wait user={} best=1 confirmed=7", 300 + number));
+    }
+    let mut checks_of_a_release = |number: u64| {
+        let checks = |script: &Script| script.ledger.event(event()).unwrap().waitlist_checks();
+        let before = checks(&script);
+        script.run(&format!("queue wait user={number} best=1"));
+        script.run(&if number == 10 { "capacity Floor 151".into() } else { format!("queue leave user={}", number - 1) });
+        assert!(script.run(&format!("waitlist user={number}")).starts_with("offered"));
+        checks(&script) - before
+    };
+    // The first release finds out whose address is at its limit.
+    assert_eq!((10..14).map(&mut checks_of_a_release).collect::<Vec<_>>(), [103, 4, 4, 4]);
+}
 
-    /// An ordinary hold for a person in line would find nothing, whatever happened before.
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 96, rng_seed: RngSeed::Fixed(35), failure_persistence: None, ..ProptestConfig::default() })]
+
+    /// An ordinary hold for a person in line would find nothing, whatever happened before. A replica whose index is always new makes the
+    /// same offers.
     #[test]
     fn nobody_waits_while_seats_that_they_can_use_are_free(
         limit in 0_u32..4,
-        steps in prop::collection::vec((0_u8..18, 1_u64..4, 1_u64..9, prop_oneof![9 => 1_u64..20, 1 => 400_u64..2000]), 1..120),
+        steps in prop::collection::vec((0_u8..20, 1_u64..4, 1_u64..9, prop_oneof![9 => 1_u64..20, 1 => 400_u64..2000]), 1..120),
     ) {
-        let terms = SaleTerms { prices: vec![0, 0], per_user_limit: limit, ..house::terms() };
+        let terms = SaleTerms { prices: vec![0, 30], per_user_limit: limit, lapses_max: 2 * (limit % 2), ..house::terms() };
         let mut script = Script::new(house::on_sale(&house::plan("S A=4 B=.ac. | T/1 A=3"), &terms));
+        let mut restarted = Script::new(script.ledger.clone());
         let (mut at, user_of) = (0, |number: u64| number % 6 + 1);
         for (number, (kind, count, back, pause)) in (10_u64..).zip(steps) {
             let (user, old) = (user_of(number), number - back);
             at += pause;
             let line = match kind {
                 0..=5 => format!("hold best={count} split user={user} id=h{number}"),
-                6..=8 => format!("queue wait user={user} best={count}"),
+                6 | 7 => format!("queue wait user={user} best={count} person=p{}", user % 4),
+                8 => format!("queue wait user={user} best={count} max={}", back * 5),
                 9 => format!("queue wait user={user} best={count} position={back}"),
                 10 => format!("queue leave user={user}"),
                 11 | 12 => format!("release h{old}"),
                 13 | 14 => format!("pay h{old} user={}", user_of(old)),
                 15 => format!("void o{old}/0"),
                 16 => format!("{} A{count}", if back > 4 { "block" } else { "unblock" }),
+                17 => format!("policy 1 fixed price={}", back * 5),
+                18 => format!("correct limit={count}"),
                 _ => String::from(if back > 6 { "pause" } else { "resume" }),
             };
             script.run(&format!("{line} at={at}s"));
+            restarted.ledger = through_snapshot(&restarted.ledger);
+            restarted.run(&format!("{line} at={at}s"));
+            prop_assert_eq!(restarted.ledger.digest(), script.ledger.digest(), "after {:?}", line);
             let (sale, now) = (script.ledger.event(event()).unwrap(), script.ledger.now());
-            for user in (1..=6).map(user_id) {
+            // The end of a waiting time causes no offer by itself.
+            for user in (1..=6).map(user_id).filter(|_| terms.lapses_max == 0) {
                 let Some(entry) = sale.waitlist_entry(user, now).filter(|entry| entry.position.is_some()) else { continue };
-                let choice = Choice::Best { quantity: entry.quantity, section: None, max_price: None, split: false, accessible: false };
+                let (quantity, max_price) = (entry.quantity, entry.max_price);
+                let choice = Choice::Best { quantity, section: None, max_price, split: false, accessible: false };
                 let request = Request { id: RequestId(1), fingerprint: 0 };
                 let other = hold(request, HoldId::new(3, SLOT, 1), user, choice);
                 let outcome = script.ledger.clone().apply(now, &other, &mut Vec::new()).outcome;

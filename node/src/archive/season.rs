@@ -61,6 +61,7 @@ impl Season {
         // One of eight groups has an eighth of the slots.
         let event = EventId::new(self.at.as_millis(), Slot::new(self.draw() as u16 & !7), self.draw());
         let terms = SaleTerms {
+            offer_ttl: None,
             currency: Currency::parse("EUR").context("not a currency")?,
             prices: vec![PRICE],
             per_user_limit: 0,

@@ -99,7 +99,7 @@ impl OutboxRecords {
                 match record {
                     Delivery::Ticket(ticket) => drop(waiting.tickets.insert((ticket.user, ticket.id, ticket.epoch))),
                     Delivery::Order(order) => drop(waiting.orders.insert((order.user, order.id, order.revision))),
-                    Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => {}
+                    Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => {}
                 }
             }
         }

@@ -106,6 +106,13 @@ pub fn seats_revoked(to: String, event: &EventView) -> Email {
     Email::new(to, format!("Seats for {} are no longer held for you", event.event.name), text)
 }
 
+/// The e-mail to a person on the waiting list of an event that was cancelled.
+pub fn waitlist_ended(to: String, event: &EventView) -> Email {
+    let text =
+        format!("The event is cancelled, so you are no longer on its waiting list. You have paid nothing for it.\n\n{}", facts(event));
+    Email::new(to, format!("Cancelled: {}", event.event.name), text)
+}
+
 /// The sale is cancelled first. If the node crashes then, the catalog shows the event as cancelled only after another request.
 fn is_cancelled(event: &EventView) -> bool {
     event.event.status == EventStatus::Cancelled || event.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::Cancelled)

@@ -210,7 +210,7 @@ impl Service {
         let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| (event.sales_end(), event.terms.currency));
         let (end, currency) = self.find(cx, &self.catalog, look).await?.ok_or(Failure::NotFound("event"))?.value;
         let is_confirmed = self.is_confirmed(caller);
-        let origin = cx.from.zip(is_confirmed).map(|(address, is_confirmed)| self.credentials.origin(address, is_confirmed));
+        let origin = cx.from.filter(|_| is_confirmed.is_some()).map(|address| self.credentials.origin(address));
         Ok(HoldBounds { sales_end: Some(end), origin, is_confirmed: is_confirmed == Some(true), ..self.payable_totals(currency) })
     }
 

@@ -83,6 +83,7 @@ impl Service {
             }
             News::Incident(incident) => Ok(Some(incidents::render(to, event, incident))),
             News::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
+            News::WaitlistEnded => Ok(Some(notices::waitlist_ended(to, event))),
             News::OfferWithdrawn(_) => Ok(Some(templates::offer_withdrawn(to, &notices::facts(event)))),
             News::OfferExpired(ticket) => self.offer_expired(notice, ticket, to, event),
             _ => {

@@ -2,14 +2,15 @@
 //! need no log entry, and send joins in batches.
 
 mod joins;
+mod measures;
 
 use std::io;
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Measure, Page, QueuePlace, QueueProof, QueueStatus, QueueView,
-    Queues, Read, Revision, SaleRound, SaleStage, Sample, WriteContext, Written,
+    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues,
+    Read, Revision, SaleRound, SaleStage, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -18,9 +19,9 @@ use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::merkle::{Hash, TILE};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::queue::{
-    BEACON_DELAY, CLOSE_DELAY, Commitment, QueueAction, QueueReason, QueueSession, QueueTerms, commitment, drand,
+    BEACON_DELAY, CLOSE_DELAY, Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, commitment, drand,
 };
-use boxoffice_ledger::seats::{EventSale, Queue, QueueEntry, QueueState, SeatLedger};
+use boxoffice_ledger::seats::{EventSale, Inside, Queue, QueueEntry, QueueState, SeatLedger};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use bytes::Bytes;
@@ -48,9 +49,7 @@ impl Queues for Service {
     async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
-        if terms.closes_at >= self.sale_end(event) {
-            return Err(invalid("/closes_at", "out_of_range", "must be before the end of the sale, or nobody could buy"));
-        }
+        self.check_close(event, terms.closes_at)?;
         // A new node does not know the incarnation of the cluster before it has data.
         self.barrier(cx, self.event_group(event)).await?;
         let commitment = self.next_commitment(event)?;
@@ -62,6 +61,9 @@ impl Queues for Service {
     async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
+        if let QueueAction::Change { closes_at: Some(closes_at), .. } = action {
+            self.check_close(event, closes_at)?;
+        }
         let applied = self.queue_write(cx, Some(caller), QueueCommand::Control { request, event, action, reason }).await?;
         Ok(applied.written(()))
     }
@@ -80,9 +82,32 @@ impl Queues for Service {
 
     async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>> {
         self.own_event(cx, caller, event).await?;
-        let status =
-            |queue: &Queue, sale: &EventSale| QueueStatus { entered: queue.entered(), holding: sale.holders(), bypasses: queue.bypasses() };
+        let status = |queue: &Queue, sale: &EventSale| QueueStatus {
+            entered: queue.entered(),
+            holding: sale.holders(),
+            bypasses: queue.bypasses(),
+            voided: queue.voided(),
+        };
         self.read_queue(cx, event, status).await
+    }
+
+    async fn queue_inside(&self, cx: Context, caller: Caller, event: EventId, limit: usize) -> BackendResult<Read<Vec<Inside>>> {
+        self.own_event(cx, caller, event).await?;
+        let Read { value: sale, revision, age_ms } = self.read_queue(cx, event, |_, sale| sale.clone()).await?;
+        let value = self.read_for_client(cx, move |_| Ok(sale.inside().into_iter().take(limit).collect())).await?;
+        Ok(Read { value, revision, age_ms })
+    }
+
+    async fn void_places(&self, write: WriteContext, event: EventId, people: Vec<PersonId>, reason: String) -> BackendResult<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
+        self.own_event(cx, caller, event).await?;
+        self.barrier(cx, self.event_group(event)).await?;
+        for (at, person) in people.iter().enumerate() {
+            if self.numbers_of(event, *person).await?.ok_or(Failure::Overloaded(1_000))?.is_empty() {
+                return Err(invalid(&format!("/people/{at}"), "no_such_person", "is not in the join list"));
+            }
+        }
+        Ok(self.queue_write(cx, Some(caller), QueueCommand::Void { request, event, people, reason }).await?.written(()))
     }
 
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>> {
@@ -93,6 +118,7 @@ impl Queues for Service {
             QueueView {
                 state: queue.state(),
                 sale: stage(sale, end, now.clock),
+                closes_at: queue.terms().closes_at,
                 count: queue.list().count(),
                 early: queue.early(),
                 distinct: queue.distinct(),
@@ -203,7 +229,14 @@ impl Queues for Service {
         }))
     }
 
-    async fn enter_queue(&self, cx: Context, user: UserId, event: EventId, person: PersonId) -> BackendResult<QueueSession> {
+    async fn enter_queue(
+        &self,
+        cx: Context,
+        user: UserId,
+        event: EventId,
+        person: PersonId,
+        proof: Identity,
+    ) -> BackendResult<QueueSession> {
         self.check_has_queue(&cx, event).await?;
         let mut turn = self.entry_decision(event, person, user).await;
         if matches!(
@@ -218,7 +251,8 @@ impl Queues for Service {
             EntryDecision::Session(session) => return Ok(session),
             EntryDecision::Number(number) => number,
         };
-        let applied = self.queue_write(cx, None, QueueCommand::Enter { event, person, number, user }).await?;
+        let origin = cx.from.map(|address| self.credentials.origin(address));
+        let applied = self.queue_write(cx, None, QueueCommand::Enter { event, person, number, user, proof, origin }).await?;
         match applied.outcome {
             SeatOutcome::Entered(session) => Ok(session),
             _ => Err(Failure::Unknown),
@@ -255,6 +289,15 @@ impl Service {
             let closes_at = queue.terms().closes_at;
             queue.state() == QueueState::Joining && closes_at < now.plus(CLOSE_DELAY) && now < closes_at.plus(CLOSE_DELAY)
         })
+    }
+
+    fn check_close(&self, event: EventId, closes_at: Timestamp) -> BackendResult<()> {
+        let is_too_late = closes_at >= self.sale_end(event);
+        if is_too_late {
+            Err(invalid("/closes_at", "out_of_range", "must be before the end of the sale, or nobody could buy"))
+        } else {
+            Ok(())
+        }
     }
 
     async fn check_has_queue(&self, cx: &Context, event: EventId) -> BackendResult<()> {
@@ -407,30 +450,6 @@ impl Service {
         };
         Err(refused(Rejection::QueueRefused { reason }))
     }
-
-    /// The metrics of queues.
-    pub(super) fn of_queues(&self) -> Vec<Measure> {
-        let (mut joined, mut entered, mut turns, mut late) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        let sample = |event: EventId, value: u64| Sample { labels: vec![("event", event.to_string())], value: value as f64 };
-        let now = self.clock();
-        for replica in self.events.values() {
-            let ledger = replica.read();
-            for (sale, queue) in ledger.events().filter_map(|sale| Some((sale, sale.queue()?))) {
-                joined.push(sample(sale.id(), queue.list().count()));
-                entered.push(sample(sale.id(), queue.entered().into()));
-                turns.push(sample(sale.id(), queue.per_minute()));
-                late.extend(lacks_beacon(queue, now).then_some(sale.id()));
-            }
-        }
-        late.retain(|event| !self.is_over(*event));
-        let late = late.into_iter().map(|event| sample(event, 1)).collect();
-        vec![
-            Measure::gauges("queue_joined", "Length of the queue's join list", joined),
-            Measure::gauges("queue_entered", "How often people entered from the queue", entered),
-            Measure::gauges("queue_turns_per_minute", "People whose turn came within the last minute", turns),
-            Measure::gauges("queue_beacon_is_late", "1 while the draw waits for a value of its beacon that should be published", late),
-        ]
-    }
 }
 
 /// The stage of a sale that ends at this time.
@@ -469,6 +488,7 @@ fn draw_view(queue: &Queue) -> DrawView {
     DrawView {
         terms: queue.terms().clone(),
         commitment: queue.commitment().hash,
+        closes: queue.closes().to_vec(),
         closing: queue.closing(),
         draw: queue.draw().cloned(),
         seed: queue.seed(),

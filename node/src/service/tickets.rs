@@ -150,7 +150,7 @@ impl Service {
         let ledger = self.events.get(&group).ok_or(Failure::NotFound("event"))?.read();
         let tickets = ledger.undelivered(user).into_iter().filter_map(|delivery| match delivery {
             Delivery::Ticket(ticket) => Some(ticket),
-            Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } => None,
+            Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => None,
         });
         Ok(tickets.collect())
     }

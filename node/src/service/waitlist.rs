@@ -13,14 +13,14 @@ impl Waitlists for Service {
     async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> BackendResult<Written<WaitlistView>> {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
-        let WaitlistInput { quantity, max_price, person } = input;
+        let WaitlistInput { quantity, max_price, person, mailbox } = input;
         let _permit = self.acquire_sold_out_permit(event)?;
         let position = match person {
             Some(person) => self.waitlist_position(cx, event, person).await?,
             None => None,
         };
         let (user, bounds) = (caller.user, self.hold_bounds(cx, caller, event).await?);
-        let join = QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price, bounds };
+        let join = QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price, bounds, person: mailbox };
         let (applied, now) = (self.queue_write(cx, None, join).await?, self.times(self.event_group(event)));
         // When a retry arrives, the buyer may have left the list.
         let gone = WaitlistView { quantity, max_price, position: None, offer: None };

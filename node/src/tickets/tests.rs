@@ -67,6 +67,7 @@ fn event() -> Event {
         duration: None,
         plan: PlanHash([0; 32]),
         terms: SaleTerms {
+            offer_ttl: None,
             currency: Currency::parse("EUR").unwrap(),
             prices: vec![12_550],
             per_user_limit: 0,

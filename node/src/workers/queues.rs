@@ -1,6 +1,6 @@
-//! Proposes the steps of queues that are due: the close, the draw, and one step of the admission per second. Also tells waiting lists that
-//! the end of their sale was moved. Runs on the leader of each event group. The ledger checks that a step is due, so proposing it twice
-//! changes nothing.
+//! Proposes the steps of queues that are due: the watch over the last minute of early joining, the close, the draw, and one step of the
+//! admission per second. Also tells waiting lists that the end of their sale was moved. Runs on the leader of each event group. The ledger
+//! checks that a step is due, so proposing it twice changes nothing.
 
 use std::sync::Arc;
 
@@ -46,11 +46,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             continue;
         }
         let before = (commits, payments);
-        (commits, payments) = (slow_of(&handle.status().batches), service.pacer.limited());
+        let status = handle.status();
+        (commits, payments) = (slow_of(&status.batches), service.pacer.limited());
         // The payment provider may accept fewer payments than people want to make.
         let is_slow = is_slow(before.0, commits) || payments != before.1;
         for (event, due) in due {
-            if let Err(failure) = carry_out(&service, event, due, is_slow).await {
+            if let Err(failure) = carry_out(&service, event, due, is_slow, status.term).await {
                 tracing::debug!(?failure, %event, ?due, "failed to take a step of a queue, retrying");
             }
         }
@@ -72,9 +73,10 @@ fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
     ledger.events().filter_map(due).chain(ends).collect()
 }
 
-async fn carry_out(service: &Service, event: EventId, due: Due, is_slow: bool) -> BackendResult<()> {
+async fn carry_out(service: &Service, event: EventId, due: Due, is_slow: bool, term: u64) -> BackendResult<()> {
     let command = match due {
         Due::Restored => QueueCommand::Restored { event, commitment: service.next_commitment(event)? },
+        Due::Step(QueueStep::Watch) => QueueCommand::Watch { event, term },
         Due::Step(QueueStep::Close) => QueueCommand::Close { event },
         Due::Step(QueueStep::Draw) => service.draw_command(event, None).await?,
         Due::Step(QueueStep::Admit) => QueueCommand::Admit { event, is_slow },

@@ -98,6 +98,8 @@ impl Script<'_, '_> {
         let session = self.call(&buyer, "enterQueue", &pass, Value::Null).await;
         let session = [path[0], ("Boxoffice-Pass", session["pass"].as_str().expect("a pass"))];
         self.call(&buyer, "createHold", &session, json!({"best": {"quantity": 1}})).await;
+        let inside = self.call(&staff, "listQueueInside", &path, Value::Null).await;
+        self.call(&staff, "voidQueuePlaces", &path, json!({"people": [inside["data"][0]["person"]], "reason": "A bot."})).await;
         for seen in ["getQueue", "getQueueDraw", "listQueueEntries", "getWaitingPage", "getPlainWaitingPage", "joinOnWaitingPage"] {
             self.call(&visitor, seen, &path, Value::Null).await;
         }

@@ -15,7 +15,7 @@ const API: &str = "
 ";
 
 const LEDGER: &str = "
-    planted codec money time states ids demand limits cow digest merkle queue
+    planted codec money time states ids demand limits cow digest merkle origin queue
     pricing plan promos ticket_types tickets level orders change
     snapshot journal audit members backups webhooks outcome command
     requests blobs outbox machine

@@ -7,7 +7,7 @@ use boxoffice_api::backend::{Backend, BackendResult, Failure, Freshness};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
 use boxoffice_ledger::merkle::TILE;
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::queue::{CLOSE_DELAY, QueueReason, unpack};
+use boxoffice_ledger::queue::{CLOSE_DELAY, Identity, QueueReason, unpack};
 use boxoffice_ledger::seats::QueueState;
 use jepsen::check::queue::{Enter, Entry, Join, Poll, QueueObservations, QueuePlace, Record};
 use jepsen::queue::{Draw, Published};
@@ -104,7 +104,7 @@ impl Queue {
     async fn enter(&self, world: &World, rng: &Rng, person: PersonId, user: UserId) -> Option<BackendResult<()>> {
         let node = rng.pick(&world.up())?;
         let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
-        let response = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person).await }).await;
+        let response = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person, Identity::Mail).await }).await;
         let response = response.filter(|_| !rng.per_mille(20));
         let is_in = matches!(&response, Some(Ok(session)) if session.user == user);
         world.trace.note(&[13, node, u64::from(is_in)]);

@@ -1,7 +1,7 @@
 //! The terms of the sale in the body of an event: limits, opening, refunds, entry and ticket types.
 
 use boxoffice_ledger::command::{Event, EventStatus, RefundWho};
-use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, HOLD_TTL_RANGE, PRICE_MAX};
+use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
 use boxoffice_ledger::pricing::BPS;
 use boxoffice_ledger::ticket_types::{GATE_NOTE_CHARS_MAX, TYPE_NAME_CHARS_MAX, TYPES_MAX, TicketType, TypePrice};
 use boxoffice_ledger::tickets::{DOORS_MAX, EntryTerms, Reentry};
@@ -17,6 +17,8 @@ use crate::json::{LINE, Named, nullable};
 pub const PER_USER: u32 = 8;
 /// Longest lifetime of a hold, in seconds.
 pub const HOLD_TTL_S_MAX: u64 = HOLD_TTL_RANGE.1.0 / 1000;
+/// Longest lifetime of an offer to the waiting list, in seconds.
+pub const OFFER_TTL_S_MAX: u64 = OFFER_TTL_MAX.0 / 1000;
 /// Highest limit of tickets per buyer that an event can have.
 pub const PER_USER_MAX: u32 = 100_000;
 /// Highest number of expired holds that an event can allow before a buyer has to wait.
@@ -102,6 +104,10 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
     if let Some(seconds) = body.hold_ttl_s {
         check.range("/hold_ttl_s", seconds, hold_ttl_min_s, HOLD_TTL_S_MAX);
         terms.hold_ttl = Millis::from_secs(seconds.min(HOLD_TTL_S_MAX));
+    }
+    if let Some(seconds) = body.offer_ttl_s {
+        check.range("/offer_ttl_s", seconds.unwrap_or(hold_ttl_min_s), hold_ttl_min_s, OFFER_TTL_S_MAX);
+        terms.offer_ttl = seconds.map(|seconds| Millis::from_secs(seconds.min(OFFER_TTL_S_MAX)));
     }
     check.range("/per_user_limit", body.per_user_limit.unwrap_or(0).into(), 0, PER_USER_MAX.into());
     check.range("/lapses_max", body.lapses_max.unwrap_or(0).into(), 0, LAPSES_MAX.into());

@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 use boxoffice_ledger::merkle::{Hash, sha256};
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::queue::{Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
-use boxoffice_ledger::seats::{QueueEntry, QueueState};
+use boxoffice_ledger::queue::{CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
+use boxoffice_ledger::seats::{Inside, QueueEntry, QueueState};
 use bytes::Bytes;
 
 use super::*;
@@ -21,7 +21,9 @@ impl Fake {
             spread: Millis::from_secs(30),
             beacon: None,
         });
-        DrawView { terms, commitment: sha256(&[&[7; 32]]), closing: None, draw: None, seed: None }
+        let (at, commitment) = (Timestamp(0), sha256(&[&[7; 32]]));
+        let closes = vec![CloseTime { at, joined: 0, closes_at: terms.closes_at, commitment, cause: CloseCause::Created }];
+        DrawView { terms, commitment, closes, closing: None, draw: None, seed: None }
     }
 }
 
@@ -49,7 +51,19 @@ impl Queues for Fake {
     async fn queue_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<QueueStatus>> {
         self.enter("queue_status")?;
         self.known(event)?;
-        self.read(cx, QueueStatus { entered: 3, holding: 2, bypasses: 1 })
+        self.read(cx, QueueStatus { entered: 3, holding: 2, bypasses: 1, voided: 0 })
+    }
+
+    async fn queue_inside(&self, cx: Context, _: Caller, event: EventId, _: usize) -> BackendResult<Read<Vec<Inside>>> {
+        self.enter("queue_inside")?;
+        self.known(event)?;
+        self.read(cx, Vec::new())
+    }
+
+    async fn void_places(&self, _: WriteContext, event: EventId, _: Vec<PersonId>, _: String) -> BackendResult<Written<()>> {
+        self.enter("void_places")?;
+        self.known(event)?;
+        self.written(())
     }
 
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>> {
@@ -62,6 +76,7 @@ impl Queues for Fake {
             QueueView {
                 state: QueueState::Open,
                 sale: SaleStage::OnSale,
+                closes_at: EXPIRES,
                 count,
                 early: 90,
                 distinct: 89,
@@ -126,7 +141,7 @@ impl Queues for Fake {
         }))
     }
 
-    async fn enter_queue(&self, _: Context, user: UserId, event: EventId, person: PersonId) -> BackendResult<QueueSession> {
+    async fn enter_queue(&self, _: Context, user: UserId, event: EventId, person: PersonId, _: Identity) -> BackendResult<QueueSession> {
         self.enter("enter_queue")?;
         self.known(event)?;
         if person.0 % 2 == 1 {

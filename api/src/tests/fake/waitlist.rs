@@ -16,7 +16,7 @@ impl Fake {
 impl Waitlists for Fake {
     async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> BackendResult<Written<WaitlistView>> {
         let WriteContext { caller, .. } = write;
-        let WaitlistInput { quantity, max_price, person } = input;
+        let WaitlistInput { quantity, max_price, person, .. } = input;
         self.enter(&format!("join_waitlist {quantity} {max_price:?} {}", person.is_some()))?;
         self.known(event)?;
         self.written(WaitlistView { quantity, max_price, ..self.waiting(caller) })

@@ -48,7 +48,7 @@ impl People {
 
     /// The pass with which a person joins and enters.
     pub fn pass(&self, person: u32) -> String {
-        self.passes.issue(self.event, Pass::Other(self.id(person)))
+        self.passes.issue(self.event, Pass::Partner(self.id(person)))
     }
 
     /// Remembers what a node told a person.

@@ -13,6 +13,14 @@ pub(super) fn check(queue: &Queue) -> Check {
     let incarnations = &queue.incarnations;
     must!(incarnations.is_sorted_by(|left, right| left.0 < right.0 && left.1 <= right.1), "the queue's incarnations are out of order");
     must!(incarnations.last().is_some_and(|last| last.1 <= list.count()), "the queue's last incarnation starts after its last number");
+    let closes = queue.closes();
+    must!(closes.is_sorted_by_key(|close| close.closes_at), "the close moved to an earlier time");
+    let is_announced = closes.last().map(|last| (last.closes_at, last.commitment)) == Some((queue.terms.closes_at, queue.commitment.hash));
+    must!(is_announced, "the close or the commitment is not the announced one");
+    must!(
+        queue.closing.is_none_or(|closing| closes.iter().all(|close| close.joined <= closing.early)),
+        "the close moved after the list was closed"
+    );
     check_draw(queue)?;
     check_entries(queue)
 }
@@ -32,9 +40,16 @@ fn check_draw(queue: &Queue) -> Check {
 
 fn check_entries(queue: &Queue) -> Check {
     let (mut threshold, mut seconds) = (0, BTreeMap::<u32, (u32, u32)>::new());
+    let mut numbers = BTreeMap::new();
     for (number, entry) in (0_u32..).zip(queue.entries(0)) {
         must!(entry.threshold >= threshold && entry.threshold <= queue.threshold(), "the threshold fell before entry {number}");
         threshold = entry.threshold;
+        if entry.is_void {
+            must!(entry.until == 0 && entry.joined <= queue.list.count(), "entry {number} voids places, but has a session");
+            continue;
+        }
+        let is_again = numbers.insert(entry.person, entry.number) == Some(entry.number);
+        must!(is_again == entry.is_moved, "entry {number} uses a place again, or is marked as if it did");
         let is_turn = queue.position(entry.person, entry.number).is_some_and(|position| position < threshold);
         must!(entry.is_bypass || is_turn || threshold == u64::MAX, "entry {number} came before its turn");
         must!(entry.number < entry.joined && entry.joined <= queue.list.count(), "entry {number} has no place in the join list");

@@ -1,6 +1,6 @@
 //! Everyone on a waiting list waits in line or has an offer that stands.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::format;
 
 use super::Check;
@@ -26,15 +26,13 @@ pub(super) fn check(sale: &EventSale) -> Check {
     let used = buyers.iter().filter(|(_, entry)| entry.waiting.position != NO_PLACE).count();
     let listed = list.places.sorted().into_iter().filter(|(_, place)| place.user.is_some()).count();
     must!(used == listed, "{used} buyers wait with a place in the queue, but {listed} places are listed");
-    let (mut lines, mut waiting) = (BTreeMap::<_, BTreeSet<_>>::new(), 0);
-    for (_, entry) in buyers.iter().filter(|(_, entry)| entry.offer.is_none()) {
-        lines.entry(entry.waiting.wanted()).or_default().insert(entry.waiting);
-        waiting += 1;
-    }
+    let in_line: BTreeSet<_> = buyers.iter().filter(|(_, entry)| entry.offer.is_none()).map(|(_, entry)| entry.waiting).collect();
+    let waiting = in_line.len();
     let offers = sale.holds.sorted().into_iter().filter(|(_, hold)| is_offer(hold)).count();
     must!(offers + waiting == buyers.len(), "{offers} offers and {waiting} people in line, but {} buyers", buyers.len());
-    let known = list.lines.iter().map(|(&wanted, line)| (wanted, line.iter().collect::<BTreeSet<_>>()));
-    must!(known.eq(lines), "the lines do not match the buyers on the waiting list");
+    must!(list.lines.order().iter().eq(in_line) && list.lines.is_consistent(), "the lines do not match the buyers on the waiting list");
+    let mut people = BTreeSet::new();
+    must!(buyers.iter().filter_map(|(_, entry)| entry.person).all(|person| people.insert(person)), "a person is on the list twice");
     must!(!list.is_outdated, "seats came back, but were not offered to the waiting list");
     Ok(())
 }

@@ -4,6 +4,7 @@ use super::*;
 use crate::command::QueueCommand;
 use crate::ids::PersonId;
 use crate::merkle::Hash;
+use crate::origin::Origin;
 use crate::queue::{Commitment, Identity, QueueAction, QueueReason, QueueTerms, commitment};
 
 const SECRET: Hash = Hash([7; 32]);
@@ -17,7 +18,7 @@ fn queue_scenario() -> Vec<SeatCommand> {
     let event = EVENT;
     let terms = QueueTerms {
         closes_at: Timestamp(90_000_000),
-        identities: vec![Identity::Account, Identity::Mail, Identity::Work, Identity::Partner],
+        identities: vec![Identity::Account, Identity::Partner],
         opened_before: Some(Timestamp(80_000_000)),
         active_max: 300,
         rate_max: 70_000,
@@ -26,7 +27,8 @@ fn queue_scenario() -> Vec<SeatCommand> {
         beacon: Some("drand quicknet".to_string()),
     };
     let control = |number, action| QueueCommand::Control { request: request(number), event, action, reason: "test".to_string() };
-    let enter = |person, number, user| QueueCommand::Enter { event, person: PersonId(person), number, user };
+    let (proof, origin) = (Identity::Account, Some(Origin::new(3, 4)));
+    let enter = |person, number, user| QueueCommand::Enter { event, person: PersonId(person), number, user, proof, origin };
     let other = UserId::new(5, Slot::new(10), 7);
     let commands = vec![
         QueueCommand::Create { request: request(300), event, terms, commitment: promise(0) },
@@ -59,7 +61,7 @@ fn queues_survive_encoding() {
     let session = queue.session(USER, ledger.now()).unwrap();
     let refusal = Rejection::QueueRefused { reason: QueueReason::NotYourTurn };
     let outcomes = [SeatOutcome::Joined { first: 300, early: true }, SeatOutcome::Entered(session), SeatOutcome::Rejected(refusal)];
-    let action = QueueAction::Limit { active_max: Some(900), rate_max: None };
+    let action = QueueAction::Change { active_max: Some(900), rate_max: None, closes_at: None };
     let limit = SeatCommand::Queue(QueueCommand::Control { request: request(306), event: EVENT, action, reason: "test".into() });
     check_round_trips("queue", &[queue_scenario(), vec![limit]].concat(), &outcomes, &ledger);
 }
@@ -90,7 +92,8 @@ fn a_place_that_bought_seats_stays_used_after_a_later_session() {
     let position = |has_bought: bool| {
         let mut ledger = queue_lived();
         let bypass = QueueCommand::Control { request: request(305), event, action: QueueAction::Bypass(person), reason: "test".into() };
-        let enter = |number, user| QueueCommand::Enter { event, person, number, user: UserId::new(5, Slot::new(10), user) };
+        let (proof, origin) = (Identity::Account, None);
+        let enter = |number, user| QueueCommand::Enter { event, person, number, user: UserId::new(5, Slot::new(10), user), proof, origin };
         let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
         // The first session has ended. The second one moves to another account.
         queue.entries.get_mut(&1).unwrap().until = u32::from(!has_bought);

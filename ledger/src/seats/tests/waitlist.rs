@@ -2,6 +2,8 @@
 
 use super::*;
 use crate::command::QueueCommand;
+use crate::ids::PersonId;
+use crate::origin::Origin;
 use crate::seats::waitlist::BUYERS_MAX;
 
 fn buyer(number: u128) -> UserId {
@@ -17,7 +19,13 @@ fn join(number: u128, position: Option<u64>) -> SeatCommand {
         position,
         quantity: 2,
         max_price: Some(2500),
-        bounds: HoldBounds { sales_end: Some(Timestamp(1 << 50)), origin: Some(7), is_confirmed: true, ..HoldBounds::default() },
+        bounds: HoldBounds {
+            sales_end: Some(Timestamp(1 << 50)),
+            origin: Some(Origin::new(7, 7)),
+            is_confirmed: true,
+            ..HoldBounds::default()
+        },
+        person: Some(PersonId(number)),
     })
 }
 
@@ -75,7 +83,9 @@ fn damage_to_a_waiting_list_in_memory_is_noticed() {
     wound(|sale| sale.waitlist.buyers.get_mut(&buyer(2)).unwrap().offer = None);
     wound(|sale| sale.waitlist.buyers.get_mut(&buyer(1)).unwrap().offer = Some(hold_id(1)));
     wound(|sale| sale.waitlist.buyers.get_mut(&buyer(1)).unwrap().bounds.is_confirmed = false);
-    wound(|sale| sale.waitlist.lines.clear());
+    wound(|sale| sale.waitlist.lines = Default::default());
+    wound(|sale| assert!(sale.persons.of.remove(&buyer(1)).is_some()));
+    wound(|sale| assert!(sale.persons.totals.remove(&PersonId(2)).is_some()));
     wound(|sale| assert!(sale.waitlist.places.remove(&5).is_some()));
     wound(|sale| sale.waitlist.sales_end = None);
     wound(|sale| sale.waitlist.is_outdated = true);

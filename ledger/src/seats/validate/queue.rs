@@ -4,7 +4,7 @@ use alloc::format;
 
 use super::{at_most, chars_at_most, malformed};
 use crate::command::QueueCommand;
-use crate::limits::{HOLD_ITEMS_MAX, QUEUE_BEACON_BYTES_MAX, QUEUE_JOINS_MAX, REASON_CHARS_MAX};
+use crate::limits::{HOLD_ITEMS_MAX, QUEUE_BEACON_BYTES_MAX, QUEUE_JOINS_MAX, QUEUE_VOIDS_MAX, REASON_CHARS_MAX};
 use crate::outcome::Rejection;
 use crate::queue::QueueAction;
 
@@ -18,16 +18,20 @@ pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
         }
         QueueCommand::Draw { beacon: Some(value), .. } if value.is_empty() => Err(malformed("/beacon", "the beacon needs a value")),
         QueueCommand::Draw { beacon: Some(value), .. } => at_most("/beacon", value, QUEUE_BEACON_BYTES_MAX),
-        QueueCommand::Control { action: QueueAction::Limit { active_max, rate_max }, .. }
+        QueueCommand::Control { action: QueueAction::Change { active_max, rate_max, .. }, .. }
             if [*active_max, *rate_max].contains(&Some(0)) =>
         {
             Err(malformed(if *active_max == Some(0) { "/active_max" } else { "/rate_max" }, "at least 1"))
         }
-        QueueCommand::Control { reason, .. } => chars_at_most("/reason", reason, REASON_CHARS_MAX),
+        QueueCommand::Void { people, .. } if people.is_empty() || people.len() > QUEUE_VOIDS_MAX => {
+            Err(malformed("/people", format!("{} people: 1 to {QUEUE_VOIDS_MAX} are allowed", people.len())))
+        }
+        QueueCommand::Control { reason, .. } | QueueCommand::Void { reason, .. } => chars_at_most("/reason", reason, REASON_CHARS_MAX),
         QueueCommand::JoinWaitlist { quantity, .. } if !(1..=HOLD_ITEMS_MAX).contains(quantity) => {
             Err(malformed("/quantity", format!("{quantity}: 1 to {HOLD_ITEMS_MAX} are allowed")))
         }
         QueueCommand::Join { .. }
+        | QueueCommand::Watch { .. }
         | QueueCommand::Close { .. }
         | QueueCommand::Draw { .. }
         | QueueCommand::Enter { .. }

@@ -167,6 +167,7 @@ fn the_client_reads_what_the_api_writes() {
         beacon: record.draw.beacon.clone(),
     };
     let view = DrawView {
+        closes: Vec::new(),
         terms,
         commitment: record.draw.commitment,
         closing: Some(Closing { at: closing.at, early: closing.early, root: closing.root }),
