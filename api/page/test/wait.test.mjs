@@ -111,6 +111,7 @@ const event = { colors: { ground: "#141414", text: "#ffffff" }, object: "event",
 const queue = {
   object: "queue", state: "open", sale: "on_sale", count: 10_000_000, early: 9_900_000, distinct: 9_899_870, threshold: "0000000000000000",
   per_minute: 1800, free: 94_000, price: { min: 4500, max: 18_900, currency: "EUR" }, incarnation: 0, kept: 0, as_of: new Date().toISOString(),
+  closes_at: "2026-12-18T19:50:00Z",
 };
 const terms = { object: "queue_draw", closes_at: "2026-12-18T19:50:00Z", identities: ["account", "mail"], rate_max: 1000, session_s: 600, spread_s: 30, commitment: "c0" };
 const at = (position) => ({ place: { number: 5, person: "05", position } });
@@ -221,7 +222,8 @@ function serverOf(state, answers = {}) {
   return (name, body) => {
     const answer = answers[name];
     if (answer) return typeof answer === "function" ? answer(body) : answer;
-    if (name === "GET /event/evt_1/queue") return [200, { ...queue, ...state, as_of: new Date().toISOString() }];
+    const { closes_at } = { ...queue, ...state.terms };
+    if (name === "GET /event/evt_1/queue") return [200, { ...queue, ...state, closes_at, as_of: new Date().toISOString() }];
     if (name === "GET /event/evt_1/queue/draw") return [200, { ...terms, ...state.terms }];
     assert.equal(name, "GET /event/evt_1?expand=venue");
     return [200, event];
@@ -281,6 +283,28 @@ test("a link contains a proof, which the person confirms", async () => {
   const seconds = await seen.later();
   assert.ok(seconds >= 10 && seconds <= 15, `${seconds} s`);
   assert.deepEqual([seen.shown("title"), seen.shown("note")], ["You are number 9,899,880", ""]);
+  seen.close();
+});
+
+test("a person who is refused during an outage joins after it, and sees the later close", async () => {
+  const state = { state: "joining", distinct: 0 };
+  const outage = refused(503, "no_quorum");
+  const answers = { "POST /event/evt_1/queue": inTurn(outage, outage, outage, place(5)) };
+  const stored = new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada" })]]);
+  const seen = await visit(serverOf(state, answers), stored);
+  assert.match(seen.shown("text"), /^At 18 Dec, 19:50, a draw/);
+  await seen.submit();
+  // The close moves by four times the outage, and by at least 10 seconds.
+  for (let outage = 0, left = 3; left > 0; left--) {
+    const seconds = await seen.later();
+    assert.ok(seconds <= Math.max(10, 4 * outage), `${seconds} s after ${outage} s`);
+    outage += seconds;
+  }
+  assert.deepEqual([seen.shown("title"), seen.shown("error")], ["You are in the queue", ""]);
+  state.terms = { closes_at: "2026-12-18T19:55:00Z" };
+  await seen.later();
+  assert.match(seen.shown("text"), /^At 18 Dec, 19:55, a draw/);
+  assert.equal(seen.shown("draw"), "18 Dec, 19:55");
   seen.close();
 });
 
