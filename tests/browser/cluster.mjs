@@ -93,3 +93,9 @@ export function mailed(address, pattern) {
 
 /** The path of a mailed link, such as `/#/reset/{token}`. */
 export const mailedLink = async (address, kind) => (await mailed(address, new RegExp(`/#/${kind}/[\\w.~-]+`)))[0];
+
+/** Confirms the address of an account from `createPerson`. */
+export async function confirmEmail({ email, token }) {
+  await call("POST", "/user/email", { body: { email, password: PASSWORD }, token });
+  await call("POST", "/user/email/confirm", { body: { token: (await mailedLink(email, "email")).split("/").pop() }, token });
+}

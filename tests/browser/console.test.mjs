@@ -10,7 +10,7 @@ import { startDev } from "./dev.mjs";
 const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { BASE_URL, buy, call, createPerson, eventually, mailedLink, newEmail, PASSWORD } = await import("./cluster.mjs");
+const { BASE_URL, buy, call, confirmEmail, createPerson, eventually, mailedLink, newEmail, PASSWORD } = await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
 const { assertAccessible, DESKTOP, heading, PHONE, press, scenario } = await import("./harness.mjs");
 
@@ -221,15 +221,26 @@ scenario("an evening: a wrong price is corrected, and added places go to the wai
   await correctPrice(page, "25", "Pause, correct and resume");
   await page.getByText("Tax", { exact: true }).click();
   await fill(page, "tax", "19");
+  await page.locator("summary").getByText("Sale", { exact: true }).click();
+  await fill(page, "sale/offer", "1");
+  await press(page, "Save changes");
+  await see(page, "Enter 2 to 10080 minutes");
+  await fill(page, "sale/offer", "4320");
   await press(page, "Save changes");
   await see(page, "Saved.");
   await assertAccessible(page);
+  const offerTime = async () => (await call("GET", `/event/${club.id}?consistency=linearizable`)).offer_ttl_s;
+  assert.equal(await offerTime(), 3 * 86_400);
+  await fill(page, "sale/offer", "");
+  await press(page, "Save changes");
+  await eventually("the automatic time of offers", async () => (await offerTime()) === undefined);
   const guest = await call("POST", "/user/guest", { body: { email: newEmail("jm"), name: "Jürgen Müller" } });
   assert.equal((await buy({ token: guest.access_token }, club, places(3))).total.amount, 7500);
 
   await tab(page, "Seats");
   await setCapacity(page, "4");
   const fan = await createPerson();
+  await confirmEmail(fan);
   await call("POST", `/event/${club.id}/waitlist`, { ...fan, body: { quantity: 2 } });
   await setCapacity(page, "54");
   await see(page, "Offered until");

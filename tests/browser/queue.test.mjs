@@ -8,7 +8,40 @@ import { assertAccessible, heading, PHONE, press, scenario } from "./harness.mjs
 
 const placeOf = (page, event) => page.evaluate((id) => JSON.parse(localStorage.getItem(`boxoffice.queue.${id}`)).place.number, event.id);
 
-scenario("an organiser creates a queue, and a fan waits and enters", async (device) => {
+async function postpone(staff, event) {
+  const day = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
+  await staff.fill("#postpone input[name=reason]", "The newsletter went out late.");
+  await staff.click("#postpone button");
+  await staff.locator("#postpone").getByText("Choose a time after").waitFor();
+  await staff.fill("#postpone input[name=closes_at]", `${day}T12:34`);
+  await staff.click("#postpone button");
+  await staff.getByText(/Everyone who joins before .*12:34/).first().waitFor();
+  assert.match((await call("GET", `/event/${event.id}/queue?consistency=linearizable`)).closes_at, new RegExp(`^${day}T1[01]:34`));
+}
+
+async function voidPlace(staff, event, email) {
+  // All browsers of a test have one address, so the network is made up.
+  await staff.route("**/queue/inside?*", async (route) => {
+    const list = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...list, data: list.data.map((one) => ({ ...one, network: "0a1b2c3d", in_network: 2 })) } });
+  });
+  await staff.reload();
+  await staff.getByRole("checkbox", { name: "Network 0a1b2c3d" }).check();
+  await staff.getByRole("checkbox", { name: email, checked: true }).waitFor();
+  assert.equal(await staff.locator("#postpone").count(), 0, "the close is final");
+  await assertAccessible(staff);
+  await press(staff, "Void their places");
+  await staff.locator("dialog").getByText("may be a mobile carrier").waitFor();
+  await staff.fill("dialog input[name=reason]", "A bot.");
+  await assertAccessible(staff);
+  await press(staff, "Void places");
+  await staff.locator("#inside").getByText("The place of 1 person is void.").waitFor();
+  await staff.locator(".key-figures div", { hasText: "Places voided" }).getByText("1", { exact: true }).waitFor();
+  const { data: entries } = await call("GET", `/event/${event.id}/queue/entry?consistency=linearizable`);
+  assert.deepEqual(entries.map((entry) => entry.void), [false, true]);
+}
+
+scenario("an organiser creates a queue, and a fan waits, enters and loses the place", async (device) => {
   const [event, email] = [await createEvent({ name: "The Last Tour" }), newEmail()];
   const waitingPage = `/event/${event.id}/wait`;
   const staff = await device();
@@ -25,6 +58,7 @@ scenario("an organiser creates a queue, and a fan waits and enters", async (devi
   await staff.click("#pace button");
   await staff.locator("#pace").getByText("Saved.").waitFor();
   assert.equal((await call("GET", `/event/${event.id}/queue/draw?consistency=linearizable`)).active_max, 80);
+  await postpone(staff, event);
 
   const fan = await device(PHONE);
   await fan.goto(`/e/${event.id}`);
@@ -72,4 +106,5 @@ scenario("an organiser creates a queue, and a fan waits and enters", async (devi
   await fan.goto(`/e/${event.id}`);
   await press(fan, "Choose seats");
   await fan.locator("canvas").first().waitFor();
+  await voidPlace(staff, event, email);
 });

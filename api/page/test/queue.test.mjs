@@ -39,11 +39,14 @@ test("early joining ends some minutes before the sale opens", () => {
 });
 
 test("each state is explained", () => {
-  const terms = { closes_at: "2026-12-18T19:50:00Z", beacon: BEACON };
-  const titles = schemas.Queue.properties.state.enum.map((state) => stage({ state }, terms));
+  const [closes_at, terms] = ["2026-12-18T19:50:00Z", { beacon: BEACON }];
+  const titles = schemas.Queue.properties.state.enum.map((state) => stage({ closes_at, state }, terms));
   assert.ok(titles.length > 5 && titles.every(([title, text]) => title.includes(" ") && text));
-  assert.match(stage({ state: "joining" }, terms, time_zone)[1], /before Fri 18 Dec( 2026)?, 14:50 takes part/);
-  assert.match(stage({ state: "drawing" }, terms)[1], /\(drand quicknet\), which is published about a minute/);
-  assert.deepEqual(stage({ state: "drawing", beacon_late: true }, terms), ["The draw is waiting", "It needs a public random number (drand quicknet), which is late. Nobody enters before the draw."]);
-  assert.match(stage({ state: "drawing" }, { ...terms, beacon: undefined })[1], /^It takes some seconds/);
+  assert.match(stage({ closes_at, state: "joining" }, terms, time_zone)[1], /before Fri 18 Dec( 2026)?, 14:50 takes part/);
+  assert.match(stage({ closes_at, state: "drawing" }, terms)[1], /\(drand quicknet\), which is published about a minute/);
+  assert.deepEqual(stage({ closes_at, state: "drawing", beacon_late: true }, terms), [
+    "The draw is waiting",
+    "It needs a public random number (drand quicknet), which is late. Nobody enters before the draw.",
+  ]);
+  assert.match(stage({ closes_at, state: "drawing" }, { ...terms, beacon: undefined })[1], /^It takes some seconds/);
 });

@@ -46,6 +46,7 @@ number-entered = Eingelassen
 number-rate = Aufrufe pro Minute
 number-free = Freie Plätze
 number-holding = Personen mit Reservierung
+number-voided = Annullierte Warteplätze
 keys = Für die Ankündigung und für Partner
 keys-commitment = Veröffentliche das vor der Anmeldung. Es beweist später, dass niemand das Geheimnis der Auslosung geändert hat.
 keys-partner = Geheimer Schlüssel, mit dem der Partner Einladungen signiert
@@ -53,6 +54,13 @@ keys-partner = Geheimer Schlüssel, mit dem der Partner Einladungen signiert
 ## Controlling it
 
 command-done = Erledigt.
+later = Auslosung verschieben
+later-text = Wenn die Anmeldung gestört war, gib den Leuten mehr Zeit. Die Auslosung lässt sich nur nach hinten verschieben, und nur, solange die frühe Anmeldung läuft. Nach einem Ausfall in der letzten Minute verschiebt sie sich von selbst.
+later-end = Neues Ende der frühen Anmeldung
+later-end-text = In der Ortszeit. Vor der Auslosung kommt niemand hinein, auch wenn der Verkauf schon läuft.
+later-submit = Auslosung verschieben
+later-invalid = Wähle eine Zeit nach { $end }.
+later-done = Die frühe Anmeldung endet jetzt am { $end }.
 command-beacon = Zufallszahl eingeben
 beacon-known = Die Knoten konnten sie noch nicht abrufen. Sie steht im Feld „randomness“ von
 beacon-round = Runde { $round }
@@ -70,3 +78,42 @@ choice-sure-text = Die Reihenfolge spielt dann keine Rolle mehr.
 input-value = Zufallszahl
 input-reason = Grund, für das Protokoll
 input-email = E-Mail-Adresse der Person
+
+## The people inside
+
+inside = Wer drin ist
+inside-text = Personen, die gerade Plätze wählen oder reserviert haben, die vollsten Netze zuerst. Viele ähnliche E-Mail-Adressen in einem Netz können auf Bots hindeuten.
+inside-nobody = Niemand wählt gerade Plätze oder hat welche reserviert.
+inside-first = Die Liste zeigt nur die ersten { $count } Personen.
+inside-network = Netz { $network }
+inside-others = Aus anderen Netzen
+inside-summary = { $count ->
+    [one] 1 Person
+   *[other] { $count } Personen
+}, { $held ->
+    [one] 1 Platz
+   *[other] { $held } Plätze
+} reserviert
+inside-held = { $count ->
+    [0] kein Platz
+    [one] 1 Platz
+   *[other] { $count } Plätze
+}
+inside-selected = { $count ->
+    [0] Wähle zuerst Personen oder ein Netz aus.
+    [one] 1 Person ausgewählt
+   *[other] { $count } Personen ausgewählt
+}
+void-ask = Ihre Warteplätze annullieren
+void-title = { $count ->
+    [one] Warteplatz von 1 Person
+   *[other] Warteplätze von { $count } Personen
+} annullieren?
+void-text = Ihre Zeit zum Auswählen endet, und unbezahlte Reservierungen werden aufgehoben. Tickets bleiben gültig, und begonnene Zahlungen laufen weiter. Sie können sich wieder hinten anstellen.
+void-record = Das ist endgültig. Das öffentliche Protokoll der Warteschlange zeigt, welche Warteplätze annulliert wurden, aber keine Namen und nicht deinen Grund.
+void-carrier = Ein volles Netz kann ein Mobilfunkanbieter, eine Hochschule oder ein Büro mit vielen ehrlichen Fans sein. Sieh dir zuerst die E-Mail-Adressen an.
+void-submit = Warteplätze annullieren
+void-done = { $count ->
+    [one] Der Warteplatz von 1 Person ist
+   *[other] Die Warteplätze von { $count } Personen sind
+} annulliert.

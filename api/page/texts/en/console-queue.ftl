@@ -46,6 +46,7 @@ number-entered = Entered
 number-rate = Turns per minute
 number-free = Free seats
 number-holding = People holding seats
+number-voided = Places voided
 keys = For the announcement and for partners
 keys-commitment = Publish this before people join. It proves later that nobody changed the secret of the draw.
 keys-partner = Secret key with which the partner signs invitations
@@ -53,6 +54,13 @@ keys-partner = Secret key with which the partner signs invitations
 ## Controlling it
 
 command-done = Done.
+later = Postpone the draw
+later-text = If people could not join, give them more time. The draw can only move to a later time, and only until early joining has ended. After an outage in the last minute, it moves by itself.
+later-end = New end of early joining
+later-end-text = At the venue’s time. Nobody enters before the draw, even if the sale has opened.
+later-submit = Postpone the draw
+later-invalid = Choose a time after { $end }.
+later-done = Early joining now ends on { $end }.
 command-beacon = Enter the random number
 beacon-known = The nodes could not fetch it yet. It is the field “randomness” of
 beacon-round = round { $round }
@@ -70,3 +78,42 @@ choice-sure-text = The order of the queue no longer matters.
 input-value = Random number
 input-reason = Reason, for the audit trail
 input-email = Their e-mail address
+
+## The people inside
+
+inside = Who is inside
+inside-text = People who are choosing or holding seats, the most crowded networks first. Many similar e-mail addresses in one network can be a sign of bots.
+inside-nobody = Nobody is choosing or holding seats.
+inside-first = Only the first { $count } people are listed.
+inside-network = Network { $network }
+inside-others = From other networks
+inside-summary = { $count ->
+    [one] 1 person
+   *[other] { $count } people
+}, { $held ->
+    [one] 1 seat
+   *[other] { $held } seats
+} held
+inside-held = { $count ->
+    [0] no seats
+    [one] 1 seat
+   *[other] { $count } seats
+}
+inside-selected = { $count ->
+    [0] Select people or a network first.
+    [one] 1 person selected
+   *[other] { $count } people selected
+}
+void-ask = Void their places
+void-title = Void the { $count ->
+    [one] place of 1 person
+   *[other] places of { $count } people
+}?
+void-text = Their time to choose seats ends, and their unpaid holds are revoked. Tickets stay valid, and payments under way continue. They can join again, at the end of the queue.
+void-record = You cannot undo this. The queue’s public record shows which places were voided, but no names and not your reason.
+void-carrier = A crowded network may be a mobile carrier, a university or an office, with many honest fans. Check the e-mail addresses first.
+void-submit = Void places
+void-done = { $count ->
+    [one] The place of 1 person is
+   *[other] The places of { $count } people are
+} void.

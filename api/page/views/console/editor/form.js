@@ -1,7 +1,7 @@
 // What an organiser has typed about an event, and how it becomes a request. Pure. Errors are named by the path of their field in the form.
 
 import { t } from "../../../texts.js";
-import { currencyIn, decimalsOf, localOf, MINUTE, Parser, unscaled } from "../values.js";
+import { currencyIn, decimalsOf, localOf, MINUTE, Parser, scaled, unscaled } from "../values.js";
 import { layoutOf } from "./rows.js";
 
 /** @import { FullEvent, Schema } from "../../../types.js" */
@@ -74,7 +74,7 @@ export const blankForm = (zone, palette = "petrol") => ({
   removed: /** @type {{name: string, price: string, policy: PolicyForm | null}[]} */ ([]),
   types: /** @type {TypeForm[]} */ ([]),
   tax: "",
-  sale: { opening: "now", opens: "", ends: "", limit: "8", minutes: "10", orphans: true },
+  sale: { opening: "now", opens: "", ends: "", limit: "8", minutes: "10", offer: "", orphans: true },
   refunds: { who: "staff", hours: "", percent: "", fixed: "" },
   entry: { before: "60", after: "", reentry: "", times: "2", transfer: true },
 });
@@ -190,6 +190,12 @@ export function policyBody(form, price, { opens, start }, parse, path) {
   return { type: "demand", curve, ...form.tuned, floor, ceiling };
 }
 
+/** The API names its limits in seconds, so they are checked here. @param {string | undefined} text @param {Parser} parse */
+function offerMinutes(text = "", parse) {
+  const minutes = scaled(text) ?? 0;
+  return parse.checked("sale/offer", text, minutes >= 2 && minutes <= 7 * 24 * 60 ? minutes : null, t("c-invalid-offer"), false);
+}
+
 /** @param {EventForm} form @param {Parser} parse @param {string | null} start @param {string | null} end */
 function termsBody({ sale, refunds, entry, types }, parse, start, end) {
   const seconds = (/** @type {number | null} */ minutes) => (minutes === null ? null : minutes * 60);
@@ -205,6 +211,7 @@ function termsBody({ sale, refunds, entry, types }, parse, start, end) {
     sales_end_at: parse.time("sale/ends", sale.ends),
     per_user_limit: parse.whole("sale/limit", sale.limit) ?? 0,
     hold_ttl_s: seconds(parse.whole("sale/minutes", sale.minutes, true)),
+    offer_ttl_s: seconds(offerMinutes(sale.offer, parse)),
     orphan_rule: sale.orphans,
     refunds: { who: refunds.who, ...buyer },
     entry: {
@@ -282,6 +289,7 @@ const FIELDS = /** @type {Record<string, string>} */ ({
   sales_end_at: "sale/ends",
   per_user_limit: "sale/limit",
   hold_ttl_s: "sale/minutes",
+  offer_ttl_s: "sale/offer",
   refunds: "refunds/who",
   "refunds/until_hours_before": "refunds/hours",
   "refunds/keep_bps": "refunds/percent",
@@ -348,6 +356,7 @@ export function formOf(event, layout, policies = event.pricing ?? []) {
       ends: event.sales_end_at === event.starts_at || event.date_unknown ? "" : localOf(event.sales_end_at, zone),
       limit: unscaled(event.per_user_limit || null),
       minutes: minutes(event.hold_ttl_s),
+      offer: minutes(event.offer_ttl_s),
       orphans: event.orphan_rule,
     },
     refunds: {

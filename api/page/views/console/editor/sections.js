@@ -122,6 +122,7 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
         ${!hasOpened && sale.opening === "at" && field("sale/opens", "c-opens", TIME)}
         ${field("sale/ends", "c-ends", { ...TIME, hint: t("c-ends-text") })}
         ${field("sale/limit", "c-limit", { ...WHOLE, hint: t("c-empty-unlimited") })} ${field("sale/minutes", "c-minutes", WHOLE)}
+        ${field("sale/offer", "c-offer-minutes", { ...WHOLE, placeholder: t("c-automatic"), hint: t("c-offer-text"), wide: true })}
         ${field("sale/orphans", "c-orphans", { type: "checkbox" })}
       </div>
     <//>

@@ -4,6 +4,8 @@ import { shortDate } from "../../../format.js";
 import { t } from "../../../texts.js";
 import { instantOf, localOf, MINUTE } from "../values.js";
 
+/** @import { Schema } from "../../../types.js" */
+
 /** The public random number that the nodes can fetch by themselves. */
 const BEACON = "drand quicknet";
 
@@ -33,11 +35,20 @@ export const termsOf = (form, zone) => ({
 
 /**
  * What happens in a queue now: a title and a text.
- * @param {{state: string, beacon_late?: boolean}} queue
- * @param {{closes_at: string, beacon?: string}} terms
+ * @param {{state: string, closes_at: string, beacon_late?: boolean}} queue
+ * @param {{beacon?: string}} terms
  * @param {string} [zone]
  */
-export function stage({ state, beacon_late: isLate }, { closes_at: end, beacon = "" }, zone) {
+export function stage({ state, closes_at: end, beacon_late: isLate }, { beacon = "" }, zone) {
   const name = state === "drawing" && beacon ? (isLate ? "late" : "beacon") : state;
   return [t(`stage-${name}`), t(`stage-${name}-text`, { end: shortDate(end, zone), beacon })];
+}
+
+/**
+ * The people inside by network, in the order of the list. Those who share no network with others are one group, with an empty name.
+ * @param {Schema<"QueueVisitor">[]} inside
+ */
+export function byNetwork(inside) {
+  const nameOf = (/** @type {Schema<"QueueVisitor">} */ { network = "", in_network: count }) => (count > 1 ? network : "");
+  return [...new Set(inside.map(nameOf))].map((network) => ({ network, people: inside.filter((one) => nameOf(one) === network) }));
 }

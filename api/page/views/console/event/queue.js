@@ -1,13 +1,15 @@
 // The queue of an event: organisers create it, watch it, and decide who enters.
 
 import { ApiError } from "../../../api.js";
-import { count } from "../../../format.js";
+import { count, shortDate } from "../../../format.js";
 import { api } from "../../../shop.js";
 import { t } from "../../../texts.js";
 import { announce, Failure } from "../../../ui.js";
 import { html, useEffect, useLayoutEffect, useRef } from "../../../vendor/preact.js";
 import { useRead, write } from "../data.js";
 import { Fields, Figures, Input, reasonField, Section } from "../parts.js";
+import { Invalid, localOf, Parser } from "../values.js";
+import { Crowd } from "./queue-crowd.js";
 import { PROOFS, proposedEnd, stage, termsOf } from "./queue-terms.js";
 
 /** @import { FullEvent, Schema } from "../../../types.js" */
@@ -99,6 +101,7 @@ function Control({ event: { id, time_zone: zone }, draw }) {
     rate: queue.per_minute,
     free: queue.free,
     holding: status.data.holding,
+    voided: status.data.voided,
   };
   return html`<div class="stack">
       <div>
@@ -108,18 +111,38 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       <${Figures} items=${Object.entries(numbers).map(([name, value]) => [t(`number-${name}`), count(value)])} />${failure}
     </div>
     ${needsBeacon && command("beacon", [field("value")], source)}
+    ${state === "joining" && html`<${Postpone} id=${id} end=${queue.closes_at} zone=${zone} />`}
+    ${state !== "joining" && state !== "drawing" && html`<${Crowd} id=${id} />`}
     ${state !== "drained" && html`<${Pace} id=${id} draw=${draw} />`}
     ${(state === "ready" || state === "open") && command("pause", [reasonField()])}
     ${state === "paused" && command("resume", [reasonField()])}
     ${state !== "drained" && command("bypass", [field("email", "email"), reasonField()])}
     ${state !== "drained" && command("drain", [choice("sure", { required: true }), reasonField()])}
-    <${Section} title=${t("keys")}>
-      <p>${t("keys-commitment")}<br /><code>${draw.commitment}</code></p>
-      ${
-        draw.identities.includes("partner") &&
-        html`<details><summary>${t("keys-partner")}</summary><code>${status.data.partner_key}</code></details>`
-      }
-    <//>`;
+    <${Keys} draw=${draw} partnerKey=${status.data.partner_key} />`;
+}
+
+/** @param {{draw: Schema<"QueueDraw">, partnerKey: string}} props */
+const Keys = ({ draw, partnerKey }) =>
+  html`<${Section} title=${t("keys")}>
+    <p>${t("keys-commitment")}<br /><code>${draw.commitment}</code></p>
+    ${draw.identities.includes("partner") && html`<details><summary>${t("keys-partner")}</summary><code>${partnerKey}</code></details>`}
+  <//>`;
+
+/** @param {{id: string, end: string, zone: string}} props `end` is when early joining ends now */
+function Postpone({ id, end, zone }) {
+  const send = async (/** @type {Record<string, string>} */ { closes_at: typed, reason }) => {
+    const parse = new Parser("", zone);
+    const later = parse.done(parse.time("closes_at", typed, true)) ?? "";
+    const earliest = Math.max(Date.parse(end), api.now());
+    if (Date.parse(later) <= earliest) throw new Invalid("closes_at", t("later-invalid", { end: shortDate(earliest, zone) }));
+    await write("PATCH", `/event/${id}/queue`, { closes_at: later, reason });
+    return t("later-done", { end: shortDate(later, zone) });
+  };
+  const time = { name: "closes_at", type: "datetime-local", label: t("later-end"), hint: t("later-end-text"), required: true, wide: true };
+  const fields = [{ ...time, defaultValue: localOf(end, zone) }, reasonField()];
+  return html`<${Section} id="postpone" title=${t("later")} text=${t("later-text")}>
+    <${Fields} submit=${t("later-submit")} fields=${fields} send=${send} />
+  <//>`;
 }
 
 /** @param {{id: string, draw: Schema<"QueueDraw">}} props */
