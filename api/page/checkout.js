@@ -14,6 +14,14 @@ import { ApiError, newKey } from "./api.js";
 /** States in which a hold can still be paid. */
 const ALIVE = ["active", "paying"];
 
+/** The reasons for `wrong_state` when joining a waiting list have no codes: words of the server's detail, and the text for fans. */
+const WAITLIST_REFUSALS = [
+  ["another account", "wait-other-account"],
+  ["are on sale", "wait-on-sale"],
+  ["is full", "wait-full"],
+  ["held for you", "wait-has-offer"],
+];
+
 /** The place in a store of an event's hold, as `{hold, intent, name}`. @param {string} event */
 export const holdPlace = (event) => `boxoffice.hold.${event}`;
 
@@ -201,9 +209,11 @@ export class Checkout {
       this.intent = null;
       this.tell(null);
     } catch (error) {
+      const refusal = this.settle(error);
       // The place in the queue belongs to another account.
-      if (this.settle(error)?.problem.errors?.[0]?.code === "other_person" && pass) return this.joinWaitlist(wanted, "");
-      this.tell({ error });
+      if (refusal?.problem.errors?.[0]?.code === "other_person" && pass) return this.joinWaitlist(wanted, "");
+      const known = refusal?.code === "wrong_state" && WAITLIST_REFUSALS.find(([words]) => refusal.problem.detail?.includes(words));
+      this.tell(known ? { id: known[1] } : { error });
     }
   }
 

@@ -95,6 +95,18 @@ export function countdown(deadline, now) {
   return { seconds, over: seconds === 0, text: `${hours > 0 ? `${hours}:${padded(minutes)}` : minutes}:${padded(seconds % 60)}` };
 }
 
+/**
+ * The countdown of a hold. An offer from the waiting list can last for days, and then has no ticking seconds: `5 h 12 min`, `2 days 3 h`.
+ * @param {{expires_at: string}} hold
+ * @param {number} now milliseconds since the epoch, by the server's clock
+ */
+export function holdCountdown(hold, now) {
+  const left = countdown(Date.parse(hold.expires_at), now);
+  const [hours, minutes] = [Math.floor(left.seconds / 3600), Math.floor(left.seconds / 60) % 60];
+  if (hours >= 48) return { ...left, text: t("days-hours", { days: Math.floor(hours / 24), hours: hours % 24 }) };
+  return hours > 0 ? { ...left, text: t("hours-minutes", { hours, minutes }) } : left;
+}
+
 /** When a countdown is announced to screen readers, in seconds before its end. */
 const ANNOUNCED = [300, 60, 15];
 

@@ -51,6 +51,9 @@ export function mailedToken(kind) {
   return sessionStorage.getItem(`boxoffice.link.${kind}`) ?? "";
 }
 
+/** The place in `localStorage` of the page with the waiting list for which the user confirms their e-mail address. */
+export const AFTER_CONFIRMING = "boxoffice.after-confirming";
+
 /** The URL of the login, which then returns to this page. */
 export const loginUrl = () => `/login?next=${encodeURIComponent(location.pathname + location.search + location.hash.split("/")[0])}`;
 

@@ -1,6 +1,6 @@
 // What surrounds every view: the header with the search field, the running hold, and the footer.
 
-import { countdown } from "./format.js";
+import { holdCountdown } from "./format.js";
 import { loginUrl, navigate } from "./router.js";
 import { session, site, useGet, useNow, useUser } from "./shop.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
@@ -124,7 +124,7 @@ function RunningHolds() {
     const places = (hold.areas ?? []).reduce((sum, area) => sum + (area.quantity ?? 0), 0);
     return html`<a key=${hold.id} href="/checkout/${event}/${hold.id}">
       <span>${t(places > 0 ? "held-tickets" : "held-seats", { count: hold.seats.length + places, event: name })}</span>
-      <span class="figures" role="timer">${countdown(Date.parse(hold.expires_at), now).text}</span>
+      <span class="figures" role="timer">${holdCountdown(hold, now).text}</span>
       <span class="link">${t("pay-now")}</span>
     </a>`;
   });

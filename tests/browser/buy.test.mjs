@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 
 import { CARDS, CONTINUE, continueAsGuest, PAY, reportExpired, typeCard, typeGuest, useStripe } from "./buying.mjs";
-import { asStaff, buy, call, createEvent, createPerson, eventually, hall, newEmail } from "./cluster.mjs";
+import { asStaff, buy, call, createEvent, createPerson, eventually, hall, mailedLink, newEmail, PASSWORD } from "./cluster.mjs";
 import { logIn } from "./devices.mjs";
 import { assertAccessible, DESKTOP, PHONE, scenario } from "./harness.mjs";
 
@@ -196,10 +196,29 @@ scenario("when the last seats go, the waiting list takes the place of the offers
   const page = await device(DESKTOP);
   await logIn(page, fan, `/e/${event.id}/seats`);
   await page.click(".offers .offer");
-  await buy(other, event, [0, 1, 2, 3]);
+  const order = await buy(other, event, [0, 1, 2, 3]);
   await sees(page, "Row 1, seats 1 and 2 were just taken.");
   await button(page, "Join the waiting list").click();
+  await page.fill("dialog [name=password]", PASSWORD);
+  await assertAccessible(page);
+  await button(page, "Send link").click();
+  await sees(page, "You are not on the list yet.");
+  await page.goto(await mailedLink(fan.email, "email"));
+  await button(page, "Confirm").click();
+  await page.getByRole("link", { name: "Continue to the waiting list" }).click();
+  await button(page, "Join the waiting list").click();
   await sees(page, "You are number 1 in line, for 2 tickets.");
+  await page.locator(".waitlist .stepper button").first().click();
+  await sees(page, "you go to the end of the list");
+  await assertAccessible(page);
+
+  await asStaff("POST", `/order/${order.id}/refund`, {});
+  const { offer } = await eventually("the offer", async () => {
+    const entry = await call("GET", `/event/${event.id}/waitlist`, fan);
+    return entry.offer && entry;
+  });
+  await page.goto(`/checkout/${event.id}/${offer.id}`);
+  await sees(page, /^2[34] h \d+ min left$/);
 });
 
 scenario("a parent chooses a child's ticket, after the organiser has corrected the price", async (device) => {

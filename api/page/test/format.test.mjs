@@ -3,7 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { announcement, countdown, isoDay, longDate, money, refundText, saleNote, saleState, shortDate, timeOf } from "../format.js";
+import {
+  announcement, countdown, holdCountdown, isoDay, longDate, money, refundText, saleNote, saleState, shortDate, timeOf,
+} from "../format.js";
 import "./english.mjs";
 
 test("amounts have the decimals of their currency", () => {
@@ -32,6 +34,12 @@ test("the countdown never goes below zero and rounds up", () => {
   assert.equal(countdown(60_000, 55_001).text, "0:05");
   assert.deepEqual([countdown(60_000, 60_000).over, countdown(60_000, 90_000).seconds], [true, 0]);
   assert.equal(countdown(3_661_000, 0).text, "1:01:01");
+});
+
+test("a long offer has no ticking seconds", () => {
+  const textOf = (seconds) => holdCountdown({ expires_at: new Date(seconds * 1000).toISOString() }, 0).text;
+  const texts = [3599, 3600, 86_399, 183_600].map(textOf);
+  assert.deepEqual(texts, ["59:59", "1 h 0 min", "23 h 59 min", "2 days 3 h"]);
 });
 
 test("the countdown is announced once at each mark", () => {

@@ -3,7 +3,7 @@
 import { AddressDialog } from "../address.js";
 import { ApiError } from "../api.js";
 import { Checkout, selectionPlace } from "../checkout.js";
-import { announcement, countdown, money, refundText, startText, taxText, venueText } from "../format.js";
+import { announcement, holdCountdown, money, refundText, startText, taxText, venueText } from "../format.js";
 import { decodeStates, FREE } from "../map/state.js";
 import { colorsOf, Poster } from "../poster.js";
 import { loginUrl, navigate } from "../router.js";
@@ -89,7 +89,7 @@ export default function Pay({ params }) {
 function Clock({ checkout }) {
   const now = useNow(500);
   // The seats stay held while a payment runs.
-  const left = checkout.hold && checkout.phase === "held" ? countdown(Date.parse(checkout.hold.expires_at), now) : null;
+  const left = checkout.hold && checkout.phase === "held" ? holdCountdown(checkout.hold, now) : null;
   const before = useRef(left?.seconds ?? 0);
   useEffect(() => {
     if (!left) return;

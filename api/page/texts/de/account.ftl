@@ -72,6 +72,7 @@ email-title = E-Mail bestätigen
 email-text = Danach meldest du dich mit der Adresse an, die den Link bekommen hat.
 email-submit = Bestätigen
 email-done = Deine Adresse ist bestätigt.
+back-to-waitlist = Weiter zur Warteliste
 guest-title = Deine Tickets
 guest-text = Du hast sie als Gast gekauft. Wer den Link hat, kann sie benutzen. Gib ihn also nicht weiter.
 guest-submit = Meine Tickets anzeigen

@@ -133,6 +133,16 @@ wait-log-in = Anmelden und eintragen
 wait-account = Konto anlegen und eintragen
 wait-join = In die Warteliste eintragen
 wait-change = Änderungen speichern
+wait-to-end = Mit weniger Tickets oder einem höheren Preis rückst du ans Ende der Liste.
+wait-to-end-queue = Mit weniger Tickets oder einem höheren Preis rückst du ans Ende der Liste, außer dein Platz stammt aus der Warteschlange.
+wait-other-account = Du stehst schon mit einem anderen Konto für dasselbe Postfach auf der Liste. Melde dich damit an.
+wait-on-sale = Gerade sind passende Tickets im Verkauf. Lade die Seite neu, um sie zu wählen.
+wait-full = Die Warteliste ist voll. Versuche es später noch einmal.
+wait-has-offer = Für dich sind schon Tickets reserviert. Du findest sie unter Tickets.
+wait-confirm = Bestätige zuerst deine E-Mail
+wait-confirm-text = Angebote kommen per E-Mail, deshalb braucht die Warteliste eine bestätigte Adresse. Gib dein Passwort ein, dann schicken wir einen Link an { $email }.
+wait-confirm-send = Link senden
+wait-confirm-sent = Du stehst noch nicht auf der Liste. Öffne den Link, den wir an { $email } geschickt haben, und trag dich dann hier ein.
 waitlist-position = Du bist Nummer { $position } auf der Liste, für { $count ->
     [one] 1 Ticket
    *[other] { $count } Tickets
@@ -140,7 +150,7 @@ waitlist-position = Du bist Nummer { $position } auf der Liste, für { $count ->
 waitlist-offer = Du bist dran. { $count ->
     [one] 1 Ticket ist
    *[other] { $count } Tickets sind
-} für dich reserviert.
+} bis { $until } für dich reserviert.
 
 ## The checkout
 
@@ -202,7 +212,7 @@ error-sold_out = Gerade ist nichts frei. Oft kommen nach wenigen Minuten Plätze
 error-sale_not_on = Der Verkauf läuft gerade nicht. Versuche es später noch einmal.
 error-price_changed = { repriced }
 error-admission_required = Deine Zeit zum Auswählen ist um. Stell dich wieder an.
-error-address_limit = Aus deinem Netz sind zu viele Tickets reserviert. Versuche es in ein paar Minuten noch einmal.
+error-address_limit = In deinem Netz gibt es zu viele unbezahlte oder kostenlose Tickets. Versuche es später noch einmal, oder über eine andere Verbindung.
 error-promo_refused = Diesen Code kennen wir nicht. Prüfe oder entferne ihn.
 error-promo_refused-expired = Dieser Code ist abgelaufen. Entferne ihn, oder nimm einen anderen.
 error-promo_refused-used_up = Dieser Code ist aufgebraucht. Entferne ihn, oder nimm einen anderen.

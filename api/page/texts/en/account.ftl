@@ -72,6 +72,7 @@ email-title = Confirm your e-mail
 email-text = From then on, you log in with the address that received the link.
 email-submit = Confirm
 email-done = Your address is confirmed.
+back-to-waitlist = Continue to the waiting list
 guest-title = Your tickets
 guest-text = You bought them as a guest. Anyone with the link can use them, so do not share it.
 guest-submit = Show my tickets

@@ -133,6 +133,16 @@ wait-log-in = Log in to join
 wait-account = Create an account to join
 wait-join = Join the waiting list
 wait-change = Save changes
+wait-to-end = With fewer tickets or a higher price, you go to the end of the list.
+wait-to-end-queue = With fewer tickets or a higher price, you go to the end of the list, unless you have your place from the queue.
+wait-other-account = You are already on this list with another account for the same mailbox. Log in with that one.
+wait-on-sale = Tickets that fit are on sale right now. Reload the page to choose them.
+wait-full = The waiting list is full. Try again later.
+wait-has-offer = Tickets are already held for you. You find them under Tickets.
+wait-confirm = Confirm your e-mail first
+wait-confirm-text = Offers come by e-mail, so the waiting list needs a confirmed address. Enter your password, and we’ll send a link to { $email }.
+wait-confirm-send = Send link
+wait-confirm-sent = You are not on the list yet. Open the link that we sent to { $email }, then join here.
 waitlist-position = You are number { $position } in line, for { $count ->
     [one] 1 ticket
    *[other] { $count } tickets
@@ -140,7 +150,7 @@ waitlist-position = You are number { $position } in line, for { $count ->
 waitlist-offer = It’s your turn. { $count ->
     [one] 1 ticket is
    *[other] { $count } tickets are
-} held for you.
+} held for you until { $until }.
 
 ## The checkout
 
@@ -205,7 +215,7 @@ error-sold_out = Nothing is free right now. Seats often come back within minutes
 error-sale_not_on = Tickets are not on sale right now. Try again later.
 error-price_changed = { repriced }
 error-admission_required = Your time to choose is over. Join the queue again.
-error-address_limit = Too many tickets are held from your network. Try again in a few minutes.
+error-address_limit = People in your network have too many unpaid or free tickets. Try again later, or from another connection.
 error-promo_refused = We don’t know this code. Check it, or remove it.
 error-promo_refused-expired = This code has expired. Remove it, or try another.
 error-promo_refused-used_up = This code is used up. Remove it, or try another.

@@ -1,7 +1,7 @@
 // The forms that mailed links open, and the one that asks for such a link. A link does nothing until the user confirms it.
 
 import { ApiError } from "../../api.js";
-import { loginUrl, mailedToken, navigate } from "../../router.js";
+import { AFTER_CONFIRMING, loginUrl, mailedToken, navigate, ownPage } from "../../router.js";
 import { api, session, useTitle } from "../../shop.js";
 import { t } from "../../texts.js";
 import { announce, Form } from "../../ui.js";
@@ -27,7 +27,10 @@ const LINKS = {
     fields: [],
     needsAccount: true,
     next: "/tickets",
-    send: async (_, token) => session.set(await api.post("/user/email/confirm", { token })),
+    send: async (_, token) => {
+      session.set(await api.post("/user/email/confirm", { token }));
+      localStorage.removeItem(AFTER_CONFIRMING);
+    },
   },
   guest: { fields: [], send: async (_, token) => (await session.openGuest(token), navigate("/tickets")) },
   keep: { fields: [NewPasswordField], token: "guest", next: "/login", send: ({ password }, token) => endsSessions("/user/guest/claim", { token, password }) },
@@ -56,11 +59,13 @@ export function LinkPage({ kind }) {
   const { fields, send, needsAccount, next, token: source = kind } = LINKS[kind];
   const [token] = useState(() => mailedToken(source));
   const [state, setState] = useState(/** @type {"open" | "done" | "over"} */ (token || kind === "forgot" ? "open" : "over"));
+  const [waitlist] = useState(() => kind === "email" && ownPage(localStorage.getItem(AFTER_CONFIRMING)));
   const title = t(`${kind}-title`);
   useTitle(title);
   const page = (/** @type {string} */ lead, /** @type {unknown} */ content) => html`<${FormPage} title=${title} lead=${lead}>${content}<//>`;
   const button = (/** @type {string} */ href, /** @type {string} */ label) => html`<a class="button" href=${href}>${label}</a>`;
 
+  if (state === "done" && waitlist) return page(t("email-done"), button(waitlist, t("back-to-waitlist")));
   if (state === "done") return page(t(`${kind}-done`), button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")));
   if (state === "over") {
     const renewal = { email: "/account", claim: "" }[kind] ?? "/account#forgot";

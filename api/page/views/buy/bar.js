@@ -1,6 +1,6 @@
 // From a selection to the checkout: the bar with the total, and the dialog for a guest's details and a promo code.
 
-import { countdown, money, saleNote, saleState } from "../../format.js";
+import { holdCountdown, money, saleNote, saleState } from "../../format.js";
 import { loginUrl, navigate } from "../../router.js";
 import { Sale } from "../../sale.js";
 import { api, session, useNow, useUser } from "../../shop.js";
@@ -62,7 +62,7 @@ export function Bar({ sale, best = { quantity: 1 } }) {
   const user = useUser();
   const [dialog, setDialog] = useState(/** @type {"" | "details" | "code"} */ (""));
   const { hold } = checkout;
-  const left = hold && countdown(Date.parse(hold.expires_at), now);
+  const left = hold && holdCountdown(hold, now);
   useEffect(() => void (left?.over && checkout.expired()));
 
   /** @returns {Promise<string>} why the promo code was refused, or empty */

@@ -1,11 +1,12 @@
 // The waiting list of a sold-out event: joining it, and the user's position.
 
+import { ApiError } from "../../api.js";
 import { Checkout } from "../../checkout.js";
-import { money } from "../../format.js";
-import { loginUrl } from "../../router.js";
+import { money, shortDate } from "../../format.js";
+import { AFTER_CONFIRMING, loginUrl } from "../../router.js";
 import { api, useGet, useUser } from "../../shop.js";
 import { t } from "../../texts.js";
-import { useAction } from "../../ui.js";
+import { Dialog, Field, Form, useAction } from "../../ui.js";
 import { html, useId, useMemo, useState } from "../../vendor/preact.js";
 import { Message, Stepper, useRedraw } from "./parts.js";
 
@@ -26,11 +27,12 @@ export function Waitlist({ event }) {
   const entry = checkout.waiting ?? entries?.data.find((one) => one.event === event.id);
   const [changes, setChanges] = useState(/** @type {Partial<Schema<"WaitlistBody">>} */ ({}));
   const { isBusy, run } = useAction();
+  const [confirming, setConfirming] = useState(/** @type {"" | "asking" | "sent"} */ (""));
   const id = useId();
 
   if (entry?.offer) {
     return html`<div class="waitlist">
-      <p>${t("waitlist-offer", { count: entry.quantity })}</p>
+      <p>${t("waitlist-offer", { count: entry.quantity, until: shortDate(entry.offer.expires_at) })}</p>
       <a class="button wide" href="/checkout/${event.id}/${entry.offer.id}">${t("pay-now")}</a>
     </div>`;
   }
@@ -46,7 +48,12 @@ export function Waitlist({ event }) {
   const onPrice = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } }) =>
     setChanges({ ...changes, max_price: value ? Number(value) : undefined });
   const onCount = (/** @type {number} */ quantity) => setChanges({ ...changes, quantity });
-  const join = () => run(() => checkout.joinWaitlist(wanted));
+  const join = async () => {
+    await checkout.joinWaitlist(wanted);
+    const mustConfirm = isUnconfirmed(checkout.notice);
+    if (mustConfirm) checkout.tell(null);
+    setConfirming(mustConfirm ? "asking" : "");
+  };
   return html`<div class="waitlist">
     <p role="status">${entry?.position ? t("waitlist-position", { count: entry.quantity, position: entry.position }) : t("wait-how")}</p>
     <div class="line"><b>${t("people")}</b><${Stepper} label=${t("people")} value=${wanted.quantity} min=${1} max=${max} set=${onCount} /></div>
@@ -59,8 +66,37 @@ export function Waitlist({ event }) {
       </select>
     </div>`}
     <${Message} notice=${checkout.notice} />
-    <button type="button" class=${entry ? "button outline wide" : "button wide"} aria-disabled=${isBusy} onClick=${join}>
+    ${entry && takesMore(wanted, entry) &&
+    html`<p class="notice" role="alert">${t(event.sale?.queue ? "wait-to-end-queue" : "wait-to-end")}</p>`}
+    ${confirming === "sent" && html`<p class="notice" role="alert">${t("wait-confirm-sent", { email: user.email })}</p>`}
+    <button type="button" class=${entry ? "button outline wide" : "button wide"} aria-disabled=${isBusy} onClick=${() => run(join)}>
       ${t(entry ? "wait-change" : "wait-join")}
     </button>
+    ${confirming === "asking" && html`<${Confirm} email=${user.email} done=${setConfirming} />`}
   </div>`;
+}
+
+/** @param {import("../../checkout.js").Notice | null} notice */
+const isUnconfirmed = (notice) =>
+  notice && "error" in notice && notice.error instanceof ApiError && notice.error.code === "email_unconfirmed";
+
+/**
+ * Whether seats can fit the new terms that do not fit the old ones.
+ * @param {Schema<"WaitlistBody">} next @param {Schema<"WaitlistBody">} old
+ */
+const takesMore = (next, old) => next.quantity < old.quantity || (next.max_price ?? Infinity) > (old.max_price ?? Infinity);
+
+/** Mails the link that confirms the account's address. @param {{email: string, done: (state: "" | "sent") => void}} props */
+function Confirm({ email, done }) {
+  const send = async (/** @type {Record<string, string>} */ { password }) => {
+    await api.post("/user/email", { email, password });
+    localStorage.setItem(AFTER_CONFIRMING, location.pathname);
+    done("sent");
+  };
+  return html`<${Dialog} title=${t("wait-confirm")} close=${() => done("")}>
+    <p>${t("wait-confirm-text", { email })}</p>
+    <${Form} submit=${t("wait-confirm-send")} send=${send}>
+      <${Field} label=${t("field-password")} name="password" type="password" autocomplete="current-password" maxlength="128" />
+    <//>
+  <//>`;
 }

@@ -1,6 +1,7 @@
 // What may become a ticket: transfers that are offered to the user, and their waiting lists.
 
 import { newKey } from "../../api.js";
+import { holdPlace, stored } from "../../checkout.js";
 import { shortDate } from "../../format.js";
 import { loginUrl } from "../../router.js";
 import { api, useEvent, useGet, useInterval } from "../../shop.js";
@@ -39,14 +40,19 @@ export function Inbox({ user, token, wallet }) {
     offers.reload();
     wallet.expect((tickets) => tickets.some((ticket) => ticket.id === id && ticket.state === "issued"));
   };
-  const leave = async (/** @type {string} */ event) => (await api.request("DELETE", `/event/${event}/waitlist`, { key: newKey() }), waits.reload());
+  const leave = async (/** @type {Schema<"WaitlistEntry">} */ { event, offer }) => {
+    await api.request("DELETE", `/event/${event}/waitlist`, { key: newKey() });
+    // Otherwise, every page would ask to pay for the offer until its time is over.
+    if (offer && stored(localStorage, holdPlace(event)).hold?.id === offer.id) localStorage.removeItem(holdPlace(event));
+    waits.reload();
+  };
   const offer = (/** @type {Schema<"Ticket">} */ ticket) =>
     html`<div class="inbox" key=${ticket.id}>
       <div><h2>${t("offer-title", { event: ticket.event_summary?.name ?? "" })}</h2><p>${placeOf(ticket)}</p></div>
       <button type="button" class="button outline" onClick=${() => run(() => accept(ticket.id))}>${t("accept-ticket")}</button>
     </div>`;
   return html`<${Failure} error=${error} /> ${offers.data?.data.map(offer)}
-    ${waits.data?.data.map((entry) => html`<${Waiting} key=${entry.event} entry=${entry} leave=${() => run(() => leave(entry.event))} />`)}`;
+    ${waits.data?.data.map((entry) => html`<${Waiting} key=${entry.event} entry=${entry} leave=${() => run(() => leave(entry))} />`)}`;
 }
 
 /** @param {{entry: Schema<"WaitlistEntry">, leave: () => void}} props */
