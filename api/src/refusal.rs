@@ -216,7 +216,7 @@ pub fn queue_refused(reason: QueueReason) -> HttpProblem {
         }
         QueueReason::Paused => (Code::NotYourTurn, "The queue is paused. Nobody loses their place."),
         QueueReason::JoinAgain => {
-            (Code::JoinAgain, "Join the queue again. Your time to buy is over, or the cluster was restored from a backup.")
+            (Code::JoinAgain, "Join the queue again. Your time to buy is over, the organiser voided your place, or a restore lost it.")
         }
         QueueReason::NotYourTurn => (Code::NotYourTurn, "Other people are before you."),
     };

@@ -174,15 +174,15 @@ async fn joining_the_waiting_list_early_gives_no_advantage() {
 async fn a_second_wave_of_seats_goes_to_the_people_in_the_queue() {
     let staff = staff();
     let queue = queue(&staff, Terms::free(3), 50).await;
-    let [block, unblock, list] = ["block", "unblock", "waitlist"].map(|step| format!("/event/{}/{step}", queue.event));
-    let second_wave = json!({"seats": [1, 2], "reason": "The second wave."});
-    let _ = staff.post(&block, &second_wave).await.expect(200);
+    let [block, list] = ["block", "waitlist"].map(|step| format!("/event/{}/{step}", queue.event));
+    let second_wave = |action: &str| json!({"action": action, "seats": [1, 2], "reason": "The second wave."});
+    let _ = staff.post(&block, &second_wave("block")).await.expect(200);
     let (first, next) = (queue.person(buyer(), "first").await, queue.person(buyer(), "next").await);
     buy(&queue, &first, &join_and_enter(&first).await, &[0]).await;
     next.join().await;
     let outsider = buyer();
     let _ = outsider.post(&list, &json!({"quantity": 2})).await.expect(200);
-    let _ = staff.post(&unblock, &second_wave).await.expect(200);
+    let _ = staff.post(&block, &second_wave("unblock")).await.expect(200);
     assert_eq!(outsider.get(&list).await.expect(200)["position"], 1, "no offer");
     buy(&queue, &next, &next.enter_in_turn().await, &[1, 2]).await;
 }
@@ -200,7 +200,7 @@ async fn a_release_does_not_look_at_entries_that_cannot_use_the_seat() {
     let _ = fan.post(&list, &json!({"quantity": 1})).await.expect(200);
     assert_eq!(first.delete(&format!("/event/{event}/hold/{hold}")).await.status, 204);
     assert!(fan.get(&list).await.expect(200)["offer"].is_object());
-    let metrics = cluster().anonymous_client(1).get("/metrics").await.text;
+    let metrics = cluster().client(1, Role::Operator).get("/metrics").await.text;
     let checks = metrics.lines().find_map(|line| line.strip_prefix(&format!("boxoffice_waitlist_checks{{event=\"{event}\"}} ")));
     assert_eq!(checks.and_then(|checks| checks.parse::<f64>().ok()), Some(2.0), "one pair, and the fan");
 }

@@ -120,10 +120,11 @@ static TABLE: &[Entry] = &[
         "Single free seats between taken ones are not allowed here. seats lists those that would be left. Add them, or choose other \
          seats."),
     entry(Code::LimitReached, "limit_reached", 409, "Ticket limit reached", false,
-        "limit is the number of tickets that one account can have for this event. have is the number that you hold or own."),
+        "limit is the number of tickets that one buyer can have for this event. have is the number that you hold or own. With a queue or a \
+         waiting list, it includes those of your other accounts."),
     entry(Code::AddressLimit, "address_limit", 409, "Too many unpaid seats from your network", true,
-        "Buyers at one network address share a limit, which is higher for accounts with a confirmed e-mail address. Confirm yours, or \
-         try again later."),
+        "Buyers in one network share a limit on unpaid and free seats. Try again later, or from another connection. Without a queue, the \
+         limit is higher for accounts with a confirmed e-mail address."),
     entry(Code::CardLimit, "card_limit", 409, "Card limit reached", false,
         "One card can pay for at most twice the ticket limit of an event. The seats are still held: pay with another card."),
     entry(Code::PriceChanged, "price_changed", 409, "Price changed", false,
@@ -138,7 +139,7 @@ static TABLE: &[Entry] = &[
     entry(Code::NotYourTurn, "not_your_turn", 409, "Not your turn yet", true,
         "reason says what to do. wait: try again when your position is below the threshold. paused: nobody enters at the moment."),
     entry(Code::JoinAgain, "join_again", 409, "No place in the queue", false,
-        "You have not joined, your place is used up, or it was lost in a restore. Join the queue, and enter when your turn comes."),
+        "You have not joined, or your place was used up, voided or lost in a restore. Join the queue, and enter when your turn comes."),
     entry(Code::SaleMoveRefused, "sale_move_refused", 409, "Sale cannot change to this state", false,
         "state is the state of the sale. For example, only a paused sale can be resumed, and a cancelled sale stays cancelled."),
     entry(Code::PaymentInProgress, "payment_in_progress", 409, "Payment in progress", true,

@@ -45,7 +45,7 @@ fn expected(route: &Route) -> Option<Role> {
         (_, path) if path.starts_with("/event/{id}/hold") => Some(Role::Guest),
         (Verb::Post, "/event/{id}/queue" | "/event/{id}/queue/pass" | "/event/{id}/wait/plain") => None,
         (Verb::Post, "/event/{id}/queue/enter") => Some(Role::Guest),
-        (Verb::Get, "/event/{id}/queue/status") => Some(Role::Coordinator),
+        (Verb::Get, "/event/{id}/queue/status" | "/event/{id}/queue/inside") => Some(Role::Coordinator),
         // Guests' accounts are deleted before seats may come back.
         (_, path) if path.ends_with("/waitlist") => Some(Role::Customer),
         (Verb::Post, "/user/guest" | "/user/guest/open" | "/user/guest/claim") => None,

@@ -9,16 +9,17 @@ use super::SeatLedger;
 use super::event::EventSale;
 use super::hashes;
 use super::lifecycle::forget_before;
-use super::records::{AreaCell, Cell, Hold, UserCount};
+use super::records::{AreaCell, Cell, Hold, TTLS_MAX, UserCount};
 use super::schedule::Agenda;
 use crate::digest::Accumulator;
 use crate::ids::UserId;
-use crate::limits::HOLD_TTL_RANGE;
+use crate::limits::{HOLD_TTL_RANGE, OFFER_TTL_MAX};
 use crate::orders::{Attempt, Order, TicketPlace};
 use crate::origin::Origin;
 use crate::plan::{AreaIndex, SeatIndex};
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
 use crate::tickets::Reentry;
+use crate::time::Millis;
 
 type Check = Result<(), String>;
 
@@ -191,7 +192,8 @@ fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
     must!(hold.created_at <= ledger.now.steady && hold.ended_at <= ledger.now.steady, "its start or end is in the future");
     must!(hold.is_live() == (hold.ended_at.0 == 0), "{:?}, but its end is {:?}", hold.state, hold.ended_at);
     let ttl = if sale.terms.version == 0 { sale.terms.hold_ttl } else { HOLD_TTL_RANGE.1 };
-    must!(hold.expires_at <= Hold { expires_at: hold.created_at, ..hold.clone() }.hard_limit(ttl), "it expires after its hard limit");
+    let longest = if hold.is_offer { OFFER_TTL_MAX } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) };
+    must!(hold.expires_at <= hold.created_at.plus(longest), "it expires after its hard limit");
     must!(hold.state != HoldState::Active || hold.expires_at > ledger.now.steady, "it is Active after its deadline");
     must!(hold.state != HoldState::Expired || hold.ended_at >= hold.expires_at, "it expired before its deadline");
     let forgotten = forget_before(ledger.now.steady).is_some_and(|before| hold.ended_at <= before);

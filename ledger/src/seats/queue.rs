@@ -458,7 +458,7 @@ impl EventSale {
         let queue = self.queue()?;
         let is_due = |from: Timestamp, delay| from.plus(delay) <= now.clock;
         match queue.state() {
-            QueueState::Joining if queue.must_watch(now.clock) => Some(QueueStep::Watch),
+            QueueState::Joining if queue.is_watch_due(now.clock) => Some(QueueStep::Watch),
             QueueState::Joining => is_due(queue.terms.closes_at, CLOSE_DELAY).then_some(QueueStep::Close),
             QueueState::Drawing => (queue.terms.beacon.is_none() || is_due(queue.closing?.at, BEACON_DELAY)).then_some(QueueStep::Draw),
             QueueState::Ready | QueueState::Open | QueueState::Paused | QueueState::Drained => {

@@ -32,7 +32,7 @@ impl Queue {
     }
 
     /// Whether the leader must show now that the group takes joins.
-    pub(crate) fn must_watch(&self, clock: Timestamp) -> bool {
+    pub(crate) fn is_watch_due(&self, clock: Timestamp) -> bool {
         self.watched.0 < self.terms.closes_at && self.unwatched_since().plus(WATCH_INTERVAL) <= clock
     }
 

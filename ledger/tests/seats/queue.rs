@@ -2,8 +2,8 @@
 //! `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand] [incarnation=1]`, `queue join p1 p2`,
 //! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=07ab]`, `queue enter p1 number=0 user=1`,
 //! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue limit [active=N] [rate=N] [closes=20s]`,
-//! `queue restored incarnation=2`, `queue watch term=1`, `queue void p1 p2`. `create` may have `old` for `opened_before`, and `enter` may have
-//! `proof=partner` and `net=3`.
+//! `queue restored incarnation=2`, `queue watch term=1`, `queue void p1 p2`. `create` may have `old` for `opened_before`, and `enter`
+//! may have `proof=partner` and `net=3`.
 //!
 //! Those about the waiting list: `queue wait user=1 best=2 [max=N] [position=N] [person=p1] [until=600s]`,
 //! `queue leave user=1`, `queue ends end=600s`.

@@ -181,7 +181,7 @@ impl Run {
             let beacon = draw.beacon.as_deref().unwrap_or_default();
             Positions::new(&seed(&draw.secret, &closing.root, closing.early, beacon))
         });
-        for entry in queue.entries(0).filter(|entry| !entry.is_bypass && entry.threshold < u64::MAX) {
+        for entry in queue.entries(0).filter(|entry| !entry.is_bypass && !entry.is_void && entry.threshold < u64::MAX) {
             prop_assert_eq!(self.list[entry.number as usize], entry.person);
             let position = match &positions {
                 Some(positions) if entry.number < closing.early => positions.of(entry.person),

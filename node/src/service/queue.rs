@@ -3,6 +3,7 @@
 
 mod joins;
 mod measures;
+mod places;
 
 use std::io;
 use std::sync::Arc;
@@ -365,32 +366,6 @@ impl Service {
         }
         let distinct = read_list(move || list.distinct(early)).await?;
         Ok(QueueCommand::Draw { event, secret, beacon, distinct })
-    }
-
-    /// The numbers of a person in the join list, ascending. `None` if this node cannot tell yet.
-    async fn numbers_of(&self, event: EventId, person: PersonId) -> BackendResult<Option<Vec<u64>>> {
-        let list = self.lists().get(event);
-        if list.lacks(person) || queue_in(&self.seats(event)?.read(), event)?.1.list().count() == 0 {
-            return Ok(Some(Vec::new()));
-        }
-        read_list(move || Ok(list.numbers(person))).await
-    }
-
-    /// The places of people who were added to the join list, in the same order. `None` for those whom this node does not find there.
-    pub async fn places(&self, event: EventId, people: Vec<PersonId>) -> BackendResult<Vec<Option<QueuePlace>>> {
-        let (list, incarnation) = (self.lists().get(event), self.group(self.event_group(event))?.incarnation());
-        let (found, people) = read_list(move || Ok((list.find_all(&people).unwrap_or_default(), people))).await?;
-        let ledger = self.seats(event)?.read();
-        let (_, queue) = queue_in(&ledger, event)?;
-        Ok(people.into_iter().enumerate().map(|(at, person)| place_in(queue, person, found.of(at), incarnation)).collect())
-    }
-
-    /// The position with which a person joins the event's waiting list; `None` = they have none. The ledger trusts it, so a quorum first
-    /// confirms that this node has missed neither their join nor their purchase.
-    pub(super) async fn waitlist_position(&self, cx: Context, event: EventId, person: PersonId) -> BackendResult<Option<u64>> {
-        self.barrier(cx, self.event_group(event)).await?;
-        let numbers = self.numbers_of(event, person).await?.ok_or(Failure::Overloaded(1_000))?;
-        Ok(queue_in(&self.seats(event)?.read(), event)?.1.waitlist_position(person, &numbers))
     }
 
     fn add_to_batch(&self, cx: &Context, event: EventId, person: PersonId) -> Joining<'static> {

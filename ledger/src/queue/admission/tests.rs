@@ -220,7 +220,8 @@ proptest! {
         for (number, ((free, holding, is_slow), entered, joined)) in (0_u64..).zip(steps) {
             (0..entered).for_each(|_| admission.enter());
             late += joined;
-            let (crowd, before) = (AdmissionInputs { uncounted: 0, free, holding, drawn, late, is_slow, is_paused: false }, admission.threshold);
+            let crowd = AdmissionInputs { uncounted: 0, free, holding, drawn, late, is_slow, is_paused: false };
+            let before = admission.threshold;
             admission.step(Steady(number * 1_000_000), &terms, &crowd);
             prop_assert!(admission.threshold >= before);
             prop_assert!(before >= FIRST_LATE || admission.threshold <= FIRST_LATE, "a step went beyond the border");
