@@ -294,13 +294,18 @@ impl Queues {
 
     /// Waits until a queue is open. Then people come back, and one of them enters. Returns what did not work.
     async fn finish(&self, client: &mut Client, event: usize, nodes: &[u64]) -> anyhow::Result<Option<String>> {
-        let (shared, since) = (client.buyer.shared.clone(), Instant::now());
+        let (shared, mut since) = (client.buyer.shared.clone(), Instant::now());
         let path = format!("{}?consistency=linearizable", self.queues[event].path);
         let is_open = loop {
             let state = read(&shared, &path, None).await?.body;
             match state["state"].as_str() {
                 // After a restore, people have ten more minutes to join early.
                 Some("joining") if state["incarnation"] != 0 => break false,
+                // Each outage in the last minute has moved the close.
+                Some("joining") if state["as_of"].as_str() < state["closes_at"].as_str() => {
+                    tokio::time::sleep(PAUSE).await;
+                    since = Instant::now();
+                }
                 Some("joining" | "drawing") if since.elapsed() < SETTLE => tokio::time::sleep(PAUSE).await,
                 state => break !matches!(state, Some("joining" | "drawing")),
             }

@@ -221,7 +221,10 @@ impl Service {
     pub(super) async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> BackendResult<u128> {
         match &applied.outcome {
             CatalogOutcome::Stored { id, .. } => {
-                self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await.ok();
+                // A node that is behind would respond with the object as it was before. The retry gets the new one.
+                self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG)
+                    .await
+                    .map_err(|_| Failure::Unknown)?;
                 Ok(*id)
             }
             CatalogOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
