@@ -33,6 +33,7 @@ use crate::queue_page::QueuePages;
 use crate::request_log::RequestLog;
 use crate::route::ROUTES;
 use crate::state::{App, AppState, RequestIds};
+use crate::visitor::VisitorMarks;
 use crate::{fast_path, router, shedding};
 
 /// The HTTP API, ready to serve. Clones share one [`AppState`].
@@ -74,6 +75,7 @@ impl Api {
             pages: PageCache::default(),
             queues: QueuePages::default(),
             passes: Passes::new(&config.secret),
+            visitors: VisitorMarks::new(&config.secret),
             request_log: RequestLog::default(),
             openapi: openapi::text,
             ids: RequestIds::new(process),

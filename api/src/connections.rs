@@ -280,7 +280,8 @@ pub fn household(address: IpAddr) -> IpAddr {
     cut(address, 0, 72)
 }
 
-fn network(address: IpAddr) -> IpAddr {
+/// The /24 of an address, or for IPv6 its /40.
+pub fn network(address: IpAddr) -> IpAddr {
     cut(address, 8, 88)
 }
 

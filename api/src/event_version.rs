@@ -2,11 +2,13 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use boxoffice_ledger::change::Change;
+use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::EventId;
-use parking_lot::RwLock;
+use boxoffice_ledger::visitors::Visitors;
+use parking_lot::{Mutex, RwLock};
 
 /// Most tracked events. There are more than cached pages, so that one can always be dropped.
 const EVENTS_MAX: usize = 16_384;
@@ -15,15 +17,16 @@ const EVENTS_MAX: usize = 16_384;
 #[derive(Default)]
 pub struct TrackedEvent {
     changes: AtomicU64,
-    views: AtomicU32,
+    /// Since the last report. At most 1 kB.
+    visitors: Mutex<Visitors>,
     /// Held while a page of the event is rendered, so that it is rendered once.
     pub rendering: tokio::sync::Mutex<()>,
 }
 
 impl TrackedEvent {
-    /// Counts a view of the event's page.
-    pub fn view(&self) {
-        self.views.fetch_add(1, Ordering::Relaxed);
+    /// Notes a view of the event's page by the visitor with this mark.
+    pub fn view(&self, mark: u32) {
+        self.visitors.lock().add(mark);
     }
 }
 
@@ -87,11 +90,11 @@ impl EventVersions {
         }
     }
 
-    /// The events with views since the last call, and the number of views.
-    pub fn take_views(&self) -> Vec<(EventId, u32)> {
+    /// The events with views since the last call, and their visitors.
+    pub fn take_views(&self) -> Vec<EventViews> {
         let events = self.events.read();
-        let taken = events.iter().map(|(event, tracked)| (*event, tracked.views.swap(0, Ordering::Relaxed)));
-        taken.filter(|(_, views)| *views > 0).collect()
+        let taken = events.iter().map(|(event, tracked)| (*event, std::mem::take(&mut *tracked.visitors.lock()).into_marks()));
+        taken.filter(|(_, visitors)| !visitors.is_empty()).map(|(event, visitors)| EventViews { event, visitors }).collect()
     }
 
     /// Marks every event as changed.

@@ -68,6 +68,7 @@ mod router;
 mod shedding;
 mod shop;
 mod text;
+mod visitor;
 mod wake;
 
 #[cfg(test)]

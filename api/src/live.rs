@@ -21,6 +21,7 @@ use std::time::{Duration, Instant};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_cluster_config::vital;
 use boxoffice_ledger::change::Change;
+use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::EventId;
 use parking_lot::RwLock;
 use tokio::sync::watch;
@@ -108,8 +109,8 @@ impl Hub {
         }
     }
 
-    /// The events with page views on this node since the last call, and the number of views.
-    pub fn take_views(&self) -> Vec<(EventId, u32)> {
+    /// The events with page views on this node since the last call, and their visitors.
+    pub fn take_views(&self) -> Vec<EventViews> {
         self.versions.take_views()
     }
 

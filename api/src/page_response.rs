@@ -39,23 +39,29 @@ pub async fn cached(
         Freshness::Local => app.backend.read_position(event),
         _ => app.backend.fresh_read_position(cx, event).await?,
     };
+    let respond = |page: &CachedPage| {
+        if let Some(from) = cx.from.filter(|_| page.public && matches!(kind, PageKind::Event(_) | PageKind::Shop(_))) {
+            page.event.view(app.visitors.of(event, from));
+        }
+        response(coding, kind, page, reach)
+    };
     let versions = app.hub.versions();
     let is_over = |until: Timestamp| until.0 <= app.config.now_us();
     let is_current = |page: &Arc<CachedPage>| versions.current(&page.event) == page.rendered_at && !page.until.is_some_and(is_over);
     if let Some(page) = app.pages.get(event, kind).filter(is_current) {
-        return Ok(response(coding, kind, &page, reach));
+        return Ok(respond(&page));
     }
     let tracked = versions.track(event);
     let _turn = tracked.rendering.lock().await;
     if let Some(page) = app.pages.get(event, kind).filter(is_current) {
-        return Ok(response(coding, kind, &page, reach));
+        return Ok(respond(&page));
     }
     let version = versions.current(&tracked);
     let page = Arc::new(CachedPage::new(Arc::clone(&tracked), version, render().await?));
     if page.public {
         app.pages.put(event, kind, &page);
     }
-    Ok(response(coding, kind, &page, reach))
+    Ok(respond(&page))
 }
 
 fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: ReadPosition) -> Response {
@@ -71,9 +77,6 @@ fn response(coding: Coding, kind: PageKind, page: &CachedPage, mut reach: ReadPo
     headers.insert(header::ETAG, variant.tag.clone());
     if !matches!(kind, PageKind::Map | PageKind::Shop(_)) {
         headers.insert(header::VARY, headers::VARY_ACCEPT);
-    }
-    if matches!(kind, PageKind::Event(_) | PageKind::Shop(_)) && page.public {
-        page.event.view();
     }
     if page.public {
         headers.insert(header::CACHE_CONTROL, headers::CACHE_BRIEFLY);

@@ -23,6 +23,7 @@ use crate::page_cache::PageCache;
 use crate::pass::Passes;
 use crate::queue_page::QueuePages;
 use crate::request_log::RequestLog;
+use crate::visitor::VisitorMarks;
 
 /// Header with the id of a request.
 pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
@@ -53,6 +54,7 @@ pub struct AppState {
     pub queues: QueuePages,
     /// Passes of queues.
     pub passes: Passes,
+    pub visitors: VisitorMarks,
     pub request_log: RequestLog,
     /// The OpenAPI document.
     pub openapi: fn() -> &'static str,

@@ -21,7 +21,6 @@ use crate::change::Change;
 use crate::codec::{self, CodecError};
 use crate::command::{CatalogCommand, Event, Performer, SaleSummary, Venue};
 use crate::cow::{CowMap, CowSet};
-use crate::demand::Demand;
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{EventId, PerformerId, PlanHash, Request, VenueId};
 use crate::level::Level;
@@ -34,6 +33,7 @@ use crate::requests::{Requests, Write};
 use crate::snapshot::{BLOB, FrameReader, FrameWriter, Header, REMEMBERED};
 use crate::time::{Now, Steady, Timestamp};
 use crate::webhooks::Webhooks;
+use popularity::{DailyVisitors, Popularity};
 
 pub use check::{SUMMARIES_MAX, VIEWED_MAX};
 
@@ -45,6 +45,7 @@ const PERFORMER: u8 = 17;
 const EVENT: u8 = 18;
 const SUMMARY: u8 = 19;
 const DEMAND: u8 = 30;
+const VISITORS: u8 = 31;
 const AUDIT_ROOT: u8 = 40;
 const AUDIT_ENTRY: u8 = 41;
 const WEBHOOK: u8 = 50;
@@ -64,7 +65,8 @@ pub struct CatalogLedger {
     events: CowMap<EventId, Arc<Event>>,
     summaries: CowMap<EventId, SaleSummary>,
     /// Events that were viewed or sold.
-    demand: CowMap<EventId, Demand>,
+    demand: CowMap<EventId, Popularity>,
+    visitors: DailyVisitors,
     blobs: Blobs,
     requests: Requests,
     audit: Audit,
@@ -307,6 +309,7 @@ impl CatalogLedger {
                 self.summaries.insert(summary.event, summary);
             }
             DEMAND => self.restore_demand(codec::read_record(bytes)?),
+            VISITORS => self.visitors.restore(codec::read_record(bytes)?),
             _ => return Err(CodecError::Unknown(format!("record kind {kind} of the catalog"))),
         }
         Ok(())
@@ -344,6 +347,7 @@ impl Machine for CatalogLedger {
         digest.merge(self.requests.accumulator());
         digest.merge(self.audit.accumulator());
         digest.merge(self.webhooks.accumulator());
+        digest.merge(self.visitors.accumulator());
         digest.merge(self.members.accumulator());
         digest.add(self.backup_status.hash(BACKUPS));
         digest.add(hash_record(PAYMENT_CURSOR, &self.payment_cursor));
@@ -370,6 +374,7 @@ impl Machine for CatalogLedger {
         self.events().for_each(|event| writer.record(EVENT, event));
         self.summaries.sorted().into_iter().for_each(|(_, summary)| writer.record(SUMMARY, summary));
         self.demand.sorted().into_iter().for_each(|(id, demand)| writer.record(DEMAND, &(*id, *demand)));
+        self.visitors.write_snapshot(&mut writer);
         self.webhooks.write_snapshot(&mut writer, WEBHOOK, WEBHOOK_CURSOR);
         self.members.write_snapshot(&mut writer, MEMBER);
         self.backup_status.write_snapshot(&mut writer, BACKUPS);

@@ -1,4 +1,4 @@
-//! The demand for an event: a sum of views and sales, which lose half of their weight after every half-life.
+//! The demand for an event: a sum of visitors and sales, which lose half of their weight after every half-life.
 //!
 //! Stored values never decay. Instead, a unit has the weight `2^(t / half-life)` when it is added, so later units weigh more. The order of
 //! two events changes only when one of them is viewed or sold. All arithmetic uses integers: between two powers of two the weight is
@@ -10,7 +10,7 @@ use minicbor::{CborLen, Decode, Encode};
 /// The half-life: two days, in microseconds.
 pub const HALF_LIFE_US: u64 = 2 * 24 * 3600 * 1_000_000;
 
-/// Units of one sold seat or place. A view has one unit.
+/// Units of one sold seat or place. A visitor has one unit a day.
 pub const SALE_UNITS: u32 = 20;
 
 /// Bits of the mantissa. The highest bit is set, except for zero.
@@ -20,7 +20,7 @@ const FRACTION_BITS: u32 = 20;
 /// Keeps the exponent of a single unit at time zero from being negative.
 const BIAS: u64 = 64;
 
-/// A weighted sum of views and sales. Only comparisons are meaningful.
+/// A weighted sum of visitors and sales. Only comparisons are meaningful.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct Demand(#[n(0)] pub u64);

@@ -44,6 +44,7 @@ pub mod states;
 pub mod ticket_types;
 pub mod tickets;
 pub mod time;
+pub mod visitors;
 pub mod webhooks;
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use std::time::Instant;
 use boxoffice_api::live::Hub;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::change::Change;
+use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
 use boxoffice_ledger::states::SaleState;
 use parking_lot::Mutex;
@@ -115,8 +116,8 @@ impl Feed {
         std::mem::take(&mut *self.unranked.lock())
     }
 
-    /// Views of each event on this node since the last call.
-    pub fn take_views(&self) -> Vec<(EventId, u32)> {
+    /// The visitors of each event on this node since the last call.
+    pub fn take_views(&self) -> Vec<EventViews> {
         self.hub.take_views()
     }
 

@@ -40,6 +40,7 @@ mod no_double_booking;
 mod notices;
 mod owners;
 mod payment_provider;
+mod popularity;
 mod pricing;
 mod promo;
 mod queue;

@@ -44,7 +44,7 @@ async fn a_page_is_rendered_once_per_version_in_every_coding() {
     assert_eq!(app.get(&path).await.header("etag"), tags[0], "the same bytes have the same tag on every node and in every version");
     assert_eq!(calls(&app, "event"), 2);
     let views = app.api.state().hub.take_views();
-    assert_eq!(views, [(event_id(), 11)]);
+    assert_eq!(views.iter().map(|line| (line.event, line.visitors.len())).collect::<Vec<_>>(), [(event_id(), 1)], "one visitor");
     assert!(app.api.state().hub.take_views().is_empty());
 }
 

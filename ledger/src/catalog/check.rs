@@ -11,15 +11,13 @@ use crate::limits::{
 use crate::outcome::Rejection;
 use crate::pricing::BPS;
 use crate::time::Millis;
+use crate::visitors::MARKS_MAX;
 
 /// The most sales summaries in one command.
 pub const SUMMARIES_MAX: usize = 10_000;
 
 /// The most events in one command that reports views.
 pub const VIEWED_MAX: usize = 1_000;
-
-/// The most views of one event in one command.
-const VIEWS_MAX: u32 = 1_000_000;
 
 type Check = Result<(), Rejection>;
 
@@ -101,8 +99,8 @@ pub fn views(lines: &[EventViews]) -> Check {
     if lines.len() > VIEWED_MAX {
         return Err(malformed("/views", "at most 1,000 events"));
     }
-    match lines.iter().position(|line| line.views > VIEWS_MAX) {
-        Some(place) => Err(malformed(&format!("/views/{place}"), "at most 1,000,000 views")),
+    match lines.iter().position(|line| line.visitors.len() > MARKS_MAX) {
+        Some(place) => Err(malformed(&format!("/views/{place}"), "at most 256 visitors")),
         None => Ok(()),
     }
 }

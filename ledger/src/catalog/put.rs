@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use super::{CatalogLedger, check, hash_event, hash_performer, hash_summary, hash_venue};
 use crate::change::{Change, EventChange};
 use crate::command::{Event, EventStatus, Performer, SaleSummary, SaleTerms, Venue};
-use crate::demand::SALE_UNITS;
 use crate::ids::{EventId, PlanHash, Request, Slot, VenueId};
 use crate::outcome::{CatalogOutcome, Rejection};
 use crate::plan::PlanIndex;
@@ -205,8 +204,7 @@ impl CatalogLedger {
                 continue;
             }
             let old = self.summaries.insert(summary.event, summary.clone());
-            let sold = summary.sold.saturating_sub(old.as_ref().map_or(0, |old| old.sold));
-            self.add_demand(summary.event, sold.saturating_mul(SALE_UNITS));
+            self.count_sales(summary);
             if old.as_ref() == Some(summary) {
                 continue;
             }

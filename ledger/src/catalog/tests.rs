@@ -126,7 +126,10 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         "told" => CatalogCommand::Told { event: EventId(id), news: line.number("news", 0) as u32 },
         "summary" => CatalogCommand::Summaries(vec![summary(id)]),
         "summaries" => CatalogCommand::Summaries((0..line.number("count", 0)).map(|id| summary(u128::from(id))).collect()),
-        "views" => CatalogCommand::Views(vec![EventViews { event: EventId(id), views: line.number("count", 1) as u32 }]),
+        "views" => {
+            let marks = (line.number("first", 0) as u32..).take(line.number("count", 1) as usize);
+            CatalogCommand::Views(vec![EventViews { event: EventId(id), visitors: marks.collect() }])
+        }
         "pulse" => CatalogCommand::Pulse,
         other => panic!("no verb {other}"),
     }

@@ -259,12 +259,12 @@ pub struct SaleSummary {
     pub sold: u32,
 }
 
-/// The number of views of an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+/// The visitors of an event that a node has seen.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct EventViews {
     #[n(0)]
     pub event: EventId,
-    /// At most 1,000,000.
+    /// Their [marks](crate::visitors): at most 256, the lowest.
     #[n(1)]
-    pub views: u32,
+    pub visitors: Vec<u32>,
 }

@@ -1,6 +1,7 @@
-//! Reports the views of events on this node to the catalog, so that all nodes list the most popular ones first. At most one entry every few
-//! seconds, and none without views. Reports that fail are lost, because nothing depends on exact numbers.
+//! Reports the visitors of events on this node to the catalog, so that all nodes list the most popular events first. At most one entry
+//! every few seconds, and none without a new visitor. Reports that fail are lost, because nothing depends on exact numbers.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,24 +14,29 @@ use crate::service::Service;
 
 const EVERY: Duration = Duration::from_secs(5);
 
-/// Events per entry; those with the most views.
+/// Events per entry; those with the most new visitors. Each takes at most 1.3 kB.
 const EVENTS_MAX: usize = 500;
-
-/// Maximum number of views per event in one entry.
-const VIEWS_MAX: u32 = 1_000_000;
 
 pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(EVERY).await;
-        let mut counted = service.feed.take_views();
-        if counted.is_empty() {
-            continue;
-        }
-        counted.sort_unstable_by_key(|(event, views)| (std::cmp::Reverse(*views), *event));
-        let lines = counted.into_iter().take(EVENTS_MAX).map(|(event, views)| EventViews { event, views: views.min(VIEWS_MAX) });
-        let command = CatalogCommand::Views(lines.collect());
-        if write::<CatalogLedger>(&service, CATALOG, &command).await.is_err() {
+        let lines = new_visitors(&service);
+        if !lines.is_empty() && write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Views(lines)).await.is_err() {
             tracing::debug!("failed to count views: the catalog has no quorum");
         }
     }
+}
+
+/// The visitors since the last call, without those that the catalog has counted today.
+fn new_visitors(service: &Service) -> Vec<EventViews> {
+    let (mut lines, now) = (service.feed.take_views(), service.clock());
+    for line in &mut lines {
+        if let Some(counted) = service.catalog.read().visitors(line.event, now) {
+            line.visitors.retain(|&mark| counted.is_new(mark));
+        }
+    }
+    lines.retain(|line| !line.visitors.is_empty());
+    lines.sort_unstable_by_key(|line| (Reverse(line.visitors.len()), line.event));
+    lines.truncate(EVENTS_MAX);
+    lines
 }

@@ -7,7 +7,7 @@ use super::source::{files, none, production_code};
 
 const API: &str = "
     wire backend config changes cache bare_handler cursor audit_denials event_version palette poster proxy_protocol request_log
-    connections content_policy text wake api_key calendar client_address compression cors headers layout error
+    connections visitor content_policy text wake api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
     auth change_message live page_cache queue_page state refusal
     endpoint extract response export assets authenticate page_response route shop client
@@ -15,7 +15,7 @@ const API: &str = "
 ";
 
 const LEDGER: &str = "
-    planted codec money time states ids demand limits cow digest merkle queue
+    planted codec money time states ids demand limits cow digest visitors merkle queue
     pricing plan promos ticket_types tickets level orders change
     snapshot journal audit members backups webhooks outcome command
     requests blobs outbox machine

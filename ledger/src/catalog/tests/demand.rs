@@ -8,14 +8,16 @@ use proptest::prelude::*;
 use super::{command, commands, full};
 use crate::catalog::CatalogLedger;
 use crate::command::CatalogCommand;
+use crate::ids::EventId;
 use crate::machine::Machine;
 use crate::tables;
 use crate::testing::{check_replay, check_round_trips};
 use crate::time::Timestamp;
+use crate::visitors::Visitors;
 
 const LINES: [&str; 7] = [
     "views id=1 count=3",
-    "views id=2 count=1000000",
+    "views id=2 count=256",
     "views id=77",
     "summary id=1 available=6 sold=1",
     "summary id=2 available=6 sold=4",
@@ -38,6 +40,19 @@ fn lived() -> CatalogLedger {
 #[test]
 fn views_and_postponed_events_survive_encoding() {
     check_round_trips("demand", &more(), &[], &lived());
+}
+
+#[test]
+fn a_visitor_counts_again_on_the_next_day() {
+    let (mut ledger, views) = (full(), &more()[0]);
+    let hour = |hour: u64| Timestamp((20_000 * 24 + hour) * 3_600_000_000);
+    let [morning, evening, next_day] = [1, 23, 25].map(|at| {
+        ledger.apply(hour(at), views, &mut vec![]);
+        ledger.demand(EventId(1))
+    });
+    assert_eq!((evening, next_day), (morning, morning.plus(3, hour(25))));
+    assert_eq!(ledger.visitors(EventId(1), hour(26)).map(Visitors::count), Some(3));
+    assert_eq!(ledger.visitors(EventId(1), hour(49)), None);
 }
 
 proptest! {
