@@ -5,6 +5,7 @@
 //! ```
 //! - Everyone is another person, with a pass that is made from the cluster's secret, as a partner would make it. Joins and polls are a
 //!   closed loop. Buyers are an open loop, with baskets and times like those of real people.
+//! - Some people are touts, who try to get more seats than the limit.
 //! - Before the sale, some people join the queue of another event. This shows how long early joining must last.
 //! - Of each person, only the number in the join list is kept. So ten million of them fit into 100 MB.
 //! - `check` has the rules. `evidence` reads what is compared with them, and `examination` applies them.
@@ -23,6 +24,7 @@ pub mod report;
 pub mod screen;
 pub mod tally;
 pub mod timeline;
+pub mod touts;
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};

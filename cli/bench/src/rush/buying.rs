@@ -13,8 +13,10 @@ use tokio::time::sleep;
 
 use super::check::{Purchase, Visit};
 use super::crowd::{Crowd, TIMEOUT, summarize};
+use super::people::is_tout;
 use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
+use super::touts;
 use crate::connection::{Reply, text_field};
 
 /// How many people of a hundred want 1, 2, 3, 4 or 5 seats.
@@ -26,16 +28,16 @@ const NOTICE: Duration = Duration::from_secs(5);
 /// The threshold rises once a second at any speed. With a shorter time, everyone of that second would come at once.
 const NOTICE_MIN: Duration = Duration::from_secs(1);
 /// The mean times to choose seats, and to pay or change one's mind.
-const CHOOSE: Duration = Duration::from_secs(45);
-const PAY: Duration = Duration::from_secs(100);
+pub const CHOOSE: Duration = Duration::from_secs(45);
+pub const PAY: Duration = Duration::from_secs(100);
 /// Nobody takes longer than this many times the mean, so that no hold expires.
 const SLOWEST: f64 = 3.0;
 /// Until when people who find nothing try again, and the pause between two tries. These are not divided by the speed: seats come back when
 /// others change their minds.
 const TRY_AGAIN_FOR: Duration = Duration::from_secs(10);
-const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
+pub const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// The interval at which the threshold is compared with the positions of people who wait.
-const LOOK: Duration = Duration::from_millis(100);
+pub const LOOK: Duration = Duration::from_millis(100);
 /// The sale ends if nothing happens for this long.
 const STALLED: Duration = Duration::from_secs(180);
 
@@ -81,29 +83,34 @@ fn timeout(threshold: u64, speed: f64) -> Duration {
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
     sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(crowd.rng.share())).await;
-    let token = crowd.cluster.buyer(Role::Customer)?.token;
-    let mut buyer = Buyer { headers: format!("Host: boxoffice\r\nAuthorization: Bearer {token}\r\n"), crowd, person, requests: 0 };
-    if let Some(pass) = buyer.enter().await {
-        add(&buyer.crowd.tally.inside);
-        buyer.headers = format!("{}Boxoffice-Pass: {pass}\r\n", buyer.headers);
+    if is_tout(person) {
+        return touts::visit(crowd, person).await;
+    }
+    let mut buyer = Buyer::new(&crowd, person)?;
+    if buyer.enter().await {
+        add(&crowd.tally.inside);
         buyer.shop().await;
-        buyer.crowd.tally.inside.set(buyer.crowd.tally.inside.get() - 1);
+        crowd.tally.inside.set(crowd.tally.inside.get() - 1);
     }
     Ok(())
 }
 
-/// Somebody whose turn has come.
-struct Buyer {
-    crowd: Rc<Crowd>,
+/// An account of somebody whose turn has come.
+pub struct Buyer {
+    pub crowd: Rc<Crowd>,
+    /// The id of the account.
+    pub user: String,
     person: u32,
     /// Headers of all requests.
     headers: String,
+    /// The header with the pass for holds; empty until the account has entered.
+    session: String,
     requests: u32,
 }
 
 /// Held seats.
 #[derive(Deserialize)]
-struct Held {
+pub struct Held {
     id: String,
     seats: Vec<Seat>,
 }
@@ -114,11 +121,13 @@ struct Seat {
 }
 
 /// The result of a request for seats.
-enum HoldResult {
+pub enum HoldResult {
     Seats(Held),
     /// Fewer seats are left than the buyer wants.
     Less,
     Nothing,
+    /// The person would have more seats than the limit.
+    OverLimit,
     /// Seats are on sale in this round.
     Round(Option<String>),
     /// The time to buy is over.
@@ -127,16 +136,24 @@ enum HoldResult {
 }
 
 impl Buyer {
-    /// Enters from the queue. Returns the pass for holds; `None` if the sale is over or the request failed.
-    async fn enter(&mut self) -> Option<String> {
+    /// A new account of a person.
+    ///
+    /// # Errors
+    /// When its token cannot be signed.
+    pub fn new(crowd: &Rc<Crowd>, person: u32) -> anyhow::Result<Self> {
+        let account = crowd.cluster.buyer(Role::Customer)?;
+        let headers = format!("Host: boxoffice\r\nAuthorization: Bearer {}\r\n", account.token);
+        Ok(Self { crowd: Rc::clone(crowd), user: account.user, person, headers, session: String::new(), requests: 0 })
+    }
+
+    /// Enters from the queue, with the person's first turn. `false` if the sale is over or the request failed.
+    pub async fn enter(&mut self) -> bool {
         let crowd = Rc::clone(&self.crowd);
         if crowd.is_over() {
-            return None;
+            return false;
         }
         let place = crowd.visits.borrow().len();
         crowd.visits.borrow_mut().push(Visit { person: self.person, begun: crowd.elapsed(), ended: None });
-        let path = format!("/event/{}/queue/enter", crowd.event);
-        let pass = format!("Boxoffice-Pass: {}\r\n", crowd.people.pass(self.person));
         loop {
             let read = |reply: Reply<'_>| match (reply.status, text_field(reply.body, "reason")) {
                 (200, _) => Ok(text_field(reply.body, "pass").map(str::to_owned)),
@@ -144,19 +161,25 @@ impl Buyer {
                 (409, Some("wait")) => Ok(None),
                 _ => Err(summarize("enter", &reply)),
             };
-            match self.send(Some(Kind::Enter), "POST", &path, &pass, "", read).await? {
-                Ok(Some(pass)) => {
+            match self.send_as_person(Kind::Enter, "/enter", read).await {
+                Some(Ok(Some(pass))) => {
                     crowd.visits.borrow_mut()[place].ended = Some(crowd.elapsed());
-                    return Some(pass);
+                    self.use_session(&pass);
+                    return true;
                 }
-                Ok(None) if crowd.is_over() => return None,
-                Ok(None) => sleep(TRY_AGAIN_AFTER).await,
-                Err(what) => {
+                Some(Ok(None)) if !crowd.is_over() => sleep(TRY_AGAIN_AFTER).await,
+                Some(Ok(None)) | None => return false,
+                Some(Err(what)) => {
                     crowd.tally.count_unexpected(what);
-                    return None;
+                    return false;
                 }
             }
         }
+    }
+
+    /// Sends this pass with holds from now on.
+    pub fn use_session(&mut self, pass: &str) {
+        self.session = format!("Boxoffice-Pass: {pass}\r\n");
     }
 
     /// Chooses seats, and pays for them or releases them.
@@ -164,43 +187,50 @@ impl Buyer {
         self.think(CHOOSE).await;
         let Some(held) = self.hold().await else { return };
         self.think(PAY).await;
-        let path = format!("/event/{}/hold/{}", self.crowd.event, held.id);
         if self.crowd.rng.draw() % 100 < ABANDONED {
+            let path = format!("/event/{}/hold/{}", self.crowd.event, held.id);
             let read = |reply: Reply<'_>| (reply.status != 204).then(|| summarize("release", &reply));
             if let Some(Some(what)) = self.send(None, "DELETE", &path, "", "", read).await {
                 self.crowd.tally.count_unexpected(what);
             }
             add(&self.crowd.tally.abandoned);
-            return;
+        } else {
+            self.pay(&held).await;
         }
+    }
+
+    /// Pays for held seats. Returns whether the order was acknowledged.
+    pub async fn pay(&mut self, held: &Held) -> bool {
+        let path = format!("/event/{}/hold/{}/pay", self.crowd.event, held.id);
         let read = |reply: Reply<'_>| {
             let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
             order.filter(|_| reply.status == 200).ok_or_else(|| summarize("pay", &reply))
         };
         let body = r#"{"payment_method":"pm_test_ok"}"#;
-        let paid = self.send(Some(Kind::Pay), "POST", &format!("{path}/pay"), "", body, read).await;
+        let paid = self.send(Some(Kind::Pay), "POST", &path, "", body, read).await;
         let seats: Vec<u32> = held.seats.iter().map(|seat| seat.index).collect();
         let order = match paid {
             Some(Ok(order)) => {
                 self.crowd.tally.sold.set(self.crowd.tally.sold.get() + seats.len() as u32);
                 Some(order)
             }
-            Some(Err(what)) => return self.crowd.tally.count_unexpected(what),
+            Some(Err(what)) => {
+                self.crowd.tally.count_unexpected(what);
+                return false;
+            }
             // The seats may have been sold.
             None => None,
         };
         self.crowd.purchases.borrow_mut().push(Purchase { order, seats });
+        order.is_some()
     }
 
     /// Holds the best seats. If fewer are left than the buyer wants, they take what they can get. `None` if there is nothing.
     async fn hold(&mut self) -> Option<Held> {
         let (crowd, since) = (Rc::clone(&self.crowd), Instant::now());
-        let path = format!("/event/{}/hold", crowd.event);
         let mut quantity = basket(crowd.rng.draw() % 100);
         loop {
-            let round = crowd.situation.borrow().round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
-            let body = format!("{{\"best\":{{\"quantity\":{quantity},\"split\":true}}{round}}}");
-            match self.send(Some(Kind::Hold), "POST", &path, "", &body, found).await? {
+            match self.ask_for(quantity).await? {
                 HoldResult::Seats(held) => return Some(held),
                 HoldResult::Less if quantity > 1 => quantity -= 1,
                 HoldResult::Round(round) => crowd.situation.borrow_mut().round = round,
@@ -211,6 +241,10 @@ impl Buyer {
                     add(&crowd.tally.in_vain);
                     return None;
                 }
+                HoldResult::OverLimit => {
+                    crowd.tally.count_unexpected("hold: 409 limit_reached, for a buyer within the limit".into());
+                    return None;
+                }
                 HoldResult::Wrong(what) => {
                     crowd.tally.count_unexpected(what);
                     return None;
@@ -219,8 +253,23 @@ impl Buyer {
         }
     }
 
+    /// Asks once for this number of the best seats. `None` if there is no definite response.
+    pub async fn ask_for(&mut self, quantity: usize) -> Option<HoldResult> {
+        let round = self.crowd.situation.borrow().round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
+        let body = format!("{{\"best\":{{\"quantity\":{quantity},\"split\":true}}{round}}}");
+        let (path, session) = (format!("/event/{}/hold", self.crowd.event), self.session.clone());
+        self.send(Some(Kind::Hold), "POST", &path, &session, &body, found).await
+    }
+
+    /// Sends a request to the queue with the person's pass. `action` is the rest of its path.
+    pub async fn send_as_person<T>(&mut self, kind: Kind, action: &str, read: impl FnOnce(Reply<'_>) -> T) -> Option<T> {
+        let path = format!("/event/{}/queue{action}", self.crowd.event);
+        let pass = format!("Boxoffice-Pass: {}\r\n", self.crowd.people.pass(self.person));
+        self.send(Some(kind), "POST", &path, &pass, "", read).await
+    }
+
     /// Waits as long as a person needs for something. Most need less than the mean.
-    async fn think(&self, mean: Duration) {
+    pub async fn think(&self, mean: Duration) {
         let times = (-self.crowd.rng.share().ln()).min(SLOWEST);
         sleep(mean.div_f64(self.crowd.speed).mul_f64(times)).await;
     }
@@ -236,7 +285,7 @@ impl Buyer {
         read: impl FnOnce(Reply<'_>) -> T,
     ) -> Option<T> {
         self.requests += 1;
-        let Self { crowd, person, headers: own, requests } = self;
+        let Self { crowd, person, headers: own, requests, .. } = self;
         let media = if body.is_empty() { "" } else { "Content-Type: application/json\r\n" };
         let request = format!(
             "{method} {path} HTTP/1.1\r\n{own}{headers}{media}Idempotency-Key: rush-{person}-{requests}\r\n\
@@ -273,6 +322,7 @@ fn found(reply: Reply<'_>) -> HoldResult {
         (201, _) => serde_json::from_slice(reply.body).map_or_else(|error| HoldResult::Wrong(format!("hold: {error}")), HoldResult::Seats),
         (409, "sale_round_changed") => HoldResult::Round(text_field(reply.body, "sale_round").map(str::to_owned)),
         (409, "nothing_fits") => HoldResult::Less,
+        (409, "limit_reached") => HoldResult::OverLimit,
         (409, "sold_out") => HoldResult::Nothing,
         (403, "admission_required") => HoldResult::TooLate,
         _ => HoldResult::Wrong(summarize("hold", &reply)),

@@ -83,7 +83,7 @@ impl Arrival {
     }
 }
 
-/// Somebody who tried to enter from the queue. Times count since the crowd gathered.
+/// Somebody who tried to enter from the queue, with their first turn. Times count since the crowd gathered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Visit {
     pub person: u32,

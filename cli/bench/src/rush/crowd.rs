@@ -2,6 +2,7 @@
 //! All tasks run on one thread.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
 use std::rc::Rc;
@@ -45,6 +46,8 @@ pub struct Crowd {
     /// People who tried to enter.
     pub visits: RefCell<Vec<Visit>>,
     pub purchases: RefCell<Vec<Purchase>>,
+    /// The accounts that touts used, each with its person.
+    pub tout_accounts: RefCell<BTreeMap<String, u32>>,
     began: Instant,
     senders: RefCell<Vec<Sender>>,
     sender_count: Cell<usize>,
@@ -64,6 +67,7 @@ impl Crowd {
             arrivals: RefCell::default(),
             visits: RefCell::default(),
             purchases: RefCell::default(),
+            tout_accounts: RefCell::default(),
             began: Instant::now(),
             senders: RefCell::default(),
             sender_count: Cell::new(0),

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use boxoffice_api::client::Client as Api;
 use boxoffice_cluster_config::payment::Payment;
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::merkle::TILE;
 use boxoffice_ledger::queue::unpack;
 use boxoffice_node::{new_id, secret};
@@ -62,6 +62,7 @@ pub async fn entries(staff: &Api, event: EventId) -> anyhow::Result<Vec<Entry>> 
             number: item["number"].as_u64().context("no number")?,
             threshold: hexadecimal(&item["threshold"]).context("no threshold")?,
             is_bypass: item["bypass"].as_bool().context("no bypass")?,
+            is_moved: item["moved"].as_bool().context("no moved")?,
         });
         anyhow::Ok(())
     };
@@ -75,9 +76,10 @@ pub async fn tickets(staff: &Api, event: EventId) -> anyhow::Result<Vec<Ticket>>
     let read = |item: &Value| {
         let id: TicketId = item["id"].as_str().context("no id")?.parse()?;
         let seat = item["seat"]["index"].as_u64().context("no seat")?;
+        let owner: UserId = item["owner"].as_str().context("no owner")?.parse()?;
         if item["state"] != "void" {
             // The low 16 bits are the ticket's number in its order.
-            tickets.push(Ticket { order: OrderId(id.0 & !0xffff), seat: u32::try_from(seat)? });
+            tickets.push(Ticket { order: OrderId(id.0 & !0xffff), seat: u32::try_from(seat)?, owner });
         }
         anyhow::Ok(())
     };

@@ -9,13 +9,13 @@ use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::merkle::Hash;
 
 use super::check::queue::{JoinList, admission, order_of_arrival, threshold};
-use super::check::sale::{Ticket, costs, payments, replicas, responses, seats, sold_out};
+use super::check::sale::{Ticket, costs, payments, replicas, responses, seats, sold_out, touts};
 use super::check::{Check, ObservedThreshold};
 use super::crowd::Crowd;
 use super::evidence::{self, Books};
 use super::observer::{Nodes, Usage};
 use super::people::Draw;
-use super::preparation::{PRICE, Sale};
+use super::preparation::{LIMIT, PRICE, Sale};
 use super::tally::Kind;
 use crate::client::Client;
 use boxoffice_node::new_id;
@@ -68,6 +68,7 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, cours
         Some(paid) => payments(&paid, &tickets, PRICE),
         None => Check { unchecked: Some("the payment provider is not the sandbox".into()), ..payments(&BTreeMap::new(), &[], PRICE) },
     });
+    checks.push(touts(&crowd.tout_accounts.take(), &tickets, LIMIT));
     let waiting = u64::from(sale.people).saturating_sub(visits.len() as u64);
     checks.push(sold_out(sale.seats.into(), tickets.len() as u64, waiting));
     let (digests, missing) = evidence::digests(nodes.clients()).await;

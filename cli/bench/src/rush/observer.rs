@@ -84,7 +84,12 @@ impl Observer {
 
 /// Reads a number of 16 hexadecimal digits.
 pub fn hexadecimal(value: &Value) -> Option<u64> {
-    u64::from_str_radix(value.as_str()?, 16).ok()
+    position(value.as_str()?)
+}
+
+/// Reads a position or a threshold.
+pub fn position(text: &str) -> Option<u64> {
+    u64::from_str_radix(text, 16).ok()
 }
 
 /// The resources that a node has used, including processes that were killed. What they used in their last second is missing.

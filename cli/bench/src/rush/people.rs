@@ -16,6 +16,13 @@ const NO_PLACE: u32 = u32::MAX;
 /// Set if a node told the person that they take part in the draw. Numbers are lower, because a queue has at most 2^30 people.
 const EARLY: u32 = 1 << 31;
 
+/// One in this many people is a tout.
+pub const TOUT_EVERY: u32 = 25;
+
+pub fn is_tout(person: u32) -> bool {
+    person % TOUT_EVERY == 1
+}
+
 /// A place in the join list, as a node told it to a person.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QueuePlace {

@@ -16,6 +16,9 @@ use crate::setup::{self, Cluster};
 /// The price of a seat, in cents.
 pub const PRICE: u64 = 5_000;
 
+/// The most seats for one person. Honest buyers want fewer.
+pub const LIMIT: usize = 6;
+
 /// People join another queue first, for a second per million people, within these bounds. At most this many of them do.
 const REHEARSAL_S: (u32, u32) = (2, 15);
 const REHEARSAL_PEOPLE: u32 = 1_000_000;
@@ -83,7 +86,7 @@ pub async fn rehearse(cluster: &Rc<Cluster>, staff: &mut Client, sale: &Sale, co
 /// Puts an event on sale that costs money.
 pub async fn put_on_sale(staff: &mut Client, sale: &Sale) -> anyhow::Result<EventId> {
     let (real, least) = HOLD_S;
-    let more = json!({"hold_ttl_s": (real / sale.speed).max(least) as u64});
+    let more = json!({"hold_ttl_s": (real / sale.speed).max(least) as u64, "per_user_limit": LIMIT});
     let event = setup::put_on_sale_with(staff, sale.seats, PRICE, more).await?;
     event.parse().context("the event's id is not valid")
 }

@@ -11,7 +11,7 @@ use super::observer::Usage;
 use super::plot::{Line, Plot, escaped, grouped};
 use super::preparation::Sale;
 use super::screen::clock;
-use super::tally::{Figures, KINDS, Kind};
+use super::tally::{Figures, KINDS, Kind, ToutTally};
 use super::timeline::{Mark, Second};
 use crate::EXIT_VIOLATION;
 
@@ -40,6 +40,7 @@ pub struct Outcome {
     abandoned: u32,
     in_vain: u32,
     retries: u64,
+    touts: ToutTally,
     /// For each person who joined early: CPU time of all nodes in microseconds, and bytes of log on the node that wrote most.
     join_cpu_us: f64,
     join_log_bytes: f64,
@@ -72,6 +73,7 @@ impl Outcome {
             abandoned: crowd.tally.abandoned.get(),
             in_vain: crowd.tally.in_vain.get(),
             retries: crowd.tally.retries.get(),
+            touts: crowd.tally.touts.clone(),
             join_cpu_us: per_join(joining.iter().map(|used| used.cpu_us).sum()),
             join_log_bytes: per_join(joining.iter().map(|used| used.log_bytes).max().unwrap_or(0)),
             own_cpu_us,
@@ -94,11 +96,15 @@ impl Outcome {
     /// Names and values of the figures for people.
     fn facts(&self) -> Vec<(String, String)> {
         let number = |number: u32| grouped(number.into());
+        let ToutTally { entered, further_turns, refused_holds, refused_moves } = &self.touts;
+        let [touts, turns, holds, moves] = [entered, further_turns, refused_holds, refused_moves].map(|count| number(count.get()));
         let mut facts = vec![
             ("people, seats, nodes".to_owned(), format!("{}, {}, {}", number(self.sale.people), number(self.sale.seats), self.nodes)),
             ("duration".to_owned(), format!("{} at {} times the speed of real buyers", clock(self.took()), self.sale.speed)),
             ("sold".to_owned(), format!("{} seats; {} holds were released", number(self.sold), number(self.abandoned))),
             ("entered and found nothing".to_owned(), number(self.in_vain)),
+            ("touts".to_owned(), format!("{touts} entered, and got {turns} further turns")),
+            ("refused to touts".to_owned(), format!("{holds} holds above the limit, {moves} moves to another account")),
         ];
         for (kind, figures) in Kind::ALL.into_iter().zip(self.figures) {
             let ms = |us: u64| us as f64 / 1000.0;
@@ -151,6 +157,12 @@ impl Outcome {
             "abandoned": self.abandoned,
             "in_vain": self.in_vain,
             "retries": self.retries,
+            "touts": {
+                "entered": self.touts.entered.get(),
+                "further_turns": self.touts.further_turns.get(),
+                "refused_holds": self.touts.refused_holds.get(),
+                "refused_moves": self.touts.refused_moves.get(),
+            },
             "requests": figures.collect::<serde_json::Map<_, _>>(),
             "join_cpu_us": self.join_cpu_us,
             "join_log_bytes": self.join_log_bytes,
@@ -228,6 +240,7 @@ mod tests {
             abandoned: 5,
             in_vain: 1,
             retries: 0,
+            touts: ToutTally::default(),
             join_cpu_us: 17.5,
             join_log_bytes: 18.5,
             own_cpu_us: 1_000_000,

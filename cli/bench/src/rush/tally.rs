@@ -43,6 +43,19 @@ impl Figures {
     }
 }
 
+/// What the touts tried.
+#[derive(Clone, Debug, Default)]
+pub struct ToutTally {
+    /// Touts who had a turn.
+    pub entered: Cell<u32>,
+    /// Turns that they got by joining again.
+    pub further_turns: Cell<u32>,
+    /// Holds that the limit refused.
+    pub refused_holds: Cell<u32>,
+    /// Sessions that did not move to a second account.
+    pub refused_moves: Cell<u32>,
+}
+
 type Times = [Histogram<u64>; KINDS];
 
 /// See the module.
@@ -60,14 +73,15 @@ pub struct Tally {
     pub in_vain: Cell<u32>,
     /// Requests that were sent again.
     pub retries: Cell<u64>,
+    pub touts: ToutTally,
     wrong: RefCell<BTreeMap<String, u64>>,
 }
 
 impl Default for Tally {
     fn default() -> Self {
         let times = || RefCell::new(from_fn(|_| Histogram::new_with_max(120_000_000, 3).expect("the bounds are legal")));
-        let (inside, sold, abandoned, in_vain, retries) = Default::default();
-        Self { whole: times(), recent: times(), inside, sold, abandoned, in_vain, retries, wrong: RefCell::default() }
+        let (inside, sold, abandoned, in_vain, retries, touts) = Default::default();
+        Self { whole: times(), recent: times(), inside, sold, abandoned, in_vain, retries, touts, wrong: RefCell::default() }
     }
 }
 

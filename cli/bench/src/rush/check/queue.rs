@@ -7,7 +7,7 @@ use boxoffice_ledger::merkle::{Hash, Tree};
 use boxoffice_ledger::queue::commitment;
 
 use super::{Arrival, Check, ObservedThreshold, Visit};
-use crate::rush::people::{Draw, People};
+use crate::rush::people::{Draw, People, is_tout};
 
 /// In the list by number: nobody was told this number.
 const NOBODY: u32 = u32::MAX;
@@ -20,6 +20,8 @@ pub struct Entry {
     /// The threshold at that time.
     pub threshold: u64,
     pub is_bypass: bool,
+    /// Whether the person had a session, which moved to another account.
+    pub is_moved: bool,
 }
 
 /// The join list, compared with what people were told. The ids are taken in order, and not kept.
@@ -120,14 +122,17 @@ pub fn admission(list: &JoinList<'_>, draw: &Draw, entries: &[Entry], visits: &[
     let mut check = Check::new("admission", "everyone who entered was in the join list, with a position below the threshold");
     let positions = draw.positions();
     let tried: BTreeMap<PersonId, &Visit> = visits.iter().map(|visit| (list.people.id(visit.person), visit)).collect();
-    let mut entered = BTreeSet::new();
-    for Entry { person, number, threshold, is_bypass } in entries {
+    let (mut entered, mut used) = (BTreeSet::new(), BTreeSet::new());
+    for Entry { person, number, threshold, is_bypass, is_moved } in entries {
         let position = draw.position(positions.as_ref(), *number, || *person);
         check.expect(position < *threshold, || format!("{person} entered at position {position:016x}, the threshold was {threshold:016x}"));
         check.expect(list.id(*number) == Some(*person), || format!("{person} entered with number {number}, which is not theirs"));
         check.expect(!is_bypass, || format!("{person} bypassed the queue"));
         check.expect(tried.contains_key(person), || format!("{person} is recorded, but never tried to enter"));
-        check.expect(entered.insert(*person), || format!("{person} entered twice"));
+        // Only touts join again or move their sessions.
+        let may_return = tried.get(person).is_some_and(|visit| is_tout(visit.person));
+        let (is_first, is_new_place) = (entered.insert(*person), used.insert(*number));
+        check.expect(is_first || (may_return && (is_new_place || *is_moved)), || format!("{person} entered twice"));
     }
     for visit in visits.iter().filter(|visit| visit.ended.is_some()) {
         check.expect(entered.contains(&list.people.id(visit.person)), || format!("person {} entered, but is not recorded", visit.person));
@@ -146,7 +151,8 @@ pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[O
         let (one, next) = (pair[0].threshold, pair[1].threshold);
         check.expect(one <= next, || format!("it was {one:016x}, and at {:?} it was {next:016x}", pair[1].begun));
     }
-    let recorded: BTreeMap<PersonId, u64> = entries.iter().map(|entry| (entry.person, entry.threshold)).collect();
+    // The first entry of each person.
+    let recorded: BTreeMap<PersonId, u64> = entries.iter().rev().map(|entry| (entry.person, entry.threshold)).collect();
     for visit in visits {
         let Some(&threshold) = recorded.get(&people.id(visit.person)) else { continue };
         let before = seen[..seen.partition_point(|seen| seen.ended < visit.begun)].last();

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::ids::{OrderId, UserId};
 
 use super::{Check, Purchase};
 use crate::rush::observer::Usage;
@@ -21,13 +21,14 @@ const MEMORY_BYTES_OTHER: u64 = 256 << 20;
 pub struct Ticket {
     pub order: OrderId,
     pub seat: u32,
+    pub owner: UserId,
 }
 
 /// Checks that each seat has one ticket, of the buyer who was told so. `maps` has the sold seats that each node shows.
 pub fn seats(purchases: &[Purchase], tickets: &[Ticket], maps: &[(String, BTreeSet<u32>)]) -> Check {
     let mut check = Check::new("seats", "no seat was sold twice, every sale has its tickets, and every node shows them");
     let mut owners = BTreeMap::new();
-    for Ticket { order, seat } in tickets {
+    for Ticket { order, seat, .. } in tickets {
         let other = owners.insert(*seat, *order);
         check.expect(other.is_none(), || format!("seat {seat} has tickets of {order} and another order"));
     }
@@ -63,6 +64,19 @@ pub fn payments(paid: &BTreeMap<OrderId, u64>, tickets: &[Ticket], price: u64) -
     for order in paid.keys().chain(due.keys().filter(|order| !paid.contains_key(*order))) {
         let (paid, due) = (paid.get(order).copied().unwrap_or(0), due.get(order).copied().unwrap_or(0));
         check.expect(paid == due, || format!("{order}: {paid} was paid for tickets of {due}"));
+    }
+    check
+}
+
+/// Checks that no tout owns more tickets than the limit, with all accounts together. `accounts` has the person of each of them.
+pub fn touts(accounts: &BTreeMap<String, u32>, tickets: &[Ticket], limit: usize) -> Check {
+    let mut check = Check::new("touts", "no tout got more tickets than the limit, with all their accounts");
+    let mut owned: BTreeMap<u32, usize> = accounts.values().map(|person| (*person, 0)).collect();
+    for person in tickets.iter().filter_map(|ticket| accounts.get(&ticket.owner.to_string())) {
+        *owned.entry(*person).or_default() += 1;
+    }
+    for (person, count) in owned {
+        check.expect(count <= limit, || format!("person {person} has {count} tickets, and the limit is {limit}"));
     }
     check
 }

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use boxoffice_api::pass::Passes;
-use boxoffice_ledger::ids::{EventId, OrderId, PersonId};
+use boxoffice_ledger::ids::{EventId, OrderId, PersonId, UserId};
 use boxoffice_ledger::merkle::{Hash, Tree};
 use boxoffice_ledger::queue::{FIRST_LATE, commitment};
 
 use super::queue::{Entry, JoinList, admission, order_of_arrival, threshold};
-use super::sale::{Digests, Ticket, costs, payments, replicas, responses, seats, sold_out};
+use super::sale::{Digests, Ticket, costs, payments, replicas, responses, seats, sold_out, touts};
 use super::{Arrival, Check, ObservedThreshold, Purchase, Visit};
 use crate::rush::observer::Usage;
 use crate::rush::people::{Draw, People, QueuePlace};
@@ -109,7 +109,7 @@ const fn second(second: u64) -> Duration {
 /// Persons 0 and 8 enter in the seconds 10 and 20.
 fn entered(people: &People, draw: &Draw) -> (Vec<Entry>, Vec<Visit>, Vec<ObservedThreshold>) {
     let first = draw.position(draw.positions().as_ref(), 0, || people.id(0)) + 1;
-    let entry = |person, number, threshold| Entry { person, number, threshold, is_bypass: false };
+    let entry = |person, number, threshold| Entry { person, number, threshold, is_bypass: false, is_moved: false };
     let entries = vec![entry(people.id(0), 0, first), entry(people.id(8), 8, FIRST_LATE + 1)];
     let visit = |person, at| Visit { person, begun: second(at), ended: Some(second(at + 1)) };
     let seen = |at, threshold| ObservedThreshold { begun: second(at), ended: second(at + 1), threshold };
@@ -135,6 +135,29 @@ fn people_who_should_not_have_entered_are_found() {
     assert_eq!(broken(&|_, visits| visits.truncate(1)), 1, "somebody who never came");
     assert_eq!(broken(&|entries, _| entries.truncate(1)), 1, "somebody is not recorded");
     assert_eq!(broken(&|entries, _| entries.push(entries[1])), 1, "twice");
+}
+
+#[test]
+fn a_tout_enters_again_only_with_a_new_place_or_a_moved_session() {
+    let people = people();
+    let ids = [ids(&people), vec![people.id(1)]].concat();
+    let (draw, list) = (draw(&ids), list_of(&people, &ids));
+    let visits = [Visit { person: 1, begun: second(1), ended: Some(second(2)) }];
+    let entry = |number, is_moved| Entry { person: people.id(1), number, threshold: u64::MAX, is_bypass: false, is_moved };
+    let violated = |next| admission(&list, &draw, &[entry(1, false), next], &visits).violated;
+    assert_eq!([entry(10, false), entry(1, true), entry(1, false)].map(violated), [0, 0, 1]);
+}
+
+#[test]
+fn a_tout_with_more_than_the_limit_is_found() {
+    let accounts = BTreeMap::from([(1, 26), (2, 26), (3, 51), (4, 76)].map(|(user, person)| (UserId(user).to_string(), person)));
+    let check = |owners: &[u128]| {
+        let tickets: Vec<_> = (0..).zip(owners).map(|(seat, owner)| Ticket { order: OrderId(0), seat, owner: UserId(*owner) }).collect();
+        touts(&accounts, &tickets, 2)
+    };
+    let right = check(&[1, 2, 3, 3, 9]);
+    assert_eq!((right.checked, right.violated), (3, 0));
+    assert_eq!(check(&[1, 1, 2, 3]).violations, ["person 26 has 3 tickets, and the limit is 2"], "no account is above the limit");
 }
 
 #[test]
@@ -167,11 +190,11 @@ fn a_late_number_before_an_earlier_one_is_found() {
 #[test]
 fn seats_that_are_sold_twice_or_not_at_all_are_found() {
     let order = |number: u128| OrderId(number << 16);
-    let tickets = [(1, 0), (1, 1), (2, 5)].map(|(number, seat)| Ticket { order: order(number), seat });
+    let tickets = [(1, 0), (1, 1), (2, 5)].map(|(number, seat)| Ticket { order: order(number), seat, owner: UserId(number) });
     let purchases = [(Some(order(1)), vec![0, 1]), (None, vec![5, 6])].map(|(order, seats)| Purchase { order, seats });
     let maps = [("node 1".to_owned(), BTreeSet::from([0, 1, 5]))];
     assert_eq!(seats(&purchases, &tickets, &maps).violated, 0);
-    let again = [&tickets[..], &[Ticket { order: order(3), seat: 5 }]].concat();
+    let again = [&tickets[..], &[Ticket { order: order(3), seat: 5, owner: UserId(3) }]].concat();
     assert_eq!(seats(&purchases, &again, &maps).violated, 1);
     assert_eq!(seats(&purchases, &tickets[1..], &[]).violated, 1, "a sale without its ticket");
     assert_eq!(seats(&purchases[..1], &tickets, &maps).violated, 1, "a ticket that nobody paid");
