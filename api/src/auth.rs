@@ -45,6 +45,9 @@ pub struct Tokens {
     secret: [u8; 32],
     /// The key for holders of the cluster's secret.
     standing: SigningKey,
+    /// The key for what queues publish. It is never rotated, because a saved state must stay evidence for months. No token is valid
+    /// with it.
+    queues: SigningKey,
     ring: RwLock<Arc<Ring>>,
     validation: Validation,
     cache_key: [u8; 32],
@@ -96,6 +99,7 @@ impl Tokens {
             cluster: cluster.into(),
             secret: *secret,
             standing: SigningKey::cluster_key(secret)?,
+            queues: SigningKey::queue_key(secret)?,
             ring: RwLock::new(Arc::new(Ring::new(secret, &[KeyEpoch::default()])?)),
             validation,
             cache_key: blake3::derive_key("boxoffice 2026 token cache", secret),
@@ -185,17 +189,15 @@ impl Tokens {
         Some(seen.grant)
     }
 
-    /// Signs a text with the newest key. Returns the id of the key and the signature in base64url.
-    pub fn sign_text(&self, text: &[u8]) -> Result<String, KeyError> {
-        let ring = Arc::clone(&self.ring.read());
-        let key = ring.newest();
-        Ok(format!("{}.{}", key.id, jsonwebtoken::crypto::sign(text, &key.signing, Algorithm::EdDSA)?))
+    /// Signs the state or the terms of a queue. Returns the id of the key and the signature in base64url.
+    pub fn sign_queue_text(&self, text: &[u8]) -> Result<String, KeyError> {
+        Ok(format!("{}.{}", self.queues.id, jsonwebtoken::crypto::sign(text, &self.queues.signing, Algorithm::EdDSA)?))
     }
 
     /// The public keys, as `GET /.well-known/jwks.json` lists them.
     pub fn public_keys(&self) -> Vec<Value> {
         let ring = Arc::clone(&self.ring.read());
-        ring.keys().chain([&self.standing]).map(SigningKey::public).collect()
+        ring.keys().chain([&self.standing, &self.queues]).map(SigningKey::public).collect()
     }
 
     fn is_valid(&self, token: &VerifiedToken, now_s: u64) -> bool {

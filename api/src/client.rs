@@ -20,7 +20,10 @@ use serde_json::{Value, json};
 
 pub use import::{IMPORT_BATCH, ImportTerms};
 pub use prices::{LevelPrice, Prices, parse_time, read_policy};
-pub use queue::{OwnPlace, PublishedQueue, QueueAudit, QueueClosing, QueueDraw, QueueDrawResult, QueueEntry, QueueRecord};
+pub use queue::{
+    OwnPlace, PromisedTerms, PublishedQueue, QueueAudit, QueueCloseTime, QueueClosing, QueueDraw, QueueDrawResult, QueueEntry, QueueKeys,
+    QueueRecord, Saved, SignatureError,
+};
 pub use stream::Events;
 pub use types::{Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, Ticket, User, WaitlistEntry};
 
@@ -172,6 +175,11 @@ impl Client {
     /// Posts to a path with an idempotency key.
     pub async fn post(&self, path: &str, body: &Value, key: &str) -> Result<Value, ClientError> {
         self.call(Method::POST, path, Some(body.to_string().into_bytes()), Some(key)).await
+    }
+
+    /// Like [`Client::post`], but returns the body as it was sent: it may be signed.
+    pub async fn post_for_bytes(&self, path: &str, body: &Value, key: &str) -> Result<Bytes, ClientError> {
+        Ok(self.send(Method::POST, path, Some(("application/json", body.to_string().into_bytes())), Some(key)).await?.bytes)
     }
 
     /// Uploads a JPEG image and returns its id.

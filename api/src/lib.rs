@@ -12,6 +12,7 @@ pub mod api;
 pub mod auth;
 pub mod backend;
 pub mod bare_handler;
+pub mod beacon;
 pub mod cache;
 pub mod change_message;
 pub mod changes;

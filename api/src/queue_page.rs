@@ -1,5 +1,5 @@
 //! The public state of queues, which everyone who waits asks for again and again. Each node renders and signs it at most once per second,
-//! and serves it from memory.
+//! and serves it from memory. The terms and the draw change only a few times, so each version is signed once.
 
 use std::sync::Arc;
 
@@ -30,32 +30,46 @@ pub struct QueuePage {
 }
 
 /// The pages that a node keeps in memory.
-pub struct QueuePages(Cache<EventId, Arc<QueuePage>>);
+pub struct QueuePages {
+    states: Cache<EventId, Arc<QueuePage>>,
+    /// The signatures of terms, by the hash of their text.
+    signatures: Cache<blake3::Hash, String>,
+}
 
 impl Default for QueuePages {
     fn default() -> Self {
-        Self(Cache::new(QUEUES_MAX))
+        Self { states: Cache::new(QUEUES_MAX), signatures: Cache::new(QUEUES_MAX) }
     }
 }
 
 impl QueuePages {
     /// The page of an event's queue, unless it is too old.
     pub fn get(&self, event: EventId, now_us: u64) -> Option<Arc<QueuePage>> {
-        self.0.get(&event).filter(|page| now_us.abs_diff(page.rendered_us) < TTL_US)
+        self.states.get(&event).filter(|page| now_us.abs_diff(page.rendered_us) < TTL_US)
     }
 
     /// Renders a queue, signs it and keeps the page.
     pub fn put(&self, event: EventId, queue: &impl Serialize, tokens: &Tokens, now_us: u64) -> Result<Arc<QueuePage>, KeyError> {
-        let mut body = serde_json::to_vec(queue).unwrap_or_default();
-        // The signature covers everything before it.
-        body.pop();
-        let signature = tokens.sign_text(&body)?;
+        let mut body = signed_part(queue);
+        let signature = tokens.sign_queue_text(&body)?;
         body.extend_from_slice(format!(",\"signature\":\"{signature}\"}}").as_bytes());
         let tag = format!("\"{}\"", headers::content_version(&body));
         let tag = HeaderValue::try_from(tag).unwrap_or(HeaderValue::from_static("\"\""));
         let page = Arc::new(QueuePage { body: body.into(), tag, rendered_us: now_us });
-        self.0.put(event, Arc::clone(&page));
+        self.states.put(event, Arc::clone(&page));
         Ok(page)
+    }
+
+    /// The signature that follows these terms, as their last member.
+    pub fn sign_terms(&self, terms: &impl Serialize, tokens: &Tokens) -> Result<String, KeyError> {
+        let text = signed_part(terms);
+        let hash = blake3::hash(&text);
+        if let Some(signature) = self.signatures.get(&hash) {
+            return Ok(signature);
+        }
+        let signature = tokens.sign_queue_text(&text)?;
+        self.signatures.put(hash, signature.clone());
+        Ok(signature)
     }
 }
 
@@ -75,4 +89,11 @@ impl QueuePage {
         }
         response
     }
+}
+
+/// The JSON text of an object without its closing brace: a signature covers everything before it.
+fn signed_part(object: &impl Serialize) -> Vec<u8> {
+    let mut text = serde_json::to_vec(object).unwrap_or_default();
+    text.pop();
+    text
 }

@@ -11,6 +11,7 @@ use boxoffice_ledger::ids::{
 };
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::queue::drand;
 use boxoffice_ledger::time::Timestamp;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::Error as _;
@@ -206,6 +207,12 @@ impl TextForm for ChangeId {
 impl TextForm for Hash {
     fn pattern() -> String {
         "^[0-9a-f]{64}$".into()
+    }
+}
+
+impl TextForm for drand::Signature {
+    fn pattern() -> String {
+        "^[0-9a-f]{96}$".into()
     }
 }
 

@@ -59,6 +59,9 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     for exposed in boxoffice_node::permissions::exposed(&config) {
         eprintln!("note: {exposed}, so other users have access: run chmod go= on it");
     }
+    if let Some(warning) = boxoffice_node::check_beacon(&config.beacon)? {
+        eprintln!("note: {warning}");
+    }
     boxoffice_node::backup::location::Location::of_config(&config.backup, &config.data_dir)?;
     config.media.s3.as_ref().map(boxoffice_node::media::open_bucket).transpose()?;
     for note in boxoffice_node::certificates::check(&config)? {

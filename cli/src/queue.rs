@@ -6,14 +6,13 @@ use std::process::ExitCode;
 
 use anyhow::Context as _;
 use boxoffice_api::client::QueueDraw;
-use boxoffice_ledger::queue::{BEACON_DELAY, drand};
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::queue::drand;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
 use super::connection::Connection;
 use super::list::{percent, print_object};
-use super::output::{Output, format_time};
+use super::output::Output;
 use super::write::{Attempt, Consent, definite_result};
 
 /// Works with queues.
@@ -29,6 +28,7 @@ pub enum QueueCommand {
     /// Show the state of a queue, as everyone can see it.
     #[command(after_help = "Examples:\n  boxoffice queue show evt_01k8...\n  \
                       boxoffice queue show evt_01k8... -o json > state.json   # signed; for queue verify --saved\n  \
+                      boxoffice queue show evt_01k8... --terms -o json > terms.json   # the same\n  \
                       boxoffice queue show evt_01k8... --staff")]
     Show(ShowArgs),
     /// Pause a queue: nobody enters, and people who have entered can finish.
@@ -43,15 +43,15 @@ pub enum QueueCommand {
     /// Let a person enter without waiting, and mail them a code. For people who cannot wait or be quick.
     #[command(after_help = "Example:\n  boxoffice queue bypass evt_01k8... --email ada@example.com --reason 'Needs an assistant.'")]
     Bypass(BypassArgs),
-    /// Enter the value of the public beacon, which performs the draw. Cannot be undone. The nodes fetch the value of `drand quicknet`, so
-    /// this is only needed if they cannot.
-    #[command(after_help = "Examples:\n  boxoffice queue beacon evt_01k8...   # which value is needed\n  \
-                      boxoffice queue beacon evt_01k8... 07ab34...")]
+    /// Enter drand's signature of the round, which performs the draw. The nodes fetch it, so this is only needed if they cannot. They
+    /// refuse any other signature.
+    #[command(after_help = "Examples:\n  boxoffice queue beacon evt_01k8...   # where the signature is published\n  \
+                      boxoffice queue beacon evt_01k8... b44679b9...")]
     Beacon(BeaconArgs),
     /// Recompute the draw and the order in which people entered, from public data. Exits with 8 if there is a contradiction, with 9 if
     /// something could not be checked.
     #[command(after_help = "Examples:\n  boxoffice queue verify evt_01k8...\n  \
-                      boxoffice queue verify evt_01k8... --pass pass.txt --saved state.json")]
+                      boxoffice queue verify evt_01k8... --pass pass.txt --saved terms.json --saved state.json")]
     Verify(verify::VerifyArgs),
 }
 
@@ -95,8 +95,8 @@ pub struct CreateArgs {
     /// The time after the opening within which all pages ask for their turn once. Default: 30.
     #[arg(long, value_name = "SECONDS")]
     spread: Option<u64>,
-    /// The name of a public beacon. Its value goes into the draw, so that nobody can influence it. The nodes fetch the value of
-    /// `drand quicknet`. You must enter those of others.
+    /// The public beacon whose value goes into the draw, so that nobody knows the result while people join. The only one is
+    /// `drand quicknet`.
     #[arg(long, value_name = "NAME")]
     beacon: Option<String>,
 }
@@ -109,6 +109,9 @@ pub struct ShowArgs {
     /// Show what only staff see instead: how many people are inside, and the key for partners.
     #[arg(long)]
     staff: bool,
+    /// Show the terms, the commitment, the close and the draw instead.
+    #[arg(long, conflicts_with = "staff")]
+    terms: bool,
 }
 
 /// Arguments of commands that control a queue.
@@ -151,12 +154,10 @@ pub struct BeaconArgs {
     connection: Connection,
     #[command(flatten)]
     attempt: Attempt,
-    #[command(flatten)]
-    consent: Consent,
     /// The event's id.
     event: String,
-    /// The beacon's value. Without it, the command prints which one is needed.
-    value: Option<String>,
+    /// The round's signature. Without it, the command prints where drand publishes it.
+    signature: Option<String>,
 }
 
 /// Runs a command.
@@ -205,20 +206,27 @@ async fn create(args: CreateArgs) -> anyhow::Result<()> {
     }
     let Common { connection, output, event } = args.common;
     let key = args.attempt.key();
-    let made = definite_result(&key, connection.client()?.post(&format!("{}/create", path(&event)), &body, &key).await)?;
-    print_object(output, &made);
+    let made = definite_result(&key, connection.client()?.post_for_bytes(&format!("{}/create", path(&event)), &body, &key).await)?;
+    print_signed(output, &made)?;
     eprintln!("next: boxoffice queue show {event}");
     Ok(())
 }
 
 async fn show(args: &ShowArgs) -> anyhow::Result<()> {
     let Common { connection, output, event } = &args.common;
-    let path = if args.staff { format!("{}/status", path(event)) } else { path(event) };
-    let client = connection.client()?;
+    let part = match (args.staff, args.terms) {
+        (true, _) => "/status",
+        (_, true) => "/draw",
+        _ => "",
+    };
+    print_signed(*output, &connection.client()?.get_bytes(&format!("{}{part}", path(event))).await?)
+}
+
+/// Prints a response. As JSON it is unchanged, because a signature covers the exact text.
+fn print_signed(output: Output, text: &[u8]) -> anyhow::Result<()> {
     match output {
-        Output::Table => print_object(Output::Table, &client.get(&path).await?),
-        // The signature covers the exact text.
-        Output::Json | Output::Jsonl => println!("{}", String::from_utf8_lossy(&client.get_bytes(&path).await?)),
+        Output::Table => print_object(output, &serde_json::from_slice(text).context("cannot read the response")?),
+        Output::Json | Output::Jsonl => println!("{}", String::from_utf8_lossy(text)),
     }
     Ok(())
 }
@@ -231,29 +239,17 @@ async fn control(args: &ControlArgs, verb: &str, body: Value) -> anyhow::Result<
     Ok(())
 }
 
-/// Which value of a beacon goes into the draw of a list that was closed at this time.
-fn beacon_round(beacon: &str, closed: Timestamp) -> String {
-    match drand::round(beacon, closed) {
-        Some(round) => format!("the randomness of round {round} of {beacon}, see {}", drand::url(round)),
-        None => format!("the first value of {beacon} after {}", format_time(closed.plus(BEACON_DELAY))),
-    }
-}
-
 async fn beacon(args: &BeaconArgs) -> anyhow::Result<()> {
     let (client, path) = (args.connection.client()?, path(&args.event));
     let draw: QueueDraw = serde_json::from_value(client.get(&format!("{path}/draw")).await?).context("cannot read the draw")?;
-    let name = draw.beacon.context("the draw of this queue has no beacon")?;
-    let closing = draw.closing.context("early joining has not ended yet")?;
-    let wanted = beacon_round(&name, closing.at);
-    let Some(value) = &args.value else {
-        println!("{wanted}");
+    anyhow::ensure!(draw.terms.beacon.is_some(), "the draw of this queue has no beacon");
+    let round = drand::round(draw.closing.context("early joining has not ended yet")?.at);
+    let Some(signature) = &args.signature else {
+        println!("the signature of round {round} of {}, see {}", drand::NAME, drand::url(round));
         return Ok(());
     };
-    if !args.consent.confirm(&format!("perform the draw permanently, with {value} as {wanted}"))? {
-        return Ok(());
-    }
     let key = args.attempt.key();
-    definite_result(&key, client.post(&format!("{path}/beacon"), &json!({"value": value}), &key).await)?;
+    definite_result(&key, client.post(&format!("{path}/beacon"), &json!({"signature": signature}), &key).await)?;
     eprintln!("next: boxoffice queue verify {}", args.event);
     Ok(())
 }

@@ -8,14 +8,18 @@ use crate::payment::is_safe;
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Beacon {
-    /// HTTP servers of drand, in the order in which they are asked. If the list is empty, staff must enter the values.
+    /// HTTP servers of drand, in the order in which they are asked. If the list is empty, staff must enter the signatures.
     pub endpoints: Vec<String>,
+    /// For tests: the key of a beacon that stands in for drand quicknet, as hexadecimal digits. Its owner can choose the result of a draw,
+    /// so `boxoffice queue verify` reports such a draw as a contradiction, unless it is given the key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub public_key: Option<String>,
 }
 
 impl Default for Beacon {
     fn default() -> Self {
         let public = ["https://api.drand.sh", "https://drand.cloudflare.com", "https://api2.drand.sh", "https://api3.drand.sh"];
-        Self { endpoints: public.map(str::to_owned).into() }
+        Self { endpoints: public.map(str::to_owned).into(), public_key: None }
     }
 }
 

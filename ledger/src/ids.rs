@@ -315,7 +315,7 @@ impl core::str::FromStr for PersonId {
 }
 
 /// Parses `N` bytes as lower-case hexadecimal digits.
-pub(crate) fn hex_bytes<const N: usize>(text: &str) -> Result<[u8; N], IdError> {
+pub fn hex_bytes<const N: usize>(text: &str) -> Result<[u8; N], IdError> {
     let digits = Some(text.as_bytes()).filter(|digits| digits.len() == 2 * N).ok_or(IdError)?;
     let mut bytes = [0_u8; N];
     for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {

@@ -74,6 +74,3 @@ pub const QUEUE_SESSION_RANGE: (Millis, Millis) = (Millis::from_secs(10), Millis
 
 /// The longest time in which all pages ask for their turn once after the opening.
 pub const QUEUE_SPREAD_MAX: Millis = Millis::from_mins(10);
-
-/// The longest name or value of a public beacon, in bytes.
-pub const QUEUE_BEACON_BYTES_MAX: usize = 255;

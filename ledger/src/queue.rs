@@ -20,7 +20,7 @@ use ring::hmac;
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use crate::ids::{PersonId, UserId};
-use crate::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX};
+use crate::limits::{QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX};
 use crate::merkle::{Hash, sha256};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -89,7 +89,7 @@ pub struct QueueTerms {
     /// nothing.
     #[n(6)]
     pub spread: Millis,
-    /// The public random value that goes into the draw, such as [`drand::NAME`]; `None` = the draw has no beacon.
+    /// The public random value that goes into the draw: [`drand::NAME`]; `None` = the draw has no beacon.
     #[n(7)]
     pub beacon: Option<String>,
 }
@@ -113,8 +113,8 @@ impl QueueTerms {
         if self.spread > QUEUE_SPREAD_MAX {
             return Some(("/spread", format!("{} ms: at most 10 minutes are allowed", self.spread.0)));
         }
-        let is_named = self.beacon.as_ref().is_none_or(|name| (1..=QUEUE_BEACON_BYTES_MAX).contains(&name.len()));
-        (!is_named).then(|| ("/beacon", format!("a name of 1 to {QUEUE_BEACON_BYTES_MAX} bytes")))
+        let is_known = self.beacon.as_ref().is_none_or(|name| name == drand::NAME);
+        (!is_known).then(|| ("/beacon", format!("the only beacon is {}", drand::NAME)))
     }
 
     /// The length of a session in seconds.
@@ -290,6 +290,6 @@ mod tests {
         assert_eq!(fault(|terms| terms.session = Millis::from_mins(61)), Some("/session"));
         assert_eq!(fault(|terms| terms.spread = Millis::from_mins(11)), Some("/spread"));
         assert_eq!(fault(|terms| terms.beacon = Some(String::new())), Some("/beacon"));
-        assert_eq!(fault(|terms| terms.beacon = Some("x".repeat(256))), Some("/beacon"));
+        assert_eq!(fault(|terms| terms.beacon = Some("lottery".into())), Some("/beacon"));
     }
 }

@@ -1,10 +1,10 @@
-//! Fetches the values of drand, which go into the draws of queues. A server can lie: the node checks that a value follows from its
-//! signature, but not who signed it. The round is public, so everyone can compare the value of a draw with the one that drand published
-//! (`boxoffice queue verify`).
+//! Fetches the signatures of drand, whose hashes go into the draws of queues. No server is trusted: a signature counts only if the beacon's
+//! key made it for the round.
 
 use anyhow::{Context as _, bail, ensure};
+use boxoffice_api::beacon::BeaconKey;
 use boxoffice_cluster_config::beacon::Beacon as Settings;
-use boxoffice_ledger::queue::drand;
+use boxoffice_ledger::queue::drand::{self, Signature};
 use serde_json::Value;
 
 use crate::payment::http;
@@ -12,13 +12,30 @@ use crate::payment::http;
 /// The longest response. Usually, it has about 200 bytes.
 const RESPONSE_BYTES_MAX: usize = 4096;
 
+/// The warning for a node with a test key.
+const TEST_KEY: &str = "beacon.public_key is set, so draws with a beacon do not use drand and prove nothing: remove it, except for tests";
+
+/// Checks the section `[beacon]`. Returns a warning if it has a test key.
+///
+/// # Errors
+/// When `beacon.public_key` is not a key.
+pub fn check(settings: &Settings) -> anyhow::Result<Option<&'static str>> {
+    Ok((Beacon::new(settings)?.key != BeaconKey::default()).then_some(TEST_KEY))
+}
+
 pub struct Beacon {
     endpoints: Vec<String>,
+    key: BeaconKey,
 }
 
 impl Beacon {
-    pub fn new(settings: &Settings) -> Self {
-        Self { endpoints: settings.endpoints.iter().map(|url| url.trim_end_matches('/').to_owned()).collect() }
+    pub fn new(settings: &Settings) -> anyhow::Result<Self> {
+        let key = settings.public_key.as_deref().map(str::parse).transpose().context("cannot read beacon.public_key")?.unwrap_or_default();
+        Ok(Self { endpoints: settings.endpoints.iter().map(|url| url.trim_end_matches('/').to_owned()).collect(), key })
+    }
+
+    pub fn has_signed(&self, round: u64, signature: &Signature) -> bool {
+        self.key.has_signed(round, signature)
     }
 
     /// Whether there is a server to ask.
@@ -26,21 +43,30 @@ impl Beacon {
         !self.endpoints.is_empty()
     }
 
-    /// The value of a round, from the first server that returns it.
+    /// The checked signature of a round, from the first server that returns it.
     ///
     /// # Errors
     /// When no server does. The error has the reason of each.
-    pub async fn value(&self, round: u64) -> anyhow::Result<String> {
+    pub async fn signature(&self, round: u64) -> anyhow::Result<Signature> {
         // Nodes need a value once in weeks, so they do not keep the client.
         let client = http::client(&self.endpoints).context("cannot create an HTTP client")?;
         let mut reasons = Vec::new();
         for endpoint in &self.endpoints {
-            match fetch(&client, &format!("{endpoint}{}", drand::path(round))).await.and_then(|body| value_in(&body, round)) {
-                Ok(value) => return Ok(value),
+            match fetch(&client, &format!("{endpoint}{}", drand::path(round))).await.and_then(|body| self.signature_in(&body, round)) {
+                Ok(signature) => return Ok(signature),
                 Err(error) => reasons.push(format!("{endpoint}: {error:#}")),
             }
         }
         bail!(reasons.join("; "))
+    }
+
+    /// The checked signature in a response.
+    fn signature_in(&self, body: &[u8], round: u64) -> anyhow::Result<Signature> {
+        let body: Value = serde_json::from_slice(body).context("the response is not JSON")?;
+        ensure!(body["round"] == round, "the response is about another round");
+        let signature = body["signature"].as_str().and_then(|text| text.parse().ok()).context("the response has no signature")?;
+        ensure!(self.has_signed(round, &signature), "the signature is not the beacon's");
+        Ok(signature)
     }
 }
 
@@ -52,15 +78,6 @@ async fn fetch(client: &reqwest::Client, url: &str) -> anyhow::Result<Vec<u8>> {
         body.extend_from_slice(&chunk);
     }
     Ok(body)
-}
-
-/// The value in a response, as text.
-fn value_in(body: &[u8], round: u64) -> anyhow::Result<String> {
-    let body: Value = serde_json::from_slice(body).context("the response is not JSON")?;
-    ensure!(body["round"] == round, "the response is about another round");
-    let value = body["signature"].as_str().and_then(drand::value).context("the response has no signature")?.to_string();
-    ensure!(body["randomness"] == value, "the value does not follow from its signature");
-    Ok(value)
 }
 
 #[cfg(test)]
@@ -93,13 +110,23 @@ mod tests {
         url
     }
 
+    fn beacon(endpoints: &[String]) -> Beacon {
+        Beacon::new(&Settings { endpoints: endpoints.to_vec(), public_key: None }).unwrap()
+    }
+
+    #[test]
+    fn only_a_valid_key_replaces_that_of_drand() {
+        assert_eq!(check(&Settings::default()).unwrap(), None);
+        assert!(check(&Settings { public_key: Some("07ab".into()), ..Settings::default() }).is_err());
+    }
+
     #[tokio::test]
     async fn the_first_right_value_counts() {
         let wrong = [
             ("<html>".to_owned(), "is not JSON"),
             (ROUND.replace("1000", "1001"), "is about another round"),
             (ROUND.replace("\"b44", "\"b4"), "has no signature"),
-            (ROUND.replace("\"fe2", "\"fe3"), "does not follow from its signature"),
+            (ROUND.replace("\"b44", "\"944"), "is not the beacon's"),
             ("x".repeat(5000), "is too long"),
         ];
         let (mut endpoints, mut reasons) = (Vec::new(), Vec::new());
@@ -107,13 +134,13 @@ mod tests {
             endpoints.push(server(body).await);
             reasons.push(reason);
         }
-        let error = Beacon::new(&Settings { endpoints: endpoints.clone() }).value(1000).await.unwrap_err().to_string();
+        let error = beacon(&endpoints).signature(1000).await.unwrap_err().to_string();
         assert!(error.split("; ").zip(&reasons).all(|(error, reason)| error.contains(reason)), "{error}");
         assert_eq!(error.split("; ").count(), reasons.len(), "{error}");
 
         endpoints.push(server(ROUND.to_owned()).await);
-        let beacon = Beacon::new(&Settings { endpoints });
-        assert_eq!(beacon.value(1000).await.unwrap(), "fe290beca10872ef2fb164d2aa4442de4566183ec51c56ff3cd603d930e54fdd");
-        assert!(beacon.value(999).await.unwrap_err().to_string().contains("404"));
+        let beacon = beacon(&endpoints);
+        assert_eq!(beacon.signature(1000).await.unwrap().value(), "fe290beca10872ef2fb164d2aa4442de4566183ec51c56ff3cd603d930e54fdd");
+        assert!(beacon.signature(999).await.unwrap_err().to_string().contains("404"));
     }
 }

@@ -44,6 +44,7 @@ mod tickets;
 mod webhooks;
 mod workers;
 
+pub use beacon::check as check_beacon;
 pub use credentials::first_admin_token;
 pub use event_lists::local_time;
 pub use mail::open as open_mailer;

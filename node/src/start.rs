@@ -71,6 +71,9 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     for exposed in crate::permissions::exposed(&config) {
         tracing::warn!(%exposed, "other users have access: run chmod go= on it");
     }
+    if let Some(warning) = crate::beacon::check(&config.beacon)? {
+        tracing::warn!("{warning}");
+    }
     let door = reserve(&config.http).await.with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     let certificates = Arc::new(Certificates::open(&config)?);
     let (provider, pacer) = payment::open(&config)?;
@@ -202,7 +205,7 @@ pub(crate) fn assemble(
         archive,
         archiving: Archiving::new(config.archive.after_days),
         joins: config.groups.event_groups().map(|group| (group, Joins::default())).collect(),
-        beacon: Beacon::new(&config.beacon),
+        beacon: Beacon::new(&config.beacon)?,
         provider: outside.provider,
         pacer: outside.pacer,
         payment_events: payment::health::EventStats::default(),

@@ -6,8 +6,8 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::merkle::{Hash, leaf, root, root_by_path};
 use boxoffice_ledger::queue::{Positions, commitment, drand, late_position, seed, unpack};
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::drand::value;
-use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::drand::{invented, public_key, signature};
+use boxoffice_tests::http::{Reply, TIMEOUT};
 use boxoffice_tests::people::new_email;
 use boxoffice_tests::queue::{Fan, Queue, code_in, hmac, proof};
 use boxoffice_tests::shop;
@@ -75,8 +75,11 @@ async fn organisers_are_told_what_is_wrong_with_their_times() {
     let terms = json!({"closes_at": "2099-01-01T00:00:00Z", "active_max": 1, "rate_max": 1});
     let problem = staff.post(&format!("/event/{event}/queue/create"), &terms).await.problem(422, "validation_failed");
     assert!(problem["detail"].as_str().is_some_and(|detail| detail.contains("before the end of the sale")), "{problem}");
-    let queue = Queue::with_beacon(&staff, 1, || at_second(3600), Some("lottery")).await;
-    let problem = staff.post(&format!("{}/beacon", queue.path()), &json!({"value": "7"})).await;
+    let terms = json!({"closes_at": at_second(3600), "active_max": 1, "rate_max": 1, "beacon": "lottery"});
+    let problem = staff.post(&format!("/event/{event}/queue/create"), &terms).await.problem(422, "validation_failed");
+    assert_eq!(problem["errors"][0]["pointer"], "/beacon", "{problem}");
+    let queue = Queue::with_beacon(&staff, 1, || at_second(3600), Some(drand::NAME)).await;
+    let problem = enter_signature(&queue, signature(1)).await;
     assert!(problem.text.contains("people can still join early"), "{}", problem.text);
 }
 
@@ -87,14 +90,15 @@ async fn everyone_can_recompute_the_draw() {
     let names: Vec<String> = (0..6).map(|number| format!("fan {number}")).collect();
     let mut fans = join_all((1..).zip(&names).map(|(number, name)| queue.person(buyer(number % 3 + 1), name))).await;
     join_all(fans.iter().map(Fan::join)).await;
-    let saved = stranger().ok(&["queue", "show", &queue.event, "-o", "json"]);
+    let save = |more: &[&str]| stranger().ok(&[&["queue", "show", &queue.event, "-o", "json"], more].concat());
+    let mut saved = vec![save(&[]), save(&["--terms"])];
     let look = async || staff.get(&format!("{}/draw", queue.path())).await.expect(200);
-    shop::eventually("the end of early joining", TIMEOUT, async || look().await["closing"].is_object().then_some(())).await;
-    let _ = staff.post(&format!("{}/beacon", queue.path()), &json!({"value": "07ab"})).await.problem(422, "validation_failed");
-    // A minute later, the nodes fetch the value.
+    let round = shop::eventually("the end of early joining", TIMEOUT, async || look().await["closing"]["beacon_round"].as_u64()).await;
+    saved.extend([save(&[]), save(&["--terms"])]);
+    let _ = enter_signature(&queue, invented(round)).await.problem(422, "validation_failed");
+    // A minute later, the nodes fetch the signature. One of their servers invents it.
     let draw = shop::eventually("the draw", TIMEOUT, async || Some(look().await).filter(|draw| draw["draw"].is_object())).await;
-    let round = draw["closing"]["beacon_round"].as_u64().expect("a round");
-    assert_eq!(draw["draw"]["beacon_value"], value(round));
+    assert_eq!(draw["draw"]["beacon_value"], signature(round).value());
     fans.push(queue.person(buyer(1), "somebody who comes late").await);
     let places = join_all(fans.iter().map(placed)).await;
 
@@ -111,7 +115,7 @@ async fn everyone_can_recompute_the_draw() {
     let leaves: Vec<Hash> = ids.iter().take(early as usize).map(|&person| leaf(person)).collect();
     let (list, secret) = (root(&leaves), hash(&draw["draw"]["secret"]));
     assert_eq!((list, commitment(&secret)), (hash(&draw["closing"]["root"]), hash(&draw["commitment"])));
-    let positions = Positions::new(&seed(&secret, &list, early, &value(round)));
+    let positions = Positions::new(&seed(&secret, &list, early, &signature(round).value()));
     for place in &places {
         let number = place["number"].as_u64().expect("a number");
         let person = ids[number as usize];
@@ -138,7 +142,11 @@ async fn everyone_can_recompute_the_draw() {
     let report = verify(&queue, &saved, pass["pass"].as_str().expect("a pass"));
     assert_eq!((&report["distinct"], &report["entered"]), (&draw["draw"]["distinct"], &json!(fans.len())), "{report:#}");
     assert_eq!((&report["places"][0]["position"], &report["places"][0]["turn"]), (&places[0]["position"], &json!(true)), "{report:#}");
-    assert!(report["compare"].to_string().contains(&format!("{} must be the randomness of round {round}", value(round))), "{report:#}");
+}
+
+/// Staff enter the signature of the beacon's round by hand.
+async fn enter_signature(queue: &Queue, signature: drand::Signature) -> Reply {
+    coordinator().post(&format!("{}/beacon", queue.path()), &json!({"signature": signature.to_string()})).await
 }
 
 /// Somebody who knows only the address of the cluster.
@@ -146,15 +154,24 @@ fn stranger() -> Caller {
     Caller { endpoint: cluster().url(1), ..Caller::default() }
 }
 
-/// Recomputes the draw with the command for it, which must find no contradiction and leave nothing unchecked.
-fn verify(queue: &Queue, saved: &str, pass: &str) -> Value {
+/// Recomputes the draw with the command for it. With the test key, it must find no contradiction and leave nothing unchecked. To anyone who
+/// trusts only drand, this cluster is an operator who invented the value.
+fn verify(queue: &Queue, saved: &[String], pass: &str) -> Value {
+    let refused = stranger().run(&["queue", "verify", &queue.event]);
+    assert!(refused.code == 8 && refused.out.contains("the beacon's value is invented"), "{}{}", refused.out, refused.err);
+
     let scratch = tempfile::tempdir().expect("a folder");
-    let [state, own] = [("state.json", saved), ("pass.txt", pass)].map(|(name, text)| {
-        let path = scratch.path().join(name);
+    let files = saved.iter().map(|text| ("saved", text.as_str())).chain([("pass", pass)]);
+    let options = files.enumerate().map(|(number, (option, text))| {
+        let path = scratch.path().join(number.to_string());
         std::fs::write(&path, text).expect("written");
-        path.display().to_string()
+        format!("--{option}={}", path.display())
     });
-    stranger().json(&["queue", "verify", &queue.event, "--saved", &state, "--pass", &own])
+    let (options, key): (Vec<String>, _) = (options.collect(), public_key());
+    let words = ["queue", "verify", &queue.event, "--beacon-key", &key].into_iter().chain(options.iter().map(String::as_str));
+    let report = stranger().json(&words.collect::<Vec<_>>());
+    assert!(report["does_not_prove"].to_string().contains("the owner of --beacon-key could choose it"), "{report:#}");
+    report
 }
 
 #[tokio::test]

@@ -223,7 +223,7 @@ impl Cluster {
                 single_organiser: options.single_organiser,
                 changes: options.changes,
                 webhooks: Webhooks { allow_private: true },
-                beacon: Beacon { endpoints: drand::endpoints() },
+                beacon: Beacon { endpoints: drand::endpoints(), public_key: Some(drand::public_key()) },
                 tls: certificates::of_node(&folder.join("certificates"), NAME, node, options.https)?,
             };
             fs::write(own.join("config.toml"), toml::to_string(&config)?)?;

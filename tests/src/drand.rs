@@ -1,10 +1,13 @@
-//! A server with the values of drand for every round. They are not real: a signature only repeats the number of its round.
+//! A server that stands in for drand. It signs every round, also future ones, with a test key.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::LazyLock;
 
-use boxoffice_ledger::queue::drand;
+use blst::min_sig::SecretKey;
+use boxoffice_api::beacon::DOMAIN;
+use boxoffice_ledger::merkle::sha256;
+use boxoffice_ledger::queue::drand::{self, Signature};
 
 /// The server's URL. It runs as long as this process.
 static URL: LazyLock<String> = LazyLock::new(|| {
@@ -18,18 +21,28 @@ static URL: LazyLock<String> = LazyLock::new(|| {
     url
 });
 
-/// The addresses that nodes ask. Nothing is found at the first one.
+/// The addresses that nodes ask. Nothing is found at the first one, and the second one lies.
 pub fn endpoints() -> Vec<String> {
-    vec![format!("{}/elsewhere", *URL), (*URL).clone()]
+    vec![format!("{}/elsewhere", *URL), format!("{}/liar", *URL), (*URL).clone()]
 }
 
-fn signature(round: u64) -> String {
-    format!("{round:016x}").repeat(6)
+/// The key of this beacon. Nodes and `boxoffice queue verify` trust it only if they are told to.
+pub fn public_key() -> String {
+    secret_key().sk_to_pk().compress().map(|byte| format!("{byte:02x}")).concat()
 }
 
-/// The value of a round.
-pub fn value(round: u64) -> String {
-    drand::value(&signature(round)).expect("a signature").to_string()
+fn secret_key() -> SecretKey {
+    SecretKey::key_gen(&[7; 32], &[]).expect("32 bytes are enough")
+}
+
+/// The signature of a round.
+pub fn signature(round: u64) -> Signature {
+    Signature(secret_key().sign(&sha256(&[&round.to_be_bytes()]).0, DOMAIN, &[]).compress())
+}
+
+/// What a server would invent: a valid signature, but of another round.
+pub fn invented(round: u64) -> Signature {
+    signature(round + 1)
 }
 
 /// Responds to one request.
@@ -38,9 +51,13 @@ fn respond(mut stream: TcpStream) -> std::io::Result<()> {
     let first = head.next().transpose()?.unwrap_or_default();
     head.for_each(drop);
     let path = first.split(' ').nth(1).unwrap_or_default();
+    let (path, is_liar) = path.strip_prefix("/liar").map_or((path, false), |path| (path, true));
     let round = path.rsplit('/').next().and_then(|round| round.parse().ok()).filter(|round| drand::path(*round) == path);
     let (status, body) = match round {
-        Some(round) => ("200 OK", format!(r#"{{"round":{round},"randomness":"{}","signature":"{}"}}"#, value(round), signature(round))),
+        Some(round) => {
+            let signature = if is_liar { invented(round) } else { signature(round) };
+            ("200 OK", format!(r#"{{"round":{round},"randomness":"{}","signature":"{signature}"}}"#, signature.value()))
+        }
         None => ("404 Not Found", String::new()),
     };
     write!(stream, "HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}", body.len())

@@ -29,6 +29,11 @@ impl SigningKey {
         Self::of_seed(&blake3::derive_key("boxoffice 2026 access token ed25519 seed", secret))
     }
 
+    /// The key for what queues publish.
+    pub fn queue_key(secret: &[u8; 32]) -> Result<Self, KeyError> {
+        Self::of_seed(&blake3::derive_key("boxoffice 2026 queue record ed25519 seed", secret))
+    }
+
     /// The key of an epoch.
     fn of_epoch(secret: &[u8; 32], number: u32) -> Result<Self, KeyError> {
         let mut material = [0_u8; 36];

@@ -133,7 +133,7 @@ fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     let fresh = tokens();
     fresh.use_keys(&epochs[1..]).unwrap();
     assert_eq!((fresh.check(&old, NOW_US), fresh.check(&new, NOW_US + 1)), (None, Some(ada())));
-    assert_eq!(node.public_keys().len(), 4);
+    assert_eq!(node.public_keys().len(), 5);
 }
 
 /// The key of the first rotation, at this time.

@@ -7,6 +7,7 @@ use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::merkle::Hash;
 use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::queue::drand::Signature;
 use boxoffice_ledger::queue::{QueueAction, QueueSession, QueueTerms};
 use boxoffice_ledger::seats::{Closing, Draw, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
@@ -127,8 +128,8 @@ pub trait Queues: Send + Sync + 'static {
     async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>>;
     /// Pauses, resumes or drains a queue, or lets a person bypass it.
     async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>>;
-    /// Performs the draw with the value of the public beacon.
-    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> BackendResult<Written<()>>;
+    /// Performs the draw, if this is the beacon's signature of the round that the close selects.
+    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, signature: Signature) -> BackendResult<Written<()>>;
     async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>>;
 
     /// The present state of a queue.

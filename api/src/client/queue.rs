@@ -1,6 +1,7 @@
 //! The public record of a queue: its state, its draw, everyone who entered, and the join list. With it, everyone can recompute the order in
 //! which people entered.
 
+mod signed;
 mod verify;
 
 use std::fmt::Display;
@@ -9,7 +10,8 @@ use std::time::{Duration, Instant};
 
 use boxoffice_ledger::ids::PersonId;
 use boxoffice_ledger::merkle::{Hash, TILE};
-use boxoffice_ledger::queue::unpack;
+use boxoffice_ledger::queue::drand::Signature;
+use boxoffice_ledger::queue::{CloseCause, unpack};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::{StreamExt, stream};
@@ -21,6 +23,7 @@ use super::booking::percent;
 use super::types::List;
 use super::{Client, ClientError};
 use crate::wire::Rfc3339;
+pub use signed::{QueueKeys, Saved, SignatureError};
 pub use verify::{OwnPlace, QueueAudit};
 
 /// How long a part of a long download is requested again after a failure.
@@ -38,6 +41,9 @@ const BEHIND_S: usize = 30;
 /// The state of a queue, as it was published at some time.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct PublishedQueue {
+    /// Whether the state says that the list of early joins is closed. A paused or drained queue does not say.
+    #[serde(rename = "state", deserialize_with = "is_closed")]
+    pub is_closed: bool,
     /// The length of the join list.
     pub count: u64,
     /// The people in it who joined early.
@@ -54,18 +60,52 @@ pub struct PublishedQueue {
     pub as_of: Timestamp,
 }
 
-/// The draw of a queue.
+/// The terms and the draw of a queue, as they were published at some time.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct QueueDraw {
-    /// The name of the public beacon, if the draw has one.
-    pub beacon: Option<String>,
+    #[serde(flatten)]
+    pub terms: PromisedTerms,
+    /// When early joining ends.
+    #[serde(deserialize_with = "time")]
+    pub closes_at: Timestamp,
     /// The hash of the secret, which is published before the secret.
     #[serde(deserialize_with = "parsed")]
     pub commitment: Hash,
+    /// Every end of early joining that was announced, oldest first.
+    pub closes: Vec<QueueCloseTime>,
+    /// Rises when the cluster is restored from a backup.
+    pub incarnation: u64,
     /// `None` until early joining has ended.
     pub closing: Option<QueueClosing>,
     /// `None` until the draw has taken place, and if nobody joined early.
     pub draw: Option<QueueDrawResult>,
+}
+
+/// The terms that never change. Staff can change `active_max` and `rate_max` at any time, so those are not among them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+pub struct PromisedTerms {
+    pub identities: Vec<String>,
+    pub opened_before: Option<Rfc3339>,
+    pub session_s: u64,
+    pub spread_s: u64,
+    /// The name of the public beacon, if the draw has one.
+    pub beacon: Option<String>,
+}
+
+/// An announcement of the end of early joining.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+pub struct QueueCloseTime {
+    /// When it was announced.
+    #[serde(deserialize_with = "time")]
+    pub at: Timestamp,
+    /// The length of the join list at that time.
+    pub joined: u64,
+    #[serde(deserialize_with = "time")]
+    pub closes_at: Timestamp,
+    #[serde(deserialize_with = "parsed")]
+    pub commitment: Hash,
+    #[serde(deserialize_with = "parsed")]
+    pub cause: CloseCause,
 }
 
 /// The list of people who joined early.
@@ -77,6 +117,8 @@ pub struct QueueClosing {
     pub early: u64,
     #[serde(deserialize_with = "parsed")]
     pub root: Hash,
+    /// The round whose value goes into the draw, if it has a beacon.
+    pub beacon_round: Option<u64>,
 }
 
 /// The result of a draw.
@@ -86,13 +128,16 @@ pub struct QueueDrawResult {
     pub secret: Hash,
     /// The value of the beacon, if the draw has one.
     pub beacon_value: Option<String>,
+    /// The signature whose hash is that value.
+    #[serde(default, deserialize_with = "signature")]
+    pub beacon_signature: Option<Signature>,
     /// The number of different people who joined early.
     pub distinct: u64,
     #[serde(deserialize_with = "parsed")]
     pub seed: Hash,
 }
 
-/// A person who entered.
+/// A person who entered, or whose places staff voided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub struct QueueEntry {
     #[serde(deserialize_with = "parsed")]
@@ -106,15 +151,23 @@ pub struct QueueEntry {
     pub threshold: u64,
     /// Whether staff let the person bypass the queue.
     pub bypass: bool,
+    /// Whether the person's session moved to another device.
+    #[serde(default)]
+    pub moved: bool,
+    /// Whether staff voided all places that the person had. Then nobody entered, and `number` has no meaning.
+    #[serde(default)]
+    pub void: bool,
 }
 
-/// Everything that a queue publishes, to be checked with [`QueueRecord::verify`].
+/// Everything that a queue publishes, to be checked with [`QueueRecord::verify`]. The signatures of its states and terms are checked.
 #[derive(Clone, Debug)]
 pub struct QueueRecord {
     /// The latest state.
     pub state: PublishedQueue,
-    /// Earlier states that somebody saved.
-    pub saved: Vec<PublishedQueue>,
+    /// Earlier states and terms that somebody saved.
+    pub saved: Vec<Saved>,
+    /// The public key that signed `draw`, in base64url.
+    pub key: String,
     pub draw: QueueDraw,
     /// Everyone who entered, in order.
     pub entries: Vec<QueueEntry>,
@@ -124,41 +177,51 @@ pub struct QueueRecord {
 
 impl PublishedQueue {
     /// Whether this state is at least as new as everything else that is known about the queue.
-    fn is_latest(&self, saved: &[Self], draw: &QueueDraw, entries: &[QueueEntry]) -> bool {
+    fn is_latest(&self, saved: &[Saved], draw: &QueueDraw, entries: &[QueueEntry]) -> bool {
         let early = draw.closing.map_or(0, |closing| closing.early);
         let last = entries.last().map_or((0, 0), |last| (last.joined, last.threshold));
         // A restore from a backup can make the list shorter.
-        let saved = saved.iter().filter(|saved| saved.incarnation == self.incarnation).map(|saved| (saved.count, saved.threshold));
+        let saved = saved.iter().filter_map(Saved::state).filter(|saved| saved.incarnation == self.incarnation);
+        let saved = saved.map(|saved| (saved.count, saved.threshold));
         self.count >= early && saved.chain([last]).all(|(count, threshold)| self.count >= count && self.threshold >= threshold)
     }
 }
 
 impl Client {
+    /// The keys with which the cluster signs.
+    pub async fn queue_keys(&self) -> Result<QueueKeys, ClientError> {
+        read(&self.get_bytes("/.well-known/jwks.json").await?)
+    }
+
     /// Downloads the record of a queue: 16 bytes for each person who joined, and a request for every 100 people who entered. A failed
     /// request is repeated for two minutes, so a failover or a short loss of the connection does not end the download. `progress` is called
     /// with the number of people in the join list that have arrived, and of all.
     ///
     /// # Errors
-    /// `not_found` if the event has no queue, among others; see [`ClientError`].
+    /// `not_found` if the event has no queue, and [`ClientError::Response`] for a wrong signature, among others; see [`ClientError`].
     pub async fn queue_record(
         &self,
         event: &str,
-        saved: Vec<PublishedQueue>,
+        keys: &QueueKeys,
+        saved: Vec<Saved>,
         progress: impl Fn(u64, u64),
     ) -> Result<QueueRecord, ClientError> {
         let path = format!("/event/{}/queue", percent(event));
-        let mut state: PublishedQueue = read(&self.get_bytes(&path).await?)?;
+        let unsigned = |error| ClientError::Response(format!("the published record of the queue {error}"));
+        let read_state = |text: Bytes| keys.read::<PublishedQueue>("queue", event, &text).map(|(state, _)| state).map_err(unsigned);
+        let mut state = read_state(self.get_bytes(&path).await?)?;
         let entries = self.queue_entries(&path).await?;
-        let draw: QueueDraw = read(&self.part(&format!("{path}/draw?consistency=linearizable")).await?)?;
+        let draw = self.part(&format!("{path}/draw?consistency=linearizable")).await?;
+        let (draw, key) = keys.read::<QueueDraw>("queue_draw", event, &draw).map_err(unsigned)?;
         for _ in 0..BEHIND_S {
             if state.is_latest(&saved, &draw, &entries) {
                 break;
             }
             sleep(PAUSE).await;
-            state = read(&self.part(&path).await?)?;
+            state = read_state(self.part(&path).await?)?;
         }
         let people = self.join_list(&path, state.count, progress).await?;
-        Ok(QueueRecord { state, saved, draw, entries, people })
+        Ok(QueueRecord { state, saved, key: key.to_owned(), draw, entries, people })
     }
 
     async fn queue_entries(&self, path: &str) -> Result<Vec<QueueEntry>, ClientError> {
@@ -222,6 +285,14 @@ fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ClientError> {
 /// A value in its text form.
 fn parsed<'de, T: FromStr<Err: Display>, D: Deserializer<'de>>(from: D) -> Result<T, D::Error> {
     String::deserialize(from)?.parse().map_err(D::Error::custom)
+}
+
+fn signature<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Signature>, D::Error> {
+    parsed(from).map(Some)
+}
+
+fn is_closed<'de, D: Deserializer<'de>>(from: D) -> Result<bool, D::Error> {
+    String::deserialize(from).map(|state| matches!(state.as_str(), "drawing" | "ready" | "open"))
 }
 
 /// 16 hexadecimal digits.

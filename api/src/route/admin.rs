@@ -59,7 +59,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[NotFound]);
     routes
         .get("/.well-known/jwks.json", PUBLIC, NO_SCOPE, public_keys)
-        .summary("getJwks", "Retrieve the public keys for access tokens")
+        .summary("getJwks", "Retrieve the public keys for access tokens and queues")
         .local()
         .response(200, "A JWK set.");
 }

@@ -13,6 +13,7 @@ use serde::Serialize;
 
 use super::queue_pass::PassHeader;
 use super::queue_pass::invalid_pass;
+use crate::auth::KeyError;
 use crate::backend::{Caller, Context, Freshness, QueuePlace, QueueView, SaleRound, SaleStage};
 use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::error::Code::{AdmissionRequired, JoinAgain, NotYourTurn, SaleNotOn, WrongState};
@@ -66,16 +67,19 @@ async fn show(State(app): State<App>, cx: Context, Path(event): Path<EventId>, r
         return Ok(page.response(&request));
     }
     let queue = app.backend.queue(cx, event).await?.value;
-    let page = app.queues.put(event, &QueueOut::new(&queue), &app.tokens, now_us).map_err(|error| {
-        tracing::error!(%error, "failed to sign the state of a queue");
-        HttpProblem::new(Code::Internal, "The response could not be signed.")
-    })?;
+    let page = app.queues.put(event, &QueueOut::new(event, &queue), &app.tokens, now_us).map_err(not_signed)?;
     let mut response = page.response(&request);
     if !is_any_recent {
         // It must reach this node, not a cache on the way.
         response.headers_mut().remove(header::CACHE_CONTROL);
     }
     Ok(response)
+}
+
+/// The response if the state or the terms of a queue cannot be signed.
+pub fn not_signed(error: KeyError) -> HttpProblem {
+    tracing::error!(%error, "failed to sign the record of a queue");
+    HttpProblem::new(Code::Internal, "The response could not be signed.")
 }
 
 async fn join(State(app): State<App>, cx: Context, Path(event): Path<EventId>, pass: PassHeader) -> JsonResult<QueuePlaceOut> {
@@ -125,6 +129,7 @@ impl fmt::Display for Position {
 pub struct QueueOut {
     #[schemars(extend("const" = "queue"))]
     object: &'static str,
+    event: Text<EventId>,
     state: Named<QueueState>,
     sale: Named<SaleStage>,
     /// People in the join list, including those who joined twice.
@@ -170,10 +175,11 @@ struct RangeOut {
 }
 
 impl QueueOut {
-    pub fn new(queue: &QueueView) -> Self {
+    pub fn new(event: EventId, queue: &QueueView) -> Self {
         let (min, max) = queue.prices;
         Self {
             object: "queue",
+            event: Text(event),
             state: Named(queue.state),
             sale: Named(queue.sale),
             count: queue.count,

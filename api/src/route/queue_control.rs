@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::limits::{QUEUE_BEACON_BYTES_MAX, QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_CHARS_MAX};
+use boxoffice_ledger::limits::{QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::merkle::Hash;
-use boxoffice_ledger::queue::{Identity, QueueAction, QueueTerms};
+use boxoffice_ledger::queue::{Identity, QueueAction, QueueTerms, drand};
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -35,7 +35,7 @@ pub fn routes(routes: &mut Routes) {
         .summary("createQueue", "Create a queue")
         .description("From then on, only people who entered from the queue can hold seats. Existing holds stay.")
         .request(json!({"closes_at": "2031-04-01T09:50:00+02:00", "active_max": 20_000, "rate_max": 1_000}))
-        .response(201, "The terms of the queue.")
+        .response(201, "The signed terms of the queue. Publish them.")
         .written()
         .location()
         .problems(&[SaleNotOn, WrongState]);
@@ -72,13 +72,12 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
     routes
         .post("/event/{id}/queue/beacon", COORDINATOR, EVENTS, beacon)
-        .summary("enterQueueBeacon", "Enter the value of the public beacon")
+        .summary("enterQueueBeacon", "Enter the signature of the beacon's round")
         .description(
-            "Performs the draw. Use the first value that was published at least 60 seconds after early joining was closed. The nodes \
-             fetch the value of `drand quicknet` themselves, so it is only needed if `beacon_late` says so. It is the `randomness` at \
-             `beacon_url`.",
+            "Performs the draw. The nodes fetch the signature themselves, so this is only needed if `beacon_late` says so. Send the \
+             `signature` that is published at the draw's `beacon_url`. Any other one is refused.",
         )
-        .request(json!({"value": "07ab"}))
+        .request(json!({"signature": "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125e342b73a8dd2bacbe47e4b6b63ed5e39"}))
         .response(204, "The draw is done.")
         .written()
         .problems(&[WrongState]);
@@ -138,7 +137,8 @@ async fn create(
     Json(body): Json<QueueBody>,
 ) -> JsonResult<QueueDrawOut<'static>> {
     let done = app.backend.create_queue(write, event, terms(&body)?).await?;
-    Ok(JsonResponse::written(&done, QueueDrawOut::new(event, &done.value)).created(format!("/event/{event}/queue")))
+    let terms = QueueDrawOut::new(event, &done.value, done.revision.incarnation).signed(&app)?;
+    Ok(JsonResponse::written(&done, terms).created(format!("/event/{event}/queue")))
 }
 
 fn terms(body: &QueueBody) -> HttpResult<QueueTerms> {
@@ -163,7 +163,10 @@ fn terms(body: &QueueBody) -> HttpResult<QueueTerms> {
     let (shortest, longest) = QUEUE_SESSION_RANGE;
     check.range("/session_s", session_s, shortest.0 / 1000, longest.0 / 1000);
     check.range("/spread_s", spread_s, 0, QUEUE_SPREAD_MAX.0 / 1000);
-    let beacon = body.beacon.as_ref().map(|name| check.line("/beacon", name, QUEUE_BEACON_BYTES_MAX));
+    let beacon = body.beacon.clone();
+    if beacon.as_ref().is_some_and(|name| name != drand::NAME) {
+        check.add_problem("/beacon", "invalid", "must be \"drand quicknet\", the only beacon whose values everyone can check");
+    }
     check.done()?;
     let (session, spread) = (Millis::from_secs(session_s), Millis::from_secs(spread_s));
     let (active_max, rate_max, identities) = (body.active_max, body.rate_max, identities.into_iter().collect());
@@ -208,9 +211,12 @@ async fn beacon(
     Json(body): Json<BeaconBody>,
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
-    let value = check.line("/value", &body.value, QUEUE_BEACON_BYTES_MAX);
+    let signature = body.signature.parse().unwrap_or_else(|_| {
+        check.add_problem("/signature", "invalid", "must be the signature of the round: 96 hexadecimal digits, in lower case");
+        drand::Signature([0; 48])
+    });
     check.done()?;
-    Ok(NoContent::written(&app.backend.draw_with_beacon(cx, caller, event, value).await?))
+    Ok(NoContent::written(&app.backend.draw_with_beacon(cx, caller, event, signature).await?))
 }
 
 async fn status(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<QueueStatusOut> {
@@ -243,8 +249,8 @@ struct QueueBody {
     /// The time after the opening within which all pages ask for their turn once. The default is 30 seconds.
     #[schemars(range(max = QUEUE_SPREAD_MAX.0 / 1000))]
     spread_s: Option<u64>,
-    /// The public random value that goes into the draw. The nodes fetch that of `drand quicknet`, and staff enter others.
-    #[schemars(length(min = 1, max = QUEUE_BEACON_BYTES_MAX))]
+    /// The public random value that goes into the draw. The only one is `drand quicknet`.
+    #[schemars(extend("pattern" = "^drand quicknet$"))]
     beacon: Option<String>,
 }
 
@@ -270,8 +276,9 @@ struct BypassBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct BeaconBody {
-    #[schemars(length(max = QUEUE_BEACON_BYTES_MAX), pattern(LINE))]
-    value: String,
+    /// The `signature` of the round, as drand publishes it.
+    #[schemars(with = "Text<drand::Signature>")]
+    signature: String,
 }
 
 /// A queue as staff see it.

@@ -4,13 +4,13 @@ use axum::extract::State;
 use axum::http::header;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::merkle::Hash;
-use boxoffice_ledger::queue::{Identity, QueueTerms, drand};
+use boxoffice_ledger::queue::{CloseCause, CloseTime, Identity, QueueTerms, drand};
 use boxoffice_ledger::seats::{Closing, QueueEntry};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::queue::Position;
+use super::queue::{Position, not_signed};
 use crate::backend::{Context, DrawView, QueueProof};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
@@ -25,7 +25,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/queue/draw", PUBLIC, NO_SCOPE, draw)
         .summary("getQueueDraw", "Retrieve the terms and the draw of a queue")
-        .description("With the join list, everyone can recompute the position of everyone from this.")
+        .description("The response is signed. With the join list, everyone can recompute the position of everyone from it.")
         .local()
         .response(200, "The terms and the draw.");
     routes
@@ -55,7 +55,7 @@ pub fn routes(routes: &mut Routes) {
 
 async fn draw(State(app): State<App>, cx: Context, Path(event): Path<EventId>) -> JsonResult<QueueDrawOut<'static>> {
     let found = app.backend.queue_draw(cx, event).await?;
-    Ok(JsonResponse::new(QueueDrawOut::new(event, &found.value)).cacheable())
+    Ok(JsonResponse::new(QueueDrawOut::new(event, &found.value, found.revision.incarnation).signed(&app)?).cacheable())
 }
 
 /// The number of a part of the join list, in a path.
@@ -115,7 +115,9 @@ pub struct QueueDrawOut<'a> {
     identities: Vec<Named<Identity>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     opened_before: Option<Rfc3339>,
+    /// Staff can change it at any time.
     active_max: u32,
+    /// Staff can change it at any time.
     rate_max: u32,
     session_s: u64,
     spread_s: u64,
@@ -124,12 +126,39 @@ pub struct QueueDrawOut<'a> {
     beacon: Option<&'a str>,
     /// SHA-256 hash of the secret.
     commitment: Text<Hash>,
+    /// Every end of early joining that was announced, oldest first. The last one is in force.
+    closes: Vec<CloseTimeOut>,
+    /// Rises when the cluster is restored from a backup.
+    incarnation: u64,
     /// Present once early joining has ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     closing: Option<ClosingOut>,
     /// Present once the draw has taken place. If nobody joined early, there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
-    draw: Option<ResultOut<'a>>,
+    draw: Option<ResultOut>,
+    /// `<kid>.<signature>`: signs the text of the response up to the comma before this member, with a key of `/.well-known/jwks.json`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    signature: Option<String>,
+}
+
+/// An announcement of the end of early joining.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "QueueCloseTimeOut")]
+struct CloseTimeOut {
+    /// When it was announced.
+    at: Rfc3339,
+    /// The length of the join list at that time.
+    joined: u64,
+    closes_at: Rfc3339,
+    commitment: Text<Hash>,
+    cause: Named<CloseCause>,
+}
+
+impl CloseTimeOut {
+    fn new(close: &CloseTime) -> Self {
+        let CloseTime { at, joined, closes_at, commitment, cause } = *close;
+        Self { at: Rfc3339(at), joined, closes_at: Rfc3339(closes_at), commitment: Text(commitment), cause: Named(cause) }
+    }
 }
 
 /// The list of people who joined early.
@@ -139,10 +168,10 @@ struct ClosingOut {
     at: Rfc3339,
     early: u64,
     root: Text<Hash>,
-    /// The round whose value goes into the draw, if the beacon is `drand quicknet`.
+    /// The round whose value goes into the draw, if the draw has a beacon.
     #[serde(skip_serializing_if = "Option::is_none")]
     beacon_round: Option<u64>,
-    /// Where drand publishes this value: its `randomness`.
+    /// Where drand publishes this round.
     #[serde(skip_serializing_if = "Option::is_none")]
     beacon_url: Option<String>,
 }
@@ -150,7 +179,7 @@ struct ClosingOut {
 impl ClosingOut {
     fn new(closing: Closing, beacon: Option<&str>) -> Self {
         let Closing { at, early, root } = closing;
-        let round = beacon.and_then(|beacon| drand::round(beacon, at));
+        let round = beacon.map(|_| drand::round(at));
         Self { at: Rfc3339(at), early, root: Text(root), beacon_round: round, beacon_url: round.map(drand::url) }
     }
 }
@@ -158,21 +187,26 @@ impl ClosingOut {
 /// The result of a draw.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "QueueDrawResultOut")]
-struct ResultOut<'a> {
+struct ResultOut {
     secret: Text<Hash>,
+    /// The SHA-256 hash of `beacon_signature`. It goes into the seed as text.
     #[serde(skip_serializing_if = "Option::is_none")]
-    beacon_value: Option<&'a str>,
+    beacon_value: Option<String>,
+    /// drand's signature of the round `beacon_round`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    beacon_signature: Option<Text<drand::Signature>>,
     distinct: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     seed: Option<Text<Hash>>,
 }
 
 impl<'a> QueueDrawOut<'a> {
-    pub fn new(event: EventId, view: &'a DrawView) -> Self {
+    pub fn new(event: EventId, view: &'a DrawView, incarnation: u64) -> Self {
         let QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon } = &view.terms;
         let result = view.draw.as_ref().map(|draw| ResultOut {
             secret: Text(draw.secret),
-            beacon_value: draw.beacon.as_deref(),
+            beacon_value: draw.beacon.as_ref().map(drand::Signature::value),
+            beacon_signature: draw.beacon.map(Text),
             distinct: draw.distinct,
             seed: view.seed.map(Text),
         });
@@ -188,9 +222,16 @@ impl<'a> QueueDrawOut<'a> {
             spread_s: spread.0 / 1000,
             beacon: beacon.as_deref(),
             commitment: Text(view.commitment),
+            closes: view.closes.iter().map(CloseTimeOut::new).collect(),
+            incarnation,
             closing: view.closing.map(|closing| ClosingOut::new(closing, beacon.as_deref())),
             draw: result,
+            signature: None,
         }
+    }
+
+    pub fn signed(self, app: &App) -> HttpResult<Self> {
+        Ok(Self { signature: Some(app.queues.sign_terms(&self, &app.tokens).map_err(not_signed)?), ..self })
     }
 }
 

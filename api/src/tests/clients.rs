@@ -139,8 +139,36 @@ async fn the_record_of_a_queue_is_downloaded() {
     let server = Server::start(config()).await;
     server.app.fake.inner.lock().index = 1;
     let arrived = std::cell::Cell::new((0, 0));
-    let record = client(&server).queue_record(&event_id().to_string(), Vec::new(), |people, of| arrived.set((people, of))).await.unwrap();
+    let (client, event) = (client(&server), event_id().to_string());
+    let keys = client.queue_keys().await.unwrap();
+    let record = client.queue_record(&event, &keys, Vec::new(), |people, of| arrived.set((people, of))).await.unwrap();
     assert_eq!((record.state.count, record.state.threshold), (1, 0x00a1_f3c2_5b7e_9d04));
     assert_eq!((record.people, arrived.get()), (vec![PersonId(u128::from_be_bytes([5; 16]))], (1, 1)));
     assert_eq!(server.app.fake.inner.lock().freshness, Some(Freshness::Linearizable), "the draw is not older than the entries");
+
+    let other_keys = serde_json::from_value(serde_json::json!({"keys": []})).unwrap();
+    let error = client.queue_record(&event, &other_keys, Vec::new(), |_, _| ()).await.unwrap_err().to_string();
+    assert!(error.contains("names a key that the cluster does not publish"), "{error}");
+}
+
+#[tokio::test]
+async fn only_the_exact_text_about_this_queue_is_evidence() {
+    use boxoffice_ledger::accounts::KeyEpoch;
+
+    use crate::client::{Saved, SignatureError};
+
+    let server = Server::start(config()).await;
+    let (client, event) = (client(&server), event_id().to_string());
+    for (path, is_state) in [("queue", true), ("queue/draw", false)] {
+        let text = String::from_utf8(client.get_bytes(&format!("/event/{event}/{path}")).await.unwrap().into()).unwrap();
+        let tokens = &server.app.api.state().tokens;
+        tokens.use_keys(&[KeyEpoch { number: 7 + u32::from(is_state), ..KeyEpoch::default() }]).unwrap();
+        let keys: crate::client::QueueKeys = serde_json::from_value(serde_json::json!({"keys": tokens.public_keys()})).unwrap();
+        let read = |event: &str, text: &str| keys.read_saved(event, text.as_bytes()).map(|saved| matches!(saved, Saved::State(_)));
+        assert_eq!(read(&event, &format!("{text}\n")), Ok(is_state), "also after a rotation of the keys for tokens");
+        assert_eq!(read("evt_other", &text), Err(SignatureError::OtherEvent));
+        assert_eq!(read(&event, &text.replace("\"incarnation\":", "\"incarnation\":1")), Err(SignatureError::Wrong));
+        assert_eq!(read(&event, &text.replace("\"signature\":\"", "\"signature\":\"0")), Err(SignatureError::UnknownKey));
+        assert_eq!(read(&event, &format!("{},\"count\":7}}", &text[..text.len() - 1])), Err(SignatureError::Missing));
+    }
 }

@@ -226,7 +226,7 @@ async fn a_new_signing_key_signs_and_old_tokens_stay_valid() {
         assert_eq!(app.send("GET", "/user", &[&format!("authorization: Bearer {token}")], "").await.status, 200);
     }
     let keys = app.get("/.well-known/jwks.json").await.json["keys"].as_array().unwrap().clone();
-    assert_eq!(keys.len(), 4, "the old, the new, the next, and the secret holder's");
+    assert_eq!(keys.len(), 5, "the old, the new, the next, the secret holder's, and the one for queues");
     assert!(keys.iter().all(|key| key["alg"] == "EdDSA" && key["crv"] == "Ed25519" && key.get("d").is_none()));
 }
 

@@ -41,7 +41,7 @@ async fn the_state_is_signed_and_the_same_for_everyone() {
     assert_ne!(fresh.text, first.text, "it is up to date");
     let (text, _) = first.text.rsplit_once(",\"signature\"").unwrap();
     let signature = first.json["signature"].as_str().unwrap();
-    assert_eq!(app.api.state().tokens.sign_text(text.as_bytes()).unwrap(), signature);
+    assert_eq!(app.api.state().tokens.sign_queue_text(text.as_bytes()).unwrap(), signature);
     let keys = app.get("/.well-known/jwks.json").await;
     let kid = signature.split('.').next().unwrap();
     assert!(keys.json["keys"].as_array().unwrap().iter().any(|key| key["kid"] == kid), "{}", keys.text);
@@ -163,7 +163,7 @@ async fn staff_create_and_control_a_queue() {
         (json!({"active_max": 0}), "/active_max"),
         (json!({"session_s": 9}), "/session_s"),
         (json!({"spread_s": 601}), "/spread_s"),
-        (json!({"beacon": ""}), "/beacon"),
+        (json!({"beacon": "lottery"}), "/beacon"),
     ] {
         let mut body = body.clone();
         change.as_object().unwrap().iter().for_each(|(name, value)| body[name] = value.clone());
@@ -177,7 +177,9 @@ async fn staff_create_and_control_a_queue() {
     let let_in = app.staff("POST", &path("/bypass"), r#"{"email":"ada@example.org","reason":"test"}"#).await;
     assert_eq!(let_in.status, 204, "{}", let_in.text);
     assert!(app.fake.writes().last().unwrap().starts_with("mail_queue_code ada@example.org "));
-    assert_eq!(app.staff("POST", &path("/beacon"), r#"{"value":"07ab"}"#).await.status, 204);
+    for (signature, status) in [("07ab".to_owned(), 422), ("07ab".repeat(24), 204)] {
+        assert_eq!(app.staff("POST", &path("/beacon"), &json!({"signature": signature}).to_string()).await.status, status);
+    }
 }
 
 #[tokio::test]

@@ -201,7 +201,7 @@ fn check_draws(responses: &[&NodeResponses]) -> Option<Finding> {
     let events: BTreeSet<&str> = late.filter_map(|(labels, _)| labels.split('"').nth(1)).collect();
     let names = events.into_iter().collect::<Vec<_>>().join(" ");
     let detail = format!("the draw for {names} waits for the value of its beacon, which is late");
-    let advice = "`boxoffice queue beacon EVENT` says which value to enter; also check `beacon.endpoints`";
+    let advice = "`boxoffice queue beacon EVENT` says which signature to enter; also check `beacon.endpoints`";
     (!names.is_empty()).then(|| Finding::new(Verdict::Fail, "draw", "the cluster", detail, advice))
 }
 

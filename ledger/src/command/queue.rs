@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::HoldBounds;
 use crate::ids::{EventId, PersonId, Request, UserId};
 use crate::merkle::Hash;
-use crate::queue::{Commitment, QueueAction, QueueTerms};
+use crate::queue::{Commitment, QueueAction, QueueTerms, drand};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -52,9 +52,9 @@ pub enum QueueCommand {
         /// The secret that the commitment promised.
         #[n(1)]
         secret: Hash,
-        /// The value of the beacon as text, at most 255 bytes, if the terms name one.
+        /// The signature of the beacon's round, if the terms name a beacon. The node must have checked it.
         #[n(2)]
-        beacon: Option<String>,
+        beacon: Option<drand::Signature>,
         /// The number of different ids among the people who joined early. Everyone can check it against the join list.
         #[n(3)]
         distinct: u64,

@@ -1,15 +1,20 @@
 //! The beacon "quicknet" of drand (<https://drand.love>), which publishes a random value every three seconds. The time at which a join list
-//! was closed determines the round whose value goes into the draw, so nobody can choose one. The nodes fetch it.
+//! was closed determines the round whose value goes into the draw, and the value is the hash of the round's signature. The nodes fetch the
+//! signature, and check it before they propose the draw. The ledger only stores it, so that everyone can check it again.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
+use core::fmt;
+use core::str::FromStr;
+
+use minicbor::{CborLen, Decode, Encode};
 
 use super::BEACON_DELAY;
-use crate::ids::hex_bytes;
-use crate::merkle::{Hash, sha256};
+use crate::ids::{IdError, hex_bytes};
+use crate::merkle::sha256;
 use crate::time::Timestamp;
 
-/// The name of this beacon in the terms of a queue.
+/// The name of this beacon in the terms of a queue. There is no other beacon: a value that nobody can check proves nothing.
 pub const NAME: &str = "drand quicknet";
 
 /// The hash of the chain's public key and parameters, which include the next two. `https://api.drand.sh/CHAIN/info` shows them.
@@ -20,11 +25,37 @@ const GENESIS_US: u64 = 1_692_803_367_000_000;
 
 const PERIOD_US: u64 = 3_000_000;
 
+/// The BLS signature of a round: a compressed point of G1. Its text form has 96 lower-case hexadecimal digits. The type does not say that
+/// drand made it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(transparent)]
+pub struct Signature(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 48]);
+
+impl Signature {
+    /// The value of the round as text, as it goes into the seed of a draw. drand calls it the randomness.
+    pub fn value(&self) -> String {
+        sha256(&[&self.0]).to_string()
+    }
+}
+
+impl fmt::Display for Signature {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+    }
+}
+
+impl FromStr for Signature {
+    type Err = IdError;
+
+    fn from_str(text: &str) -> Result<Self, IdError> {
+        hex_bytes(text).map(Self)
+    }
+}
+
 /// The round that decides the draw of a list that was closed at this time: the first one that is published at least [`BEACON_DELAY`] later.
-/// `None` if `beacon` is another one.
-pub fn round(beacon: &str, closed: Timestamp) -> Option<u64> {
+pub fn round(closed: Timestamp) -> u64 {
     let since_us = closed.plus(BEACON_DELAY).0.saturating_sub(GENESIS_US);
-    (beacon == NAME).then(|| since_us.div_ceil(PERIOD_US).saturating_add(1))
+    since_us.div_ceil(PERIOD_US).saturating_add(1)
 }
 
 /// When a round is published.
@@ -42,16 +73,9 @@ pub fn url(round: u64) -> String {
     format!("https://api.drand.sh{}", path(round))
 }
 
-/// The value of the round with this signature, which drand calls its randomness. `None` if the text is not a signature. Does not check that
-/// drand made it.
-pub fn value(signature: &str) -> Option<Hash> {
-    hex_bytes::<48>(signature).ok().map(|signature| sha256(&[&signature]))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use alloc::string::ToString;
 
     #[test]
     fn the_first_round_a_minute_after_the_close_decides() {
@@ -59,8 +83,8 @@ mod tests {
         let at = Timestamp(1_776_643_200_000_000);
         assert_eq!((published(27_946_612), published(1)), (at, Timestamp(GENESIS_US)));
         let closed = |later_us: u64| Timestamp(at.0 + later_us - BEACON_DELAY.0 * 1000);
-        assert_eq!([0, 1, 3_000_000, 3_000_001].map(|later_us| round(NAME, closed(later_us)).unwrap() - 27_946_612), [0, 1, 1, 2]);
-        assert_eq!((round("drand", at), round(NAME, Timestamp(0))), (None, Some(1)));
+        assert_eq!([0, 1, 3_000_000, 3_000_001].map(|later_us| round(closed(later_us)) - 27_946_612), [0, 1, 1, 2]);
+        assert_eq!(round(Timestamp(0)), 1);
     }
 
     /// Round 1000, as drand's servers return it.
@@ -68,7 +92,8 @@ mod tests {
     fn a_value_is_the_hash_of_its_signature() {
         let signature = "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125e342b73a8dd2bacbe47e4b6b63ed5e39";
         let expected = "fe290beca10872ef2fb164d2aa4442de4566183ec51c56ff3cd603d930e54fdd";
-        assert_eq!(value(signature).unwrap().to_string(), expected);
-        assert_eq!([&signature[2..], "", expected].map(value), [None; 3]);
+        let parsed: Signature = signature.parse().unwrap();
+        assert_eq!((parsed.value().as_str(), parsed.to_string().as_str()), (expected, signature));
+        assert_eq!([&signature[2..], "", expected].map(|text| text.parse::<Signature>().ok()), [None; 3]);
     }
 }

@@ -78,7 +78,8 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditA
         }
         SeatCommand::Queue(QueueCommand::Create { event, .. }) => (Some(AuditAction::QueueChanged), text(*event), "create".into()),
         SeatCommand::Queue(QueueCommand::Draw { event, beacon, .. }) => {
-            (Some(AuditAction::QueueChanged), text(*event), format!("draw with beacon {}", beacon.as_deref().unwrap_or("none")))
+            let value = beacon.map_or_else(|| "none".into(), |signature| signature.value());
+            (Some(AuditAction::QueueChanged), text(*event), format!("draw with beacon {value}"))
         }
         SeatCommand::Queue(QueueCommand::Control { event, action, reason, .. }) => {
             (Some(AuditAction::QueueChanged), text(*event), format!("{}: {reason}", describe_queue(*action)))

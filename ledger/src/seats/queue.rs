@@ -9,7 +9,6 @@
 //! ```
 //! People who wait cost nothing here: their ids are only in the log and in the nodes' files.
 
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::SeatLedger;
@@ -19,6 +18,7 @@ use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, PersonId, Request, UserId};
 use crate::merkle::{Hash, Tree};
 use crate::outcome::{Rejection, Reply, SeatOutcome};
+use crate::queue::drand::Signature;
 use crate::queue::{
     Admission, AdmissionInputs, BEACON_DELAY, CLOSE_DELAY, Commitment, Positions, QueueReason, QueueSession, QueueTerms, commitment,
     late_position, seed,
@@ -85,9 +85,9 @@ pub struct Closing {
 pub struct Draw {
     #[n(0)]
     pub secret: Hash,
-    /// The value of the beacon as text; `None` = the terms name no beacon.
+    /// The signature of the beacon's round; `None` = the terms name no beacon.
     #[n(1)]
-    pub beacon: Option<String>,
+    pub beacon: Option<Signature>,
     /// The number of different ids among the people who joined early.
     #[n(2)]
     pub distinct: u64,
@@ -237,7 +237,7 @@ impl Queue {
     /// The seed of the draw.
     pub fn seed(&self) -> Option<Hash> {
         let (closing, draw) = self.closing.as_ref().zip(self.draw.as_ref())?;
-        Some(seed(&draw.secret, &closing.root, closing.early, draw.beacon.as_deref().unwrap_or_default()))
+        Some(seed(&draw.secret, &closing.root, closing.early, &draw.beacon.as_ref().map(Signature::value).unwrap_or_default()))
     }
 
     /// The position of the person with this number in the join list; `None` until it is known. For many people, use [`Positions`].

@@ -32,7 +32,7 @@ impl Transaction<'_> {
             QueueCommand::Join { people, .. } => self.join(people),
             QueueCommand::Close { .. } => self.close_queue(),
             QueueCommand::Draw { secret, beacon, distinct, .. } => {
-                self.draw(Draw { secret: *secret, beacon: beacon.clone(), distinct: *distinct })
+                self.draw(Draw { secret: *secret, beacon: *beacon, distinct: *distinct })
             }
             QueueCommand::Enter { person, number, user, .. } => self.enter(*person, *number, *user),
             QueueCommand::Admit { is_slow, .. } => self.admit(*is_slow),

@@ -1,17 +1,17 @@
 //! Commands about the queue, as text:
 //! `queue create closes=10s [active=N] [rate=N] [session=600s] [spread=0s] [beacon=drand] [incarnation=1]`, `queue join p1 p2`,
-//! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=07ab]`, `queue enter p1 number=0 user=1`,
+//! `queue join from=10 many=50`, `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=7]`, `queue enter p1 number=0 user=1`,
 //! `queue admit [slow]`, `queue pause|resume|drain`, `queue bypass p1`, `queue limit [active=N] [rate=N]`,
 //! `queue restored incarnation=2`.
 //!
 //! Those about the waiting list: `queue wait user=1 best=2 [max=N] [position=N] [until=600s]`, `queue leave user=1`, `queue ends end=600s`.
 //!
-//! The secret of the draw has 32 times the byte 7 + `incarnation`.
+//! The secret of the draw has 32 times the byte 7 + `incarnation`, and the signature of its beacon 48 times the byte `beacon`.
 
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{PersonId, Request};
 use boxoffice_ledger::merkle::Hash;
-use boxoffice_ledger::queue::{Commitment, Identity, QueueAction, QueueTerms, commitment};
+use boxoffice_ledger::queue::{Commitment, Identity, QueueAction, QueueTerms, commitment, drand};
 use boxoffice_ledger::seats::Queue;
 use boxoffice_ledger::time::Millis;
 
@@ -43,7 +43,7 @@ fn terms(words: &Words<'_>) -> QueueTerms {
         rate_max: words.number("rate").unwrap_or(1000) as u32,
         session: interval("session", 600),
         spread: interval("spread", 0),
-        beacon: words.get("beacon").map(repeated),
+        beacon: words.get("beacon").map(|name| if name == "drand" { drand::NAME } else { name }.into()),
     }
 }
 
@@ -61,7 +61,7 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
         }
         "close" => QueueCommand::Close { event },
         "draw" => {
-            let beacon = words.get("beacon").map(repeated);
+            let beacon = words.number("beacon").map(|byte| drand::Signature([byte as u8; 48]));
             QueueCommand::Draw { event, secret: secret(incarnation), beacon, distinct: words.number("distinct").unwrap() }
         }
         "enter" => QueueCommand::Enter { event, person: person(words.plain[2]), number: words.number("number").unwrap(), user: user() },

@@ -9,6 +9,7 @@ use boxoffice_ledger::merkle::{Hash, leaf, root};
 use boxoffice_ledger::orders::Actor;
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::plan::SeatIndex;
+use boxoffice_ledger::queue::drand::{self, Signature};
 use boxoffice_ledger::queue::{Commitment, Identity, Positions, QueueAction, QueueTerms, late_position, seed};
 use boxoffice_ledger::seats::{QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -30,7 +31,7 @@ fn terms(closes: u64, small: u32, beacon: bool) -> QueueTerms {
         rate_max: small,
         session: Millis::from_secs(10),
         spread: Millis::from_secs(u64::from(small % 3)),
-        beacon: beacon.then(|| "drand".to_string()),
+        beacon: beacon.then(|| drand::NAME.to_string()),
     }
 }
 
@@ -59,7 +60,7 @@ fn action() -> impl Strategy<Value = Action> {
             19 => control(QueueAction::Resume),
             20 if flag && number < 2 => QueueCommand::Restored { event, commitment: promise(who % 3) },
             20 => return Action::Step { is_slow: true },
-            21 => QueueCommand::Draw { event, secret: secret(number), beacon: flag.then(|| "x".into()), distinct: who },
+            21 => QueueCommand::Draw { event, secret: secret(number), beacon: flag.then_some(Signature([8; 48])), distinct: who },
             34 | 35 => {
                 let (position, quantity) = (flag.then_some(who), 1 + number as u32);
                 QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price: None, bounds: HoldBounds::default() }
@@ -124,7 +125,7 @@ impl Run {
                 let mut early = self.list[..queue.early() as usize].to_vec();
                 early.sort_unstable();
                 early.dedup();
-                let beacon = queue.terms().beacon.as_ref().map(|_| "07ab".to_string());
+                let beacon = queue.terms().beacon.as_ref().map(|_| Signature([7; 48]));
                 QueueCommand::Draw { event, secret: secret(queue.commitment().incarnation), beacon, distinct: early.len() as u64 }
             }
         })
@@ -165,8 +166,8 @@ impl Run {
         let Some(closing) = queue.closing() else { return Ok(()) };
         prop_assert_eq!(closing.root, root_of(closing.early));
         let positions = queue.draw().map(|draw| {
-            let beacon = draw.beacon.as_deref().unwrap_or_default();
-            Positions::new(&seed(&draw.secret, &closing.root, closing.early, beacon))
+            let beacon = draw.beacon.as_ref().map(Signature::value).unwrap_or_default();
+            Positions::new(&seed(&draw.secret, &closing.root, closing.early, &beacon))
         });
         for entry in queue.entries(0).filter(|entry| !entry.is_bypass && entry.threshold < u64::MAX) {
             prop_assert_eq!(self.list[entry.number as usize], entry.person);
@@ -226,7 +227,7 @@ proptest! {
         let identities = identities.iter().map(|&one| known[usize::from(one)]);
         let terms = QueueTerms {
             closes_at: Timestamp(closes_at), identities: identities.collect(), opened_before: Some(Timestamp(a)), active_max, rate_max,
-            session: Millis(session), spread: Millis(spread), beacon: Some(text.clone()),
+            session: Millis(session), spread: Millis(spread), beacon: Some(if a > b { text.clone() } else { drand::NAME.into() }),
         };
         let mut ledger = house::on_sale(&house::plan("S A=12"), &house::terms());
         let valid = QueueTerms { identities: vec![Identity::Work], session: Millis::from_secs(10), spread: Millis(0), ..terms.clone() };
@@ -238,7 +239,7 @@ proptest! {
                 1 => QueueCommand::Create { request, event, terms: valid.clone(), commitment },
                 2 => QueueCommand::Join { event, people: vec![person; a as usize % 4000] },
                 3 => QueueCommand::Close { event },
-                4 => QueueCommand::Draw { event, secret: Hash([a as u8; 32]), beacon: Some(text.clone()), distinct: b },
+                4 => QueueCommand::Draw { event, secret: Hash([a as u8; 32]), beacon: Some(Signature([b as u8; 48])), distinct: b },
                 5 => QueueCommand::Enter { event, person, number: b, user: user_id(1) },
                 6 => QueueCommand::Admit { event, is_slow: a > b },
                 7 => QueueCommand::Control { request, event, action: QueueAction::Bypass(person), reason: text.clone() },

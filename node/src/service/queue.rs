@@ -15,11 +15,10 @@ use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
-use boxoffice_ledger::merkle::{Hash, TILE};
+use boxoffice_ledger::merkle::TILE;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
-use boxoffice_ledger::queue::{
-    BEACON_DELAY, CLOSE_DELAY, Commitment, QueueAction, QueueReason, QueueSession, QueueTerms, commitment, drand,
-};
+use boxoffice_ledger::queue::drand::{self, Signature};
+use boxoffice_ledger::queue::{BEACON_DELAY, CLOSE_DELAY, Commitment, QueueAction, QueueReason, QueueSession, QueueTerms, commitment};
 use boxoffice_ledger::seats::{EventSale, Queue, QueueEntry, QueueState, SeatLedger};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -66,14 +65,17 @@ impl Queues for Service {
         Ok(applied.written(()))
     }
 
-    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, beacon: String) -> BackendResult<Written<()>> {
+    async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, signature: Signature) -> BackendResult<Written<()>> {
         self.own_event(cx, caller, event).await?;
-        // A draw cannot be repeated after a typing error.
-        let is_drand = queue_in(&self.seats(event)?.read(), event)?.1.terms().beacon.as_deref() == Some(drand::NAME);
-        if is_drand && beacon.parse::<Hash>().is_err() {
-            return Err(invalid("/value", "invalid", "must be the randomness of the round: 64 hexadecimal digits, in lower case"));
+        // Which round counts is known only after the close, and this node may be behind.
+        self.barrier(cx, self.event_group(event)).await?;
+        let Read { value: closing, revision, .. } = self.read_queue(cx, event, |queue, _| queue.closing()).await?;
+        let too_early = Rejection::WrongState { detail: "the draw is not due: people can still join early".into() };
+        let round = drand::round(closing.ok_or(Failure::Rejected(too_early, revision))?.at);
+        if !self.beacon.has_signed(round, &signature) {
+            return Err(invalid("/signature", "invalid", &format!("must be the signature of round {round}: see {}", drand::url(round))));
         }
-        let draw = self.draw_command(event, Some(beacon)).await?;
+        let draw = self.draw_command(event, Some(signature)).await?;
         let applied = self.queue_write(cx, Some(caller), draw).await?;
         Ok(applied.written(()))
     }
@@ -305,8 +307,8 @@ impl Service {
         Ok(Commitment { incarnation, hash: commitment(&self.credentials.draw_secret(event, incarnation)) })
     }
 
-    /// The command that performs the draw. Its secret is the promised one.
-    pub async fn draw_command(&self, event: EventId, beacon: Option<String>) -> BackendResult<QueueCommand> {
+    /// The command that performs the draw. Its secret is the promised one. The caller must have checked the signature.
+    pub async fn draw_command(&self, event: EventId, beacon: Option<Signature>) -> BackendResult<QueueCommand> {
         let (early, promised) = {
             let ledger = self.seats(event)?.read();
             let (_, queue) = queue_in(&ledger, event)?;

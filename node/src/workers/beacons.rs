@@ -1,12 +1,12 @@
 //! Performs the draws of queues that wait for a value of drand, on the leader of the event's group. If no server has the value, the draw
-//! waits, and staff can enter it. This is separate from the other steps of queues, because a request can take seconds.
+//! waits, and staff can enter its signature. This is separate from the other steps of queues, because a request can take seconds.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_api::backend::BackendResult;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::queue::drand;
+use boxoffice_ledger::queue::drand::{self, Signature};
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Now};
 
@@ -29,9 +29,9 @@ pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(REST).await;
         for (event, round) in due(&service) {
-            match service.beacon.value(round).await {
-                Ok(value) => {
-                    if let Err(failure) = draw(&service, event, value).await {
+            match service.beacon.signature(round).await {
+                Ok(signature) => {
+                    if let Err(failure) = draw(&service, event, signature).await {
                         tracing::debug!(?failure, %event, "failed to perform a draw, retrying");
                     }
                 }
@@ -55,13 +55,13 @@ fn due(service: &Service) -> Vec<(EventId, u64)> {
 fn due_in(ledger: &SeatLedger, now: Now) -> Vec<(EventId, u64)> {
     let due = |sale: &EventSale| {
         let queue = sale.queue().filter(|_| sale.queue_step(now) == Some(QueueStep::Draw))?;
-        let round = drand::round(queue.terms().beacon.as_deref()?, queue.closing()?.at)?;
+        let round = drand::round(queue.closing().filter(|_| queue.terms().beacon.is_some())?.at);
         (drand::published(round).plus(PUBLICATION) <= now.clock).then_some((sale.id(), round))
     };
     ledger.events().filter_map(due).collect()
 }
 
-async fn draw(service: &Service, event: EventId, value: String) -> BackendResult<()> {
-    let command = service.draw_command(event, Some(value)).await?;
+async fn draw(service: &Service, event: EventId, signature: Signature) -> BackendResult<()> {
+    let command = service.draw_command(event, Some(signature)).await?;
     service.queue_write(context(), None, command).await.map(drop)
 }

@@ -79,5 +79,6 @@ fn a_configuration_is_shown_with_its_defaults_and_checked() {
     assert_eq!((&json["values"]["raft"]["segment_mib"], &json["defaults"]["raft"]["segment_mib"]), (&8.into(), &64.into()));
     let checked = anybody.run(&["config", "check", "--config", &config]);
     assert!(checked.code == 0 && checked.err.contains("is valid"), "{}", checked.err);
+    assert!(checked.err.contains("note: beacon.public_key is set"), "{}", checked.err);
     assert!(anybody.refused(1, &["config", "check", "--config", "/nowhere.toml"]).contains("/nowhere.toml"));
 }

@@ -3,6 +3,7 @@
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::people::new_email;
+use boxoffice_tests::queue::Queue;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
@@ -19,7 +20,8 @@ async fn staff_run_a_queue_from_the_command_line() {
     let event = shop::put_on_sale(&client, &Terms::free(4)).await;
     let end = at_second(3600);
     let create = ["queue", "create", &event, "--closes-at", &end, "--active-max", "50", "--rate-max", "50"];
-    let made = staff.json(&[&create[..], &["--identities", "partner,mail", "--session", "300"]].concat());
+    let terms = staff.ok(&[&create[..], &["--identities", "partner,mail", "--session", "300", "-o", "json"]].concat());
+    let made: Value = serde_json::from_str(&terms).expect("JSON");
     assert_eq!((&made["identities"], &made["session_s"]), (&json!(["mail", "partner"]), &json!(300)), "{made:#}");
     assert!(staff.refused(4, &create).contains("already has a queue"));
 
@@ -28,7 +30,7 @@ async fn staff_run_a_queue_from_the_command_line() {
         assert_eq!(staff.ok(&[&["queue", verb, &event][..], &reason].concat()), "");
     }
     assert!(stranger.refused(5, &[&["queue", "pause", &event][..], &reason].concat()).contains("unauthenticated"));
-    assert!(staff.refused(1, &["queue", "beacon", "--yes", &event, "07ab"]).contains("has no beacon"));
+    assert!(staff.refused(1, &["queue", "beacon", &event, "07ab"]).contains("has no beacon"));
     staff.ok(&[&["queue", "bypass", &event, "--email", &new_email("ida")][..], &reason].concat());
     shop::eventually("the bypass", TIMEOUT, async || {
         let status = staff.json(&["queue", "show", "--staff", &event]);
@@ -38,13 +40,11 @@ async fn staff_run_a_queue_from_the_command_line() {
 
     let early = stranger.run(&["queue", "verify", &event]);
     assert!(early.code == 9 && early.out.contains("not checked: the draw"), "{}{}", early.out, early.err);
-    let mut state: Value = serde_json::from_str(&stranger.ok(&["queue", "show", &event, "-o", "json"])).expect("JSON");
-    state["root"] = "0".repeat(64).into();
-    let scratch = tempfile::tempdir().expect("a folder");
-    let file = scratch.path().join("state.json");
-    std::fs::write(&file, state.to_string()).expect("written");
-    let changed = stranger.run(&["queue", "verify", &event, "--saved", &file.display().to_string()]);
-    assert!(changed.code == 8 && changed.out.contains("the join list does not begin with"), "{}{}", changed.out, changed.err);
+    let other = Queue::open(&client, 1, || at_second(3600)).await;
+    let other = shop::eventually("the other queue", TIMEOUT, async || {
+        Some(stranger.run(&["queue", "show", &other.event, "--terms", "-o", "json"])).filter(|shown| shown.code == 0)
+    });
+    check_evidence(&stranger, &event, &terms, &other.await.out);
 
     let drain = [&["queue", "drain", &event][..], &reason].concat();
     assert!(staff.refused(1, &drain).contains("--yes"));
@@ -54,4 +54,29 @@ async fn staff_run_a_queue_from_the_command_line() {
         (state["state"] == "drained").then_some(())
     })
     .await;
+}
+
+/// Nobody can accuse an honest operator with a file that they changed, or with the terms of another queue.
+fn check_evidence(stranger: &Caller, event: &str, terms: &str, other_terms: &str) {
+    let scratch = tempfile::tempdir().expect("a folder");
+    let file = scratch.path().join("saved.json").display().to_string();
+    let verify = |text: &str| {
+        std::fs::write(&file, text).expect("written");
+        stranger.run(&["queue", "verify", event, "--saved", &file])
+    };
+    let state = stranger.ok(&["queue", "show", event, "-o", "json"]);
+    for (text, field) in [(state.as_str(), "root"), (terms, "commitment")] {
+        let real = verify(text);
+        assert!(real.code == 9 && real.out.contains("no contradictions"), "{}{}", real.out, real.err);
+        let value: Value = serde_json::from_str(text).expect("JSON");
+        let forged = verify(&text.replace(value[field].as_str().expect("a hash"), &"0".repeat(64)));
+        assert!(
+            forged.code == 1 && forged.err.contains("is not evidence, because it has a wrong signature"),
+            "{}{}",
+            forged.out,
+            forged.err
+        );
+    }
+    let foreign = verify(other_terms);
+    assert!(foreign.code == 1 && foreign.err.contains("is about another event"), "{}{}", foreign.out, foreign.err);
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
-    wire backend config changes cache bare_handler cursor audit_denials event_version palette poster proxy_protocol request_log
+    wire beacon backend config changes cache bare_handler cursor audit_denials event_version palette poster proxy_protocol request_log
     connections content_policy text wake api_key calendar client_address compression cors headers layout error
     check idempotency limits metrics pass password json
     auth change_message live page_cache queue_page state refusal

@@ -3,7 +3,7 @@
 use super::source::{files, has_word, members, none, production_code, read, root, rust_files};
 
 /// Where a word is allowed, as the start of a path. Words that are not listed are allowed everywhere.
-const HOMES: [(&str, &[&str]); 18] = [
+const HOMES: [(&str, &[&str]); 19] = [
     // HTTP belongs to the edge. Tests and fault tests are clients.
     ("axum", &["api/", "tests/"]),
     ("hyper", &["api/", "cli/sandbox/src"]),
@@ -13,6 +13,7 @@ const HOMES: [(&str, &[&str]); 18] = [
     ("jsonwebtoken", &["api/"]),
     // JSON, too. But the output of commands for scripts is JSON: the CLI, the ready line of `dev`, the load generator.
     ("serde_json", &["api/", "tests/", "jepsen/", "cli/", "node/src/payment", "node/src/beacon.rs"]),
+    ("blst", &["api/src/beacon.rs", "tests/"]),
     ("openraft", &["raft/"]),
     ("tonic", &["raft/"]),
     ("rustls", &["tls/", "jepsen/src/client.rs"]),

@@ -207,7 +207,7 @@ impl Queue {
             lists.push((node, people));
             let result = draw.draw.zip(draw.seed).map(|(draw, seed)| Draw {
                 secret: draw.secret.0,
-                beacon: draw.beacon.unwrap_or_default(),
+                beacon: draw.beacon.map(|signature| signature.value()).unwrap_or_default(),
                 distinct: draw.distinct,
                 seed: seed.0,
             });

@@ -1,13 +1,16 @@
 //! Checks the public record of a queue: whether it contradicts itself, and whether everyone entered in the right order.
 
-use std::collections::HashMap;
+mod draw;
+
+use std::collections::{HashMap, HashSet};
 use std::thread;
 
 use boxoffice_ledger::ids::PersonId;
 use boxoffice_ledger::merkle::{Hash, TILE, leaves, root};
-use boxoffice_ledger::queue::{BEACON_DELAY, FIRST_LATE, Positions, commitment, late_position, seed};
+use boxoffice_ledger::queue::{CLOSE_DELAY, FIRST_LATE, Positions, late_position};
 
-use super::{PublishedQueue, QueueClosing, QueueEntry, QueueRecord};
+use super::{PublishedQueue, QueueClosing, QueueEntry, QueueRecord, Saved};
+use crate::beacon::BeaconKey;
 use crate::json::Rfc3339;
 use crate::route::queue::Position;
 
@@ -18,14 +21,18 @@ const TILE_PEOPLE: usize = TILE as usize;
 pub struct QueueAudit {
     /// People who entered.
     pub entered: usize,
-    /// How many of them bypassed the queue.
+    /// How often somebody bypassed the queue.
     pub bypassed: usize,
-    /// How often somebody entered again with the same place, which is allowed from another device.
+    /// How often a session moved to another device.
     pub moved: usize,
+    /// How often staff voided the places of a person.
+    pub voided: usize,
     /// People whose turn has come.
     pub turns: u64,
-    /// Whether a saved state shows that the list of early joins was public before the beacon's value.
-    pub was_public: bool,
+    /// Whether saved terms from before the close have the commitment of the draw.
+    pub has_saved_commitment: bool,
+    /// Whether saved terms from before the draw have its closing: the list of early joins, and the time that selects the round.
+    pub has_saved_closing: bool,
     /// The places of the given person.
     pub places: Vec<OwnPlace>,
     /// Contradictions, as text.
@@ -49,11 +56,12 @@ pub struct OwnPlace {
 
 impl QueueRecord {
     /// Recomputes the list's tree, the draw and everyone's position, and compares them with what was published and with the people who
-    /// entered. Also finds the places of the person `own`. For ten million people, it uses 240 MB and takes some seconds, on all cores.
-    pub fn verify(mut self, own: Option<PersonId>) -> QueueAudit {
+    /// entered. The beacon's round must be signed by `beacon`. Also finds the places of the person `own`. For ten million people, it
+    /// uses 240 MB and takes some seconds, on all cores.
+    pub fn verify(mut self, beacon: &BeaconKey, own: Option<PersonId>) -> QueueAudit {
         let mut audit = QueueAudit::default();
         self.check_list(&mut audit);
-        self.check_draw(&mut audit);
+        draw::check(&self.draw, self.saved.iter().filter_map(Saved::terms), beacon, &mut audit);
         self.check_entries(&mut audit);
         let places = own.map_or_else(Vec::new, |person| self.places_of(person));
         if let Some(person) = own.filter(|_| places.is_empty()) {
@@ -88,61 +96,48 @@ impl QueueRecord {
         {
             audit.violations.push(format!("the list of the {early} people who joined early does not have its published root, {root}"));
         }
-        for saved in &self.saved {
-            let PublishedQueue { count, early, threshold, as_of, .. } = *saved;
-            let at = Rfc3339(as_of);
-            let is_same = list.root(count) == Some(saved.root);
-            // Otherwise the operator could choose the part of a published list that gives the best draw.
-            let is_same_draw = closing.is_none_or(|closing| early == count.min(closing.early));
-            if is_same && is_same_draw && threshold <= self.state.threshold {
-                audit.was_public |= closing.is_some_and(|closing| count >= closing.early && as_of < closing.at.plus(BEACON_DELAY));
-            } else if saved.incarnation != self.state.incarnation {
-                audit.unchecked.push(format!("the state of {at}, because the cluster was restored from a backup since then"));
-            } else if is_same && !is_same_draw {
-                audit.violations.push(format!("{early} of {count} people had joined early at {at}, but the draw is for other people"));
-            } else if is_same {
-                let now = Position(self.state.threshold);
-                audit.violations.push(format!("the threshold fell from {} at {at} to {now}", Position(threshold)));
-            } else {
-                audit.violations.push(format!("the join list does not begin with the {count} people that were published at {at}"));
+        for saved in self.saved.iter().filter_map(Saved::state) {
+            match self.state_error(&list, saved) {
+                None => {}
+                Some(error) if saved.incarnation == self.state.incarnation => audit.violations.push(error),
+                Some(error) => audit.unchecked.push(format!("a saved state, because the cluster was restored from a backup: {error}")),
             }
         }
     }
 
-    fn check_draw(&self, audit: &mut QueueAudit) {
-        let Some((closing, draw)) = self.draw.closing.as_ref().zip(self.draw.draw.as_ref()) else {
-            // If nobody joined early, there is no draw.
-            if self.draw.closing.is_none_or(|closing| closing.early > 0) {
-                audit.unchecked.push("the draw, because it has not taken place".into());
-            }
-            return;
-        };
-        let value = draw.beacon_value.as_deref();
-        if commitment(&draw.secret) != self.draw.commitment {
-            audit.violations.push(format!("the secret of the draw is not the one of the commitment, {}", self.draw.commitment));
+    /// How an earlier state contradicts the record.
+    fn state_error(&self, list: &JoinList<'_>, saved: &PublishedQueue) -> Option<String> {
+        let PublishedQueue { is_closed, count, early, threshold, as_of, .. } = *saved;
+        let (at, closing) = (Rfc3339(as_of), self.draw.closing);
+        if list.root(count) != Some(saved.root) {
+            return Some(format!("the join list does not begin with the {count} people that were published at {at}"));
         }
-        if value.is_some() != self.draw.beacon.is_some() {
-            audit.violations.push("the draw and the terms of the queue disagree about the beacon".into());
+        // Otherwise the operator could choose the part of a published list that gives the best draw.
+        if closing.is_some_and(|closing| early != count.min(closing.early) || is_closed && early != closing.early) {
+            return Some(format!("{early} of {count} people had joined early at {at}, but the draw is for other people"));
         }
-        if seed(&draw.secret, &closing.root, closing.early, value.unwrap_or_default()) != draw.seed {
-            audit.violations.push(format!("the seed {} does not follow from the secret, the list and the beacon", draw.seed));
+        // The delay allows for the clocks of the nodes.
+        if is_closed && closing.is_none_or(|closing| as_of.plus(CLOSE_DELAY) < closing.at) {
+            return Some(format!("the close moved after the list was closed: it was closed at {at} already"));
         }
+        let now = self.state.threshold;
+        (threshold > now).then(|| format!("the threshold fell from {} at {at} to {}", Position(threshold), Position(now)))
     }
 
     fn check_entries(&self, audit: &mut QueueAudit) {
-        let (order, mut previous) = (self.order(), None);
+        let (order, mut previous, mut entered) = (self.order(), None, HashSet::new());
         let mut last_of: HashMap<PersonId, &QueueEntry> = HashMap::new();
         for (place, entry) in self.entries.iter().enumerate() {
             let last = last_of.insert(entry.person, entry);
             if let Some(fault) = self.entry_error(&order, entry, previous, last) {
                 audit.violations.push(format!("entry {place}, {}: {fault}", entry.person));
             }
-            let is_moved = last.is_some_and(|last| last.number == entry.number);
-            audit.moved += usize::from(is_moved);
-            audit.bypassed += usize::from(entry.bypass && !is_moved);
+            audit.entered += usize::from(!entry.void && entered.insert(entry.person));
+            audit.moved += usize::from(entry.moved && !entry.void);
+            audit.bypassed += usize::from(entry.bypass && !entry.moved && !entry.void);
+            audit.voided += usize::from(entry.void);
             previous = Some(entry);
         }
-        audit.entered = last_of.len();
         if previous.is_some_and(|last| last.joined > self.state.count || last.threshold > self.state.threshold) {
             audit.violations.push("the published state is older than the last entry".into());
         }
@@ -150,19 +145,26 @@ impl QueueRecord {
 
     /// What is wrong with an entry. `previous` is the one before it, and `last` the last one of the same person.
     fn entry_error(&self, order: &Order, entry: &QueueEntry, previous: Option<&QueueEntry>, last: Option<&QueueEntry>) -> Option<String> {
-        let QueueEntry { person, number, joined, threshold, bypass } = *entry;
-        let is_listed = number < joined && self.people.get(number as usize) == Some(&person);
-        let position = order.position(person, number);
-        let is_turn = bypass || threshold == u64::MAX || position.is_some_and(|position| position < threshold);
-        if !is_listed {
-            return Some(format!("number {number} of the join list is not theirs"));
-        }
+        let QueueEntry { person, number, joined, threshold, bypass, moved, void } = *entry;
         if previous.is_some_and(|previous| joined < previous.joined || threshold < previous.threshold) {
             return Some("the join list or the threshold was smaller than for the previous entry".into());
         }
-        if last.is_some_and(|last| number != last.number && number < last.joined) {
-            return Some(format!("number {number} was used up, because they had entered before"));
+        if void {
+            return None;
         }
+        if number >= joined || self.people.get(number as usize) != Some(&person) {
+            return Some(format!("number {number} of the join list is not theirs"));
+        }
+        if moved {
+            let has_session = last.is_some_and(|last| !last.void && (last.number, last.bypass) == (number, bypass));
+            return (!has_session).then(|| format!("marked as moved, but they had no session with number {number}"));
+        }
+        if let Some(last) = last.filter(|last| number < last.joined) {
+            let reason = if last.void { "staff had voided it" } else { "they had entered before" };
+            return Some(format!("number {number} was used up, because {reason}"));
+        }
+        let position = order.position(person, number);
+        let is_turn = bypass || threshold == u64::MAX || position.is_some_and(|position| position < threshold);
         (!is_turn).then(|| match position {
             Some(position) => format!("entered before their turn, at position {}, threshold {}", Position(position), Position(threshold)),
             None => "entered before the draw".into(),

@@ -3,6 +3,7 @@
 use async_trait::async_trait;
 use boxoffice_ledger::merkle::{Hash, sha256};
 use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::queue::drand::Signature;
 use boxoffice_ledger::queue::{Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
 use boxoffice_ledger::seats::{QueueEntry, QueueState};
 use bytes::Bytes;
@@ -40,8 +41,8 @@ impl Queues for Fake {
         self.written(())
     }
 
-    async fn draw_with_beacon(&self, _: Context, _: Caller, event: EventId, beacon: String) -> BackendResult<Written<()>> {
-        self.enter(&format!("draw_with_beacon {beacon}"))?;
+    async fn draw_with_beacon(&self, _: Context, _: Caller, event: EventId, signature: Signature) -> BackendResult<Written<()>> {
+        self.enter(&format!("draw_with_beacon {signature}"))?;
         self.known(event)?;
         self.written(())
     }

@@ -37,7 +37,7 @@ fn queue_scenario() -> Vec<SeatCommand> {
         QueueCommand::Restored { event, commitment: promise(1_790_000_000) },
         QueueCommand::Join { event, people: vec![PersonId(6)] },
         control(303, QueueAction::Pause),
-        QueueCommand::Draw { event, secret: SECRET, beacon: Some("07ab".to_string()), distinct: 5 },
+        QueueCommand::Draw { event, secret: SECRET, beacon: Some(crate::queue::drand::Signature([7; 48])), distinct: 5 },
         control(304, QueueAction::Resume),
         QueueCommand::Admit { event, is_slow: false },
         QueueCommand::Admit { event, is_slow: true },

@@ -2,9 +2,9 @@
 
 use alloc::format;
 
-use super::{at_most, chars_at_most, malformed};
+use super::{chars_at_most, malformed};
 use crate::command::QueueCommand;
-use crate::limits::{HOLD_ITEMS_MAX, QUEUE_BEACON_BYTES_MAX, QUEUE_JOINS_MAX, REASON_CHARS_MAX};
+use crate::limits::{HOLD_ITEMS_MAX, QUEUE_JOINS_MAX, REASON_CHARS_MAX};
 use crate::outcome::Rejection;
 use crate::queue::QueueAction;
 
@@ -16,8 +16,6 @@ pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
         QueueCommand::Join { people, .. } if people.is_empty() || people.len() > QUEUE_JOINS_MAX => {
             Err(malformed("/people", format!("{} people: 1 to {QUEUE_JOINS_MAX} are allowed", people.len())))
         }
-        QueueCommand::Draw { beacon: Some(value), .. } if value.is_empty() => Err(malformed("/beacon", "the beacon needs a value")),
-        QueueCommand::Draw { beacon: Some(value), .. } => at_most("/beacon", value, QUEUE_BEACON_BYTES_MAX),
         QueueCommand::Control { action: QueueAction::Limit { active_max, rate_max }, .. }
             if [*active_max, *rate_max].contains(&Some(0)) =>
         {

@@ -86,13 +86,11 @@ function Control({ event: { id, time_zone: zone }, draw }) {
   const field = (/** @type {string} */ name, type = "text") => ({ name, type, label: t(`input-${name}`), required: true, wide: true });
   const { state } = queue;
   const { beacon_round: round, beacon_url: url } = draw.closing ?? {};
-  // The nodes fetch the number themselves, if they know the source.
-  const needsBeacon = state === "drawing" && draw.beacon && (queue.beacon_late || !round);
-  const source = round
-    ? html`${t("beacon-known")} <a class="link" href=${url} target="_blank" rel="noreferrer">
-      ${t("beacon-round", { round: String(round) })}
-    </a>`
-    : t("beacon-unknown", { beacon: draw.beacon ?? "" });
+  // Usually, the nodes fetch the signature themselves.
+  const needsBeacon = state === "drawing" && queue.beacon_late;
+  const source = html`${t("beacon-known")} <a class="link" href=${url} target="_blank" rel="noreferrer">
+    ${t("beacon-round", { round: String(round) })}
+  </a>`;
   const numbers = {
     joined: queue.count,
     entered: status.data.entered,
@@ -107,7 +105,7 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       </div>
       <${Figures} items=${Object.entries(numbers).map(([name, value]) => [t(`number-${name}`), count(value)])} />${failure}
     </div>
-    ${needsBeacon && command("beacon", [field("value")], source)}
+    ${needsBeacon && command("beacon", [field("signature")], source)}
     ${state !== "drained" && html`<${Pace} id=${id} draw=${draw} />`}
     ${(state === "ready" || state === "open") && command("pause", [reasonField()])}
     ${state === "paused" && command("resume", [reasonField()])}
