@@ -74,3 +74,9 @@ pub const QUEUE_SESSION_RANGE: (Millis, Millis) = (Millis::from_secs(10), Millis
 
 /// The longest time in which all pages ask for their turn once after the opening.
 pub const QUEUE_SPREAD_MAX: Millis = Millis::from_mins(10);
+
+/// The longest time for which seats can be held for a buyer on a waiting list.
+pub const OFFER_TTL_MAX: Millis = Millis::from_mins(7 * 24 * 60);
+
+/// The most people whose places in a queue one command voids.
+pub const QUEUE_VOIDS_MAX: usize = 500;
