@@ -44,6 +44,9 @@ pub struct PublishedQueue {
     /// Whether the state says that the list of early joins is closed. A paused or drained queue does not say.
     #[serde(rename = "state", deserialize_with = "is_closed")]
     pub is_closed: bool,
+    /// When early joining ends.
+    #[serde(deserialize_with = "time")]
+    pub closes_at: Timestamp,
     /// The length of the join list.
     pub count: u64,
     /// The people in it who joined early.

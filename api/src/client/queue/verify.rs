@@ -107,7 +107,7 @@ impl QueueRecord {
 
     /// How an earlier state contradicts the record.
     fn state_error(&self, list: &JoinList<'_>, saved: &PublishedQueue) -> Option<String> {
-        let PublishedQueue { is_closed, count, early, threshold, as_of, .. } = *saved;
+        let PublishedQueue { is_closed, closes_at, count, early, threshold, as_of, .. } = *saved;
         let (at, closing) = (Rfc3339(as_of), self.draw.closing);
         if list.root(count) != Some(saved.root) {
             return Some(format!("the join list does not begin with the {count} people that were published at {at}"));
@@ -116,8 +116,11 @@ impl QueueRecord {
         if closing.is_some_and(|closing| early != count.min(closing.early) || is_closed && early != closing.early) {
             return Some(format!("{early} of {count} people had joined early at {at}, but the draw is for other people"));
         }
+        if !self.draw.closes.iter().any(|close| close.closes_at == closes_at) {
+            return Some(format!("the state of {at} announces the close for {}, which is not in the history", Rfc3339(closes_at)));
+        }
         // The delay allows for the clocks of the nodes.
-        if is_closed && closing.is_none_or(|closing| as_of.plus(CLOSE_DELAY) < closing.at) {
+        if is_closed && (closes_at != self.draw.closes_at || closing.is_none_or(|closing| as_of.plus(CLOSE_DELAY) < closing.at)) {
             return Some(format!("the close moved after the list was closed: it was closed at {at} already"));
         }
         let now = self.state.threshold;

@@ -34,10 +34,10 @@ fn joined(early: u64, late: u64) -> QueueRecord {
         tree.push(person);
     }
     let root = tree.root();
-    let as_of = CLOSED.plus(Millis::from_mins(9));
-    let state = PublishedQueue { is_closed: true, count: early + late, early, root, threshold: 0, incarnation: 0, as_of };
+    let (draw, as_of) = (drawn(early, list), CLOSED.plus(Millis::from_mins(9)));
+    let (closes_at, count) = (draw.closes_at, early + late);
+    let state = PublishedQueue { is_closed: true, closes_at, count, early, root, threshold: 0, incarnation: 0, as_of };
     let at_close = PublishedQueue { count: early, root: list, as_of: CLOSED, ..state.clone() };
-    let draw = drawn(early, list);
     let closed = QueueDraw { draw: None, ..draw.clone() };
     let created = QueueDraw { closes_at: draw.closes[0].closes_at, closes: draw.closes[..1].to_vec(), closing: None, ..closed.clone() };
     let saved = vec![Saved::State(at_close), Saved::Terms(created.into()), Saved::Terms(closed.into())];
@@ -195,6 +195,8 @@ fn a_broken_promise_is_found() {
         (|record| record.saved_terms(1).terms.beacon = None, "are not those of the saved terms"),
         (|record| record.saved_terms(1).commitment = SECRET, "the commitment changed"),
         (|record| record.saved_terms(1).closes[0].closes_at.0 -= 1, "which is not in the history"),
+        (|record| record.saved_state().closes_at.0 -= 1, "which is not in the history"),
+        (|record| record.saved_state().closes_at = record.draw.closes[0].closes_at, "the close moved after the list was closed"),
         (|record| record.saved_terms(2).closes.truncate(1), "the close moved after the list was closed"),
         (|record| record.saved_terms(2).closing.as_mut().unwrap().at.0 -= 1, "the close moved after the list was closed"),
         (|record| record.saved_state().as_of.0 -= 60_000_000, "the close moved after the list was closed"),
