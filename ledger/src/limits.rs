@@ -75,9 +75,6 @@ pub const QUEUE_SESSION_RANGE: (Millis, Millis) = (Millis::from_secs(10), Millis
 /// The longest time in which all pages ask for their turn once after the opening.
 pub const QUEUE_SPREAD_MAX: Millis = Millis::from_mins(10);
 
-/// The longest name or value of a public beacon, in bytes.
-pub const QUEUE_BEACON_BYTES_MAX: usize = 255;
-
 /// The longest time for which seats can be held for a buyer on a waiting list.
 pub const OFFER_TTL_MAX: Millis = Millis::from_mins(7 * 24 * 60);
 

@@ -33,7 +33,7 @@ impl Transaction<'_> {
             QueueCommand::Join { people, .. } => self.join(people),
             QueueCommand::Close { .. } => self.close_queue(),
             QueueCommand::Draw { secret, beacon, distinct, .. } => {
-                self.draw(Draw { secret: *secret, beacon: beacon.clone(), distinct: *distinct })
+                self.draw(Draw { secret: *secret, beacon: *beacon, distinct: *distinct })
             }
             QueueCommand::Enter { person, number, user, proof, origin, .. } => {
                 self.enter(*person, *number, *user, *proof, origin.map_or(0, Origin::network))
