@@ -163,8 +163,8 @@ fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
         }
         Rejection::AddressLimit { limit } => {
             let detail = format!(
-                "Buyers in your network may have {limit} unpaid or free seats together. Try again later, or from another connection. \
-                 Without a queue, the limit is higher for accounts with a confirmed e-mail address."
+                "Buyers in your network may have {limit} unpaid or free seats together, and have reached that. Use another \
+                 connection, such as mobile data, or wait until others have paid."
             );
             HttpProblem::new(Code::AddressLimit, detail).with("limit", limit.into())
         }

@@ -25,7 +25,7 @@ use crate::merkle::{Hash, sha256};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
-pub(crate) use admission::{Admission, AdmissionInputs};
+pub(crate) use admission::{Admission, AdmissionInputs, buyers_for};
 pub use packed::{pack, unpack};
 
 /// The first position of people who joined late.

@@ -11,6 +11,7 @@ use boxoffice_tests::queue::{Fan, Queue};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::{Value, json};
 
+use crate::corrections::change;
 use crate::gate::at_second;
 use crate::shared::own_cluster;
 
@@ -37,9 +38,13 @@ async fn guest(address: &str, email: &str) -> Client {
 async fn queue(staff: &Client, terms: Terms, active_max: u32) -> Queue {
     let event = shop::put_on_sale(staff, &terms).await;
     let queue = Queue::with_terms(staff, event, json!({"closes_at": at_second(-60), "active_max": active_max})).await;
-    let is_closed = async || staff.get(&format!("{}/draw", queue.path())).await.body["closing"].is_object().then_some(());
-    eventually("the close", TIMEOUT, is_closed).await;
+    wait_for_close(&queue).await;
     queue
+}
+
+async fn wait_for_close(queue: &Queue) {
+    eventually("the close", TIMEOUT, async || buyer().get(&format!("{}/draw", queue.path())).await.body["closing"].as_object().map(drop))
+        .await;
 }
 
 /// A guest at this address who proves that a new mailbox is theirs.
@@ -137,7 +142,8 @@ async fn one_network_does_not_freeze_the_admission_and_staff_void_its_places() {
 #[tokio::test]
 async fn terms_that_contradict_each_other_are_refused() {
     let staff = staff();
-    let path = format!("/event/{}/queue/create", shop::put_on_sale(&staff, &Terms::free(1)).await);
+    let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
+    let path = format!("/event/{event}/queue/create");
     let create = async |identities: Value, opened_before: i64| {
         let (closes_at, before) = (at_second(600), at_second(opened_before));
         let terms = json!({"closes_at": closes_at, "active_max": 1, "rate_max": 1, "identities": identities, "opened_before": before});
@@ -148,6 +154,8 @@ async fn terms_that_contradict_each_other_are_refused() {
         assert_eq!(create(identities, before).await.problem(422, "validation_failed")["errors"][0]["pointer"], "/opened_before");
     }
     let _ = create(json!(["account", "partner"]), -60).await.expect(201);
+    let refused = change(&staff, &event, json!({"sales_end_at": at_second(300)})).await.problem(422, "validation_failed");
+    assert_eq!(refused["errors"][0]["pointer"], "/sales_end_at");
 }
 
 #[tokio::test]
@@ -168,6 +176,20 @@ async fn joining_the_waiting_list_early_gives_no_advantage() {
     let (alias, _) = people::confirmed(cluster(), &visitor, "alias").await;
     people::confirm(cluster(), &alias, &email.replace('@', "+2@")).await;
     let _ = alias.post(&path, &any).await.problem(409, "wrong_state");
+}
+
+#[tokio::test]
+async fn the_waiting_list_asks_for_the_proof_of_the_queue_and_counts_its_person() {
+    let (staff, visitor) = (staff(), cluster().anonymous_client(1));
+    let event = shop::put_on_sale(&staff, &Terms { per_user_limit: 2, ..Terms::free(2) }).await;
+    let queue = Queue::with_terms(&staff, event, json!({"closes_at": at_second(-60), "active_max": 50, "identities": ["partner"]})).await;
+    let member = queue.person(buyer(), "member").await;
+    wait_for_close(&queue).await;
+    buy(&queue, &member, &join_and_enter(&member).await, &[0, 1]).await;
+    let (account, _) = people::confirmed(cluster(), &visitor, "tout").await;
+    let _ = account.post(&format!("/event/{}/waitlist", queue.event), &json!({"quantity": 1})).await.problem(422, "validation_failed");
+    let _ = member.with(account.clone()).join_waitlist(1).await.problem(409, "limit_reached");
+    let _ = queue.person(account, "another member").await.join_waitlist(1).await.expect(200);
 }
 
 #[tokio::test]

@@ -45,7 +45,10 @@ impl Queue {
     /// # Panics
     /// When a response is not as documented.
     pub async fn with_terms(staff: &Client, event: String, mut terms: Value) -> Self {
-        (terms["identities"], terms["rate_max"], terms["spread_s"]) = (json!(["mail", "partner"]), json!(50), json!(0));
+        (terms["rate_max"], terms["spread_s"]) = (json!(50), json!(0));
+        if terms["identities"].is_null() {
+            terms["identities"] = json!(["mail", "partner"]);
+        }
         let _ = staff.post(&format!("/event/{event}/queue/create"), &terms).await.expect(201);
         let status = staff.get(&format!("/event/{event}/queue/status")).await.expect(200);
         Self { event, partner_key: status["partner_key"].as_str().expect("a key").to_owned() }
@@ -123,6 +126,11 @@ impl Fan {
     /// Holds seats in this session.
     pub async fn hold(&self, session: &Value, seats: &[u32]) -> Reply {
         self.post("hold", session["pass"].as_str().unwrap_or_default(), json!({"seats": seats})).await
+    }
+
+    /// Joins the waiting list with their pass.
+    pub async fn join_waitlist(&self, quantity: u32) -> Reply {
+        self.post("waitlist", &self.pass, json!({"quantity": quantity})).await
     }
 
     async fn post(&self, path: &str, pass: &str, body: Value) -> Reply {

@@ -157,6 +157,9 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
             "must not be in the future: anyone who reads the terms could still open accounts",
         );
     }
+    if body.beacon.is_some() && closes_at <= now && !check.has_problem("/closes_at") {
+        check.add_problem("/beacon", "conflict", "has no effect, because closes_at has passed and there is no draw");
+    }
     let mut identities = BTreeSet::new();
     for (at, name) in body.identities.iter().flatten().enumerate() {
         match name.parse() {

@@ -200,7 +200,7 @@ impl PassHeader {
         if matches!(proof, Identity::Account | Identity::Mail) {
             let account = app.backend.account(cx, caller.user).await?.value;
             if app.passes.person(event, Subject::Email(&account.email)) != person {
-                let detail = "belongs to another e-mail address than your account";
+                let detail = "belongs to another e-mail address than your account: log in, or continue as a guest, with that address";
                 return Err(HttpProblem::field("Boxoffice-Pass", "other_person", detail));
             }
         }

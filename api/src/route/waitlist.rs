@@ -2,7 +2,9 @@
 
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::queue::Identity;
 use boxoffice_ledger::seats::WaitlistView;
+use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -12,7 +14,10 @@ use super::queue_pass::PassHeader;
 use crate::backend::{Caller, Context, Failure, WaitlistInput, WriteContext};
 use crate::check::Check;
 use crate::endpoint::{BOOK, Routes, USER};
-use crate::error::Code::{AdmissionRequired, EmailUnconfirmed, LimitReached, PaymentInProgress, Restoring, SaleNotOn, WrongState};
+use crate::error::Code::{
+    AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, PaymentInProgress, Restoring, SaleNotOn, WrongState,
+};
+use crate::error::HttpProblem;
 use crate::extract::{Json, Linearizable, Path};
 use crate::json::{self, ListOut, Text};
 use crate::layout::PriceList;
@@ -30,11 +35,11 @@ pub fn routes(routes: &mut Routes) {
              positions are the order, and people without one follow. Anyone who is on the list can join again to change their terms. \
              With fewer seats or a higher price, they count as joining now.",
         )
-        .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/pass, for the caller's position in the queue.")
+        .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/pass. Required if the queue takes no accounts.")
         .request(json!({"quantity": 2, "max_price": 5000}))
         .response(200, "The caller's entry in the list.")
         .written()
-        .problems(&[AdmissionRequired, EmailUnconfirmed, LimitReached, SaleNotOn, Restoring, WrongState]);
+        .problems(&[AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, SaleNotOn, Restoring, WrongState]);
     routes
         .get("/event/{id}/waitlist", USER, BOOK, show)
         .summary("getWaitlistEntry", "Retrieve the caller's entry in a waiting list")
@@ -66,7 +71,8 @@ async fn join(
     check.done()?;
     let WriteContext { cx, caller, .. } = write;
     let person = if pass.0.is_some() { Some(pass.identity(&app, cx, caller, event).await?.0) } else { None };
-    let mailbox = match app.backend.queue_email(cx, caller, None).await {
+    let opened_before = if person.is_some() { None } else { terms_for_accounts(&app, cx, event).await? };
+    let mailbox = match app.backend.queue_email(cx, caller, opened_before).await {
         Ok(email) => Some(app.passes.person(event, Subject::Email(&email))),
         // Only operators can issue a token without an account.
         Err(Failure::NotFound(_)) => None,
@@ -76,6 +82,21 @@ async fn join(
     let done = app.backend.join_waitlist(WriteContext { cx: buyer_context(&app, cx), ..write }, event, input).await?;
     let names = app.offers.of_event(&*app.backend, write.cx, event).await.ok();
     Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, names.as_deref())))
+}
+
+/// The `opened_before` that a caller without a pass must meet. The list must take nobody whom the event's queue would not take.
+///
+/// # Errors
+/// 422 if a mailbox is no proof for that queue.
+async fn terms_for_accounts(app: &App, cx: Context, event: EventId) -> HttpResult<Option<Timestamp>> {
+    let terms = match app.backend.queue_draw(cx, event).await {
+        Err(Failure::NotFound(_)) => return Ok(None),
+        found => found?.value.terms,
+    };
+    if terms.identities.iter().any(|proof| matches!(proof, Identity::Account | Identity::Mail)) {
+        return Ok(terms.opened_before);
+    }
+    Err(HttpProblem::field("Boxoffice-Pass", "missing", "is required: join the event's queue first, on its waiting page"))
 }
 
 async fn show(

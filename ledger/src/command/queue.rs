@@ -134,9 +134,12 @@ pub enum QueueCommand {
         /// The limits of the hold that the buyer will be offered.
         #[n(6)]
         bounds: HoldBounds,
-        /// The owner of the account's mailbox; `None` = unknown. A person can be on the list with one account.
+        /// The person for whom the seats count; `None` = unknown.
         #[n(7)]
         person: Option<PersonId>,
+        /// The owner of the account's mailbox, who can be on the list with one account; `None` = unknown.
+        #[n(8)]
+        mailbox: Option<PersonId>,
     },
     /// Take a buyer off the waiting list. Seats that are held for them are released.
     #[n(9)]

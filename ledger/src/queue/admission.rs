@@ -22,6 +22,11 @@ const REMEMBERED: usize = MEASURED + ON_THEIR_WAY + 1;
 /// How many people 10 free seats are enough for: some buy several, and some buy none.
 const BUYERS_OF_TEN: u64 = 7;
 
+/// How many people may choose among so many free seats.
+pub(crate) fn buyers_for(free: u32) -> u32 {
+    (u64::from(free) * BUYERS_OF_TEN).div_ceil(10) as u32
+}
+
 /// What decides a step, apart from the terms and the past.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct AdmissionInputs {
@@ -29,8 +34,8 @@ pub(crate) struct AdmissionInputs {
     pub(crate) free: u32,
     /// People who hold seats.
     pub(crate) holding: u32,
-    /// People inside who do not count towards `active_max`, because their network has filled its part.
-    pub(crate) uncounted: u32,
+    /// People who do not count, because their network has filled its part: of `active_max`, and of those who choose among the free seats.
+    pub(crate) uncounted: (u32, u32),
     /// People in the draw.
     pub(crate) drawn: u64,
     /// People who joined late.
@@ -120,9 +125,9 @@ impl Admission {
         let expected = below(0).saturating_sub(below(ON_THEIR_WAY)).saturating_mul(came) / 100;
         let coming = expected.saturating_sub(entered(ON_THEIR_WAY));
         let choosing = self.choosing(terms);
-        let inside = choosing.saturating_add(crowd.holding.into()).saturating_sub(crowd.uncounted.into());
-        let buyers = (u64::from(crowd.free) * BUYERS_OF_TEN).div_ceil(10);
-        let room = u64::from(terms.active_max).saturating_sub(inside).min(buyers.saturating_sub(choosing)).saturating_sub(coming);
+        let inside = choosing.saturating_add(crowd.holding.into()).saturating_sub(crowd.uncounted.0.into());
+        let for_seats = u64::from(buyers_for(crowd.free)).saturating_sub(choosing.saturating_sub(crowd.uncounted.1.into()));
+        let room = u64::from(terms.active_max).saturating_sub(inside).min(for_seats).saturating_sub(coming);
         (room.saturating_mul(100) / came).min(self.rate.into())
     }
 

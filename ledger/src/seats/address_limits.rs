@@ -15,6 +15,10 @@ use crate::outcome::Rejection;
 /// Unpaid seats that one buyer may hold if the event has no limit.
 const UNPAID_MAX: u32 = 100;
 
+/// In a small hall, an address and its network get at most these percentages of the seats, but never fewer than [`LIMIT_MIN`].
+const PERCENT_MAX: [u64; 2] = [50, 60];
+const LIMIT_MIN: u32 = 24;
+
 /// The limits of an address and of its network. Each is at least the first number, or this percentage of all seats if that is more.
 const fn limits(standing: Standing) -> Option<[(u32, u64); 2]> {
     match standing {
@@ -49,8 +53,9 @@ impl EventSale {
 
     /// The key and the limit of the address or network that has no room for so many more seats.
     pub(crate) fn full_origin(&self, origin: Origin, count: u32) -> Option<(u64, u32)> {
-        origin.keys().into_iter().zip(limits(origin.standing())?).find_map(|(key, (least, percent))| {
-            let limit = least.max(u32::try_from(u64::from(self.totals.total()) * percent / 100).unwrap_or(u32::MAX));
+        let share = |percent: u64| u32::try_from(u64::from(self.totals.total()) * percent / 100).unwrap_or(u32::MAX);
+        origin.keys().into_iter().zip(limits(origin.standing())?).zip(PERCENT_MAX).find_map(|((key, (least, percent)), most)| {
+            let limit = least.min(share(most)).max(share(percent)).max(LIMIT_MIN);
             // Free orders still count. Otherwise one address could take all tickets of a free event.
             let taken = [&self.origins, &self.cards].into_iter().filter_map(|counts| counts.get(&key));
             (taken.fold(count, |sum, taken| sum.saturating_add(*taken)) > limit).then_some((key, limit))

@@ -19,6 +19,9 @@ const WATCH_INTERVAL: Millis = Millis(250);
 /// A longer gap between two signs is an outage if the leader has changed. A leader that hands over takes less.
 const FAILOVER_GAP: Millis = Millis::from_secs(1);
 
+/// A longer gap across the close is an outage, because people who were refused cannot try again.
+const LAST_GAP: Millis = Millis::from_secs(2);
+
 /// A longer gap is an outage in any case.
 const OUTAGE_GAP: Millis = Millis::from_secs(5);
 
@@ -54,7 +57,8 @@ impl Transaction<'_> {
         self.change_queue(|queue| {
             let (gap, has_new_leader) = (now.since(queue.unwatched_since()), ![0, term].contains(&queue.watched.1));
             queue.watched = (now, term);
-            if gap > if has_new_leader { FAILOVER_GAP } else { OUTAGE_GAP } && queue.closes.len() <= MOVES_MAX {
+            let longest = if now >= queue.terms.closes_at { LAST_GAP } else { OUTAGE_GAP };
+            if (gap > longest || (has_new_leader && gap > FAILOVER_GAP)) && queue.closes.len() <= MOVES_MAX {
                 let extension = Millis(gap.0.saturating_mul(4)).clamp(EXTENSION.0, EXTENSION.1);
                 queue.move_close(queue.terms.closes_at.max(now).plus(extension), CloseCause::Outage, now);
             }

@@ -43,9 +43,14 @@ impl Transaction<'_> {
             QueueCommand::Admit { is_slow, .. } => self.admit(*is_slow),
             QueueCommand::Control { action, .. } => self.control_queue(*action),
             QueueCommand::Restored { commitment, .. } => self.queue_restored(*commitment),
-            QueueCommand::JoinWaitlist { user, position, quantity, max_price, bounds, person, .. } => {
+            QueueCommand::JoinWaitlist { user, position, quantity, max_price, bounds, person, mailbox, .. } => {
                 let (position, since) = (position.unwrap_or(NO_PLACE), self.now.steady);
-                self.join_waitlist(Waiting { position, since, user: *user, quantity: *quantity, max_price: *max_price }, *person, *bounds)
+                self.join_waitlist(
+                    Waiting { position, since, user: *user, quantity: *quantity, max_price: *max_price },
+                    *person,
+                    *mailbox,
+                    *bounds,
+                )
             }
             QueueCommand::LeaveWaitlist { user, .. } => self.leave_waitlist(*user),
             QueueCommand::SalesEnd { at, .. } => {
@@ -209,11 +214,14 @@ impl Transaction<'_> {
         let Some((number, last)) = last.filter(|(_, last)| moves && last.until.saturating_sub(1) > second) else {
             return Ok((SeatOutcome::Entered(session), true));
         };
-        // Otherwise the person would count twice among those who are choosing, and fewer others could enter.
         self.mark_chosen(session.user);
         self.change_entry(number, |entry| entry.until = 0);
         let until = last.until - 1;
-        self.admit_person(QueueEntry { user, joined, threshold, second, until, has_held: false, is_moved: true, network, ..last })
+        let entered =
+            self.admit_person(QueueEntry { user, joined, threshold, second, until, has_held: false, is_moved: true, network, ..last });
+        // Otherwise a bot could change devices to count as choosing for its whole session.
+        self.mark_chosen(user);
+        entered
     }
 
     pub(crate) fn add_entry(&mut self, entry: QueueEntry) {

@@ -12,11 +12,11 @@ use super::transaction::Transaction;
 use crate::cow::CowSet;
 use crate::ids::{PersonId, UserId};
 use crate::outcome::SeatOutcome;
-use crate::queue::AdmissionInputs;
+use crate::queue::{AdmissionInputs, buyers_for};
 use crate::states::HoldState;
 
-/// The people of one network fill at most one of so many parts of `active_max`. More of them may be inside, but do not keep others out:
-/// they could be bots, or the phones of one carrier.
+/// The people of one network fill at most one of so many parts of `active_max`, and of the room that the free seats leave. More of them may
+/// be inside, but do not keep others out: they could be bots, or the phones of one carrier.
 const NETWORK_PARTS: u32 = 4;
 
 /// A person with an open session or with held seats.
@@ -71,12 +71,15 @@ impl EventSale {
         let since = queue.admission.choosing_since(&queue.terms);
         let recent = (0..queue.entries.len() as u32).rev().map_while(|at| queue.entries.get(&at).filter(|entry| entry.second >= since));
         let holding = self.holding.iter().filter_map(|user| queue.last_entry_with(user));
-        let networks = by_network(recent.filter(|entry| !entry.has_held).chain(holding));
-        let part = (queue.terms.active_max / NETWORK_PARTS).max(1);
+        let (choosing, free) = (recent.filter(|entry| !entry.has_held), self.free_for_admission(queue));
+        let beyond_part = |networks: BTreeMap<u32, u32>, room: u32| {
+            networks.values().map(|people| people.saturating_sub((room / NETWORK_PARTS).max(1))).sum()
+        };
+        let inside = by_network(choosing.clone().chain(holding));
         AdmissionInputs {
-            free: self.free_for_admission(queue),
+            free,
             holding: self.holders,
-            uncounted: networks.values().map(|people| people.saturating_sub(part)).sum(),
+            uncounted: (beyond_part(inside, queue.terms.active_max), beyond_part(by_network(choosing), buyers_for(free))),
             drawn: queue.distinct(),
             late: queue.list.count().saturating_sub(queue.early()),
             is_slow,

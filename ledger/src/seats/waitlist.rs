@@ -45,7 +45,7 @@ pub(crate) struct Waitlist {
     pub(crate) sales_end: Option<Timestamp>,
     /// The buyers without an offer. Derived from `buyers`.
     pub(crate) lines: Lines,
-    /// The account with which each person is on the list. Derived from `buyers`.
+    /// The account with which each mailbox is on the list. Derived from `buyers`.
     accounts: CowMap<PersonId, UserId>,
     /// Whether there may be seats that a buyer could not use before. Always false between two commands.
     pub(crate) is_outdated: bool,
@@ -83,7 +83,7 @@ pub(crate) struct WaitlistEntry {
     pub(crate) offer: Option<HoldId>,
     /// The owner of the account's mailbox; `None` = unknown.
     #[n(3)]
-    pub(crate) person: Option<PersonId>,
+    pub(crate) mailbox: Option<PersonId>,
 }
 
 /// A place in the event's queue that somebody used to join the list. It serves one account, and only until that has had an offer or bought
@@ -127,8 +127,8 @@ impl Waitlist {
         let in_line = |entry: Option<WaitlistEntry>| entry.filter(|entry| entry.offer.is_none()).map(|entry| entry.waiting);
         in_line(old).into_iter().for_each(|old| self.lines.remove(old));
         in_line(entry).into_iter().for_each(|new| self.lines.insert(new));
-        old.and_then(|old| old.person).into_iter().for_each(|person| _ = self.accounts.remove(&person));
-        entry.and_then(|new| new.person).into_iter().for_each(|person| _ = self.accounts.insert(person, user));
+        old.and_then(|old| old.mailbox).into_iter().for_each(|person| _ = self.accounts.remove(&person));
+        entry.and_then(|new| new.mailbox).into_iter().for_each(|person| _ = self.accounts.insert(person, user));
         old
     }
 
@@ -201,7 +201,13 @@ impl EventSale {
 impl Transaction<'_> {
     /// Adds a buyer for whom nothing is on sale. A buyer who is on the list keeps their place, or gets a better one. But with terms that
     /// more seats fit, they count as joining now. Otherwise anyone could join early, with terms that no seat fits.
-    pub(crate) fn join_waitlist(&mut self, new: Waiting, person: Option<PersonId>, bounds: HoldBounds) -> Decision {
+    pub(crate) fn join_waitlist(
+        &mut self,
+        new: Waiting,
+        person: Option<PersonId>,
+        mailbox: Option<PersonId>,
+        bounds: HoldBounds,
+    ) -> Decision {
         self.check_on_sale(bounds.sales_end)?;
         let known = self.sale.waitlist.buyers.get(&new.user).copied();
         if known.is_some_and(|known| known.offer.is_some()) {
@@ -211,7 +217,7 @@ impl Transaction<'_> {
             return Err(wrong("the waiting list is full"));
         }
         let has = self.sale.user_count(new.user);
-        if person.and_then(|person| self.sale.waitlist.accounts.get(&person)).is_some_and(|user| *user != new.user) {
+        if mailbox.and_then(|mailbox| self.sale.waitlist.accounts.get(&mailbox)).is_some_and(|user| *user != new.user) {
             return Err(wrong("you are on the waiting list with another account"));
         }
         // An account with a queue session must stay with the person who entered.
@@ -229,7 +235,7 @@ impl Transaction<'_> {
         let position = known.map_or(NO_PLACE, |known| known.waiting.position);
         let position = if position == NO_PLACE && has.owned == 0 { self.claim_place(new.position, new.user) } else { position };
         let waiting = Waiting { position, since, ..new };
-        let entry = WaitlistEntry { waiting, bounds: HoldBounds { sales_end: None, ..bounds }, offer: None, person };
+        let entry = WaitlistEntry { waiting, bounds: HoldBounds { sales_end: None, ..bounds }, offer: None, mailbox };
         self.set_waitlist_entry(new.user, Some(entry));
         self.set_sales_end(bounds.sales_end);
         Ok((SeatOutcome::Done, false))

@@ -100,6 +100,7 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
             max_price: words.number("max"),
             bounds: bounds(words),
             person: words.get("person").map(person),
+            mailbox: words.get("person").map(person),
         },
         "leave" => QueueCommand::LeaveWaitlist { request, event, user: user() },
         "ends" => QueueCommand::SalesEnd { event, at: moment(words.get("end").unwrap()) },

@@ -69,7 +69,7 @@ fn action() -> impl Strategy<Value = Action> {
             34 | 35 => {
                 let (position, quantity) = (flag.then_some(who), 1 + number as u32);
                 let (bounds, person) = (HoldBounds::default(), Some(person));
-                QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price: None, bounds, person }
+                QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price: None, bounds, person, mailbox: person }
             }
             36 => QueueCommand::LeaveWaitlist { request, event, user },
             37 if flag => QueueCommand::Void { request, event, people: vec![person], reason: String::new() },
@@ -256,7 +256,7 @@ proptest! {
                 5 => QueueCommand::Enter { event, person, number: b, user: user_id(1) , proof: Identity::Mail, origin: None },
                 6 => QueueCommand::Admit { event, is_slow: a > b },
                 7 => QueueCommand::Control { request, event, action: QueueAction::Bypass(person), reason: text.clone() },
-                8 => QueueCommand::JoinWaitlist { person: None,
+                8 => QueueCommand::JoinWaitlist { person: None, mailbox: None,
                     request, event, user: user_id(b), position: Some(a), quantity: a as u32 % 60, max_price: Some(b),
                     bounds: HoldBounds::default(),
                 },

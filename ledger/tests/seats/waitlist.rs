@@ -91,7 +91,17 @@ fn sell_twice(is_rough: bool) -> Sale {
         // Every other buyer has been in the queue. Their positions are in no order.
         let (user, position) = (user_id(1000 + number), number.is_multiple_of(2).then_some(number * 7919 % 401));
         let (request, bounds) = (sale.request(), HoldBounds::default());
-        let join = QueueCommand::JoinWaitlist { request, event, user, position, quantity: 2, max_price: None, bounds, person: None };
+        let join = QueueCommand::JoinWaitlist {
+            request,
+            event,
+            user,
+            position,
+            quantity: 2,
+            max_price: None,
+            bounds,
+            person: None,
+            mailbox: None,
+        };
         assert_eq!(sale.apply(&SeatCommand::Queue(join)), SeatOutcome::Done);
         line.insert((position.unwrap_or(u64::MAX), number), user);
     }
@@ -161,11 +171,11 @@ fn an_offer_cannot_be_extended_and_a_revoked_one_does_not_cost_the_place() {
 #[test]
 fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
     let terms = SaleTerms { per_user_limit: 50, lapses_max: 1, ..house::terms() };
-    let mut script = Script::new(house::on_sale(&house::plan("S A=1 | Floor*150"), &terms));
+    let mut script = Script::new(house::on_sale(&house::plan("S A=1 | Floor*195"), &terms));
     let mut run = |line: String| assert!(!script.run(&line).starts_with("refused"), "{line}");
     run("hold A1 Floor*49 user=1 id=h1".into());
     (2..=5).for_each(|user| run(format!("hold Floor*24 user={user} id=h{user} confirmed=7")));
-    run("hold Floor*5 user=6 id=h6".into());
+    run("hold Floor*50 user=6 id=h6".into());
     for number in 0..100 {
         run(format!("queue wait user={} best=1 max={}", 100 + number, 1 + number));
         run(format!("queue wait user={} best={} max={}", 200 + number, 2 + number % 2, 5000 + number));
@@ -175,7 +185,7 @@ fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
         let checks = |script: &Script| script.ledger.event(event()).unwrap().waitlist_checks();
         let before = checks(&script);
         script.run(&format!("queue wait user={number} best=1"));
-        script.run(&if number == 10 { "capacity Floor 151".into() } else { format!("queue leave user={}", number - 1) });
+        script.run(&if number == 10 { "capacity Floor 196".into() } else { format!("queue leave user={}", number - 1) });
         assert!(script.run(&format!("waitlist user={number}")).starts_with("offered"));
         checks(&script) - before
     };

@@ -85,6 +85,9 @@ impl Service {
 
     /// Refuses what the event's group would not take: worse refunds once it has buyers, and another opening once it has opened.
     async fn check_correction(&self, cx: Context, old: &Event, new: &Event) -> BackendResult<()> {
+        if new.sales_end() < old.sales_end() {
+            self.check_end_after_draw(old.id, new.sales_end())?;
+        }
         let (was, is) = (&old.terms, &new.terms);
         let is_worse = !is.refunds.is_as_good_as(&was.refunds, new.expected_start());
         let opens_otherwise = (was.opens_at, was.opens_by_hand) != (is.opens_at, is.opens_by_hand);

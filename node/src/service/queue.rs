@@ -51,7 +51,7 @@ impl Queues for Service {
     async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>> {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
-        self.check_close(event, terms.closes_at)?;
+        check_close(&terms, self.sale_end(event), "/closes_at")?;
         // A new node does not know the incarnation of the cluster before it has data.
         self.barrier(cx, self.event_group(event)).await?;
         let commitment = self.next_commitment(event)?;
@@ -64,7 +64,8 @@ impl Queues for Service {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         if let QueueAction::Change { closes_at: Some(closes_at), .. } = action {
-            self.check_close(event, closes_at)?;
+            let terms = self.read_queue(cx, event, |queue, _| QueueTerms { closes_at, ..queue.terms().clone() }).await?.value;
+            check_close(&terms, self.sale_end(event), "/closes_at")?;
         }
         let applied = self.queue_write(cx, Some(caller), QueueCommand::Control { request, event, action, reason }).await?;
         Ok(applied.written(()))
@@ -296,13 +297,11 @@ impl Service {
         })
     }
 
-    fn check_close(&self, event: EventId, closes_at: Timestamp) -> BackendResult<()> {
-        let is_too_late = closes_at >= self.sale_end(event);
-        if is_too_late {
-            Err(invalid("/closes_at", "out_of_range", "must be before the end of the sale, or nobody could buy"))
-        } else {
-            Ok(())
-        }
+    /// Refuses a new end of the sale that would come before the draw of the event's queue.
+    pub(super) fn check_end_after_draw(&self, event: EventId, end: Timestamp) -> BackendResult<()> {
+        let ledger = self.seats(event)?.read();
+        let joining = ledger.event(event).and_then(EventSale::queue).filter(|queue| queue.state() == QueueState::Joining);
+        joining.map_or(Ok(()), |queue| check_close(queue.terms(), end, "/sales_end_at"))
     }
 
     async fn check_has_queue(&self, cx: &Context, event: EventId) -> BackendResult<()> {
@@ -429,6 +428,13 @@ impl Service {
         };
         Err(refused(Rejection::QueueRefused { reason }))
     }
+}
+
+/// Refuses a queue whose draw would not take place before this end of the sale.
+fn check_close(terms: &QueueTerms, end: Timestamp, pointer: &str) -> BackendResult<()> {
+    let drawn_at = terms.closes_at.plus(CLOSE_DELAY).plus(if terms.beacon.is_some() { BEACON_DELAY } else { Millis(0) });
+    let detail = "the queue's draw must take place before the end of the sale, or nobody could buy";
+    if drawn_at >= end { Err(invalid(pointer, "out_of_range", detail)) } else { Ok(()) }
 }
 
 /// The stage of a sale that ends at this time.

@@ -32,7 +32,7 @@ pub(super) fn check(sale: &EventSale) -> Check {
     must!(offers + waiting == buyers.len(), "{offers} offers and {waiting} people in line, but {} buyers", buyers.len());
     must!(list.lines.order().iter().eq(in_line) && list.lines.is_consistent(), "the lines do not match the buyers on the waiting list");
     let mut people = BTreeSet::new();
-    must!(buyers.iter().filter_map(|(_, entry)| entry.person).all(|person| people.insert(person)), "a person is on the list twice");
+    must!(buyers.iter().filter_map(|(_, entry)| entry.mailbox).all(|person| people.insert(person)), "a person is on the list twice");
     must!(!list.is_outdated, "seats came back, but were not offered to the waiting list");
     Ok(())
 }

@@ -26,6 +26,7 @@ fn join(number: u128, position: Option<u64>) -> SeatCommand {
             ..HoldBounds::default()
         },
         person: Some(PersonId(number)),
+        mailbox: Some(PersonId(number)),
     })
 }
 
