@@ -7,7 +7,7 @@ use boxoffice_ledger::merkle::{Hash, leaf, root, root_by_path};
 use boxoffice_ledger::queue::{Positions, commitment, drand, late_position, seed, unpack};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::drand::{invented, public_key, signature};
-use boxoffice_tests::http::{Reply, TIMEOUT};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::people::new_email;
 use boxoffice_tests::queue::{Fan, Queue, code_in, hmac, proof};
 use boxoffice_tests::shop;
@@ -70,7 +70,7 @@ async fn organisers_are_told_what_is_wrong_with_their_times() {
     let problem = staff.post(&format!("/event/{event}/queue/create"), &terms).await.problem(422, "validation_failed");
     assert_eq!(problem["errors"][0]["pointer"], "/beacon", "{problem}");
     let queue = Queue::with_beacon(&staff, 1, || at_second(3600), Some(drand::NAME)).await;
-    let problem = enter_signature(&queue, signature(1)).await;
+    let problem = enter_signature(&staff, &queue, signature(1)).await;
     assert!(problem.text.contains("people can still join early"), "{}", problem.text);
 }
 
@@ -86,7 +86,7 @@ async fn everyone_can_recompute_the_draw() {
     let look = async || staff.get(&format!("{}/draw", queue.path())).await.expect(200);
     let round = shop::eventually("the end of early joining", TIMEOUT, async || look().await["closing"]["beacon_round"].as_u64()).await;
     saved.extend([save(&[]), save(&["--terms"])]);
-    let _ = enter_signature(&queue, invented(round)).await.problem(422, "validation_failed");
+    let _ = enter_signature(&staff, &queue, invented(round)).await.problem(422, "validation_failed");
     // A minute later, the nodes fetch the signature. One of their servers invents it.
     let draw = shop::eventually("the draw", TIMEOUT, async || Some(look().await).filter(|draw| draw["draw"].is_object())).await;
     assert_eq!(draw["draw"]["beacon_value"], signature(round).value());
@@ -136,8 +136,8 @@ async fn everyone_can_recompute_the_draw() {
 }
 
 /// Staff enter the signature of the beacon's round by hand.
-async fn enter_signature(queue: &Queue, signature: drand::Signature) -> Reply {
-    coordinator().post(&format!("{}/beacon", queue.path()), &json!({"signature": signature.to_string()})).await
+async fn enter_signature(staff: &Client, queue: &Queue, signature: drand::Signature) -> Reply {
+    staff.post(&format!("{}/beacon", queue.path()), &json!({"signature": signature.to_string()})).await
 }
 
 /// Somebody who knows only the address of the cluster.

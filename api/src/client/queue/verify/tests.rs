@@ -289,7 +289,6 @@ fn the_client_reads_what_the_api_writes() {
         CloseTime { at, joined, closes_at, commitment, cause }
     };
     let view = DrawView {
-        closes: Vec::new(),
         terms,
         commitment: record.draw.commitment,
         closes: record.draw.closes.iter().map(close).collect(),
