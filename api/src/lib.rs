@@ -69,6 +69,7 @@ mod router;
 mod shedding;
 mod shop;
 mod text;
+mod visitor;
 mod wake;
 
 #[cfg(test)]
