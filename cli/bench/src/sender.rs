@@ -58,7 +58,9 @@ impl Sender {
 fn is_retryable(status: u16, body: &[u8]) -> bool {
     match status {
         // 202: the payment is in progress. The same request returns its result.
-        202 | 429 | 503 | 504 => true,
+        202 | 429 | 504 => true,
+        // This payment has failed for good. Another one needs a new key.
+        503 => text_field(body, "code") != Some("payments_unavailable"),
         409 => text_field(body, "code") == Some("idempotency_in_flight"),
         _ => false,
     }

@@ -23,6 +23,8 @@ use crate::connection::{Reply, text_field};
 const BASKETS: [u64; 5] = [51, 27, 14, 5, 3];
 /// How many holds of a hundred are released instead of paid.
 const ABANDONED: u64 = 22;
+/// How often a buyer pays again after the provider has failed.
+const PAYMENT_FAILURES_MAX: u32 = 2;
 /// The longest time until a page notices that its turn has come.
 const NOTICE: Duration = Duration::from_secs(5);
 /// The threshold rises once a second at any speed. With a shorter time, everyone of that second would come at once.
@@ -202,19 +204,27 @@ impl Buyer {
     /// Pays for held seats. Returns whether the order was acknowledged.
     pub async fn pay(&mut self, held: &Held) -> bool {
         let path = format!("/event/{}/hold/{}/pay", self.crowd.event, held.id);
-        let read = |reply: Reply<'_>| {
-            let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
-            order.filter(|_| reply.status == 200).ok_or_else(|| summarize("pay", &reply))
+        let mut failures = 0;
+        let paid = loop {
+            let read = |reply: Reply<'_>| {
+                let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
+                let has_failed = text_field(reply.body, "code") == Some("payments_unavailable");
+                order.filter(|_| reply.status == 200).ok_or_else(|| (has_failed, summarize("pay", &reply)))
+            };
+            match self.send(Some(Kind::Pay), "POST", &path, "", r#"{"payment_method":"pm_test_ok"}"#, read).await {
+                // The provider took too long. The hold is still there, and the buyer is told to pay again.
+                Some(Err((true, _))) if failures < PAYMENT_FAILURES_MAX => failures += 1,
+                paid => break paid,
+            }
+            add(&self.crowd.tally.paid_again);
         };
-        let body = r#"{"payment_method":"pm_test_ok"}"#;
-        let paid = self.send(Some(Kind::Pay), "POST", &path, "", body, read).await;
         let seats: Vec<u32> = held.seats.iter().map(|seat| seat.index).collect();
         let order = match paid {
             Some(Ok(order)) => {
                 self.crowd.tally.sold.set(self.crowd.tally.sold.get() + seats.len() as u32);
                 Some(order)
             }
-            Some(Err(what)) => {
+            Some(Err((_, what))) => {
                 self.crowd.tally.count_unexpected(what);
                 return false;
             }

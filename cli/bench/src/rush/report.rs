@@ -39,6 +39,7 @@ pub struct Outcome {
     sold: u32,
     abandoned: u32,
     in_vain: u32,
+    paid_again: u32,
     retries: u64,
     touts: ToutTally,
     /// For each person who joined early: CPU time of all nodes in microseconds, and bytes of log on the node that wrote most.
@@ -72,6 +73,7 @@ impl Outcome {
             sold: crowd.tally.sold.get(),
             abandoned: crowd.tally.abandoned.get(),
             in_vain: crowd.tally.in_vain.get(),
+            paid_again: crowd.tally.paid_again.get(),
             retries: crowd.tally.retries.get(),
             touts: crowd.tally.touts.clone(),
             join_cpu_us: per_join(joining.iter().map(|used| used.cpu_us).sum()),
@@ -103,6 +105,7 @@ impl Outcome {
             ("duration".to_owned(), format!("{} at {} times the speed of real buyers", clock(self.took()), self.sale.speed)),
             ("sold".to_owned(), format!("{} seats; {} holds were released", number(self.sold), number(self.abandoned))),
             ("entered and found nothing".to_owned(), number(self.in_vain)),
+            ("paid again, provider too slow".to_owned(), number(self.paid_again)),
             ("touts".to_owned(), format!("{touts} entered, and got {turns} further turns")),
             ("refused to touts".to_owned(), format!("{holds} holds above the limit, {moves} moves to another account")),
         ];
@@ -156,6 +159,7 @@ impl Outcome {
             "sold": self.sold,
             "abandoned": self.abandoned,
             "in_vain": self.in_vain,
+            "paid_again": self.paid_again,
             "retries": self.retries,
             "touts": {
                 "entered": self.touts.entered.get(),
@@ -239,6 +243,7 @@ mod tests {
             sold: 900,
             abandoned: 5,
             in_vain: 1,
+            paid_again: 0,
             retries: 0,
             touts: ToutTally::default(),
             join_cpu_us: 17.5,

@@ -71,6 +71,8 @@ pub struct Tally {
     pub abandoned: Cell<u32>,
     /// People who entered and found nothing.
     pub in_vain: Cell<u32>,
+    /// Payments that failed because of the provider, and were made again.
+    pub paid_again: Cell<u32>,
     /// Requests that were sent again.
     pub retries: Cell<u64>,
     pub touts: ToutTally,
@@ -80,8 +82,8 @@ pub struct Tally {
 impl Default for Tally {
     fn default() -> Self {
         let times = || RefCell::new(from_fn(|_| Histogram::new_with_max(120_000_000, 3).expect("the bounds are legal")));
-        let (inside, sold, abandoned, in_vain, retries, touts) = Default::default();
-        Self { whole: times(), recent: times(), inside, sold, abandoned, in_vain, retries, touts, wrong: RefCell::default() }
+        let (inside, sold, abandoned, in_vain, paid_again, retries, touts) = Default::default();
+        Self { whole: times(), recent: times(), inside, sold, abandoned, in_vain, paid_again, retries, touts, wrong: RefCell::default() }
     }
 }
 
