@@ -1,9 +1,9 @@
 //! The configuration of the HTTP API. Everything but the name and the secret has a default.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use boxoffice_cluster_config::network::Network;
 use boxoffice_cluster_config::payment::ProviderKind;
 use boxoffice_cluster_config::site::Site;
 use boxoffice_tls::clients::Clients;
@@ -51,8 +51,10 @@ pub struct ApiConfig {
     pub read_deadline: Duration,
     /// How long a write may take before its outcome is unknown.
     pub write_deadline: Duration,
-    /// How long a client may take for the TLS handshake or for sending headers, or stay idle between requests.
-    pub header_timeout: Duration,
+    /// How long a client may take for the PROXY header and for the TLS handshake.
+    pub handshake_timeout: Duration,
+    /// How long a connection may be without a complete request.
+    pub idle_timeout: Duration,
     /// How long a client may take to send a body.
     pub body_timeout: Duration,
     /// How long a client may accept none of the data sent to it before its connection is closed.
@@ -93,7 +95,8 @@ impl ApiConfig {
             sockets_max: 10_000,
             read_deadline: Duration::from_secs(3),
             write_deadline: Duration::from_secs(5),
-            header_timeout: Duration::from_secs(30),
+            handshake_timeout: Duration::from_secs(30),
+            idle_timeout: Duration::from_secs(30),
             body_timeout: Duration::from_secs(10),
             stalled_timeout: Duration::from_secs(30),
             drain_timeout: Duration::from_secs(10),
@@ -154,66 +157,6 @@ impl Default for RateLimits {
             guest_address: Rate { per_minute: 60, burst: 600 },
             mail: Rate { per_minute: 1, burst: 3 },
             wrong_promo: Rate { per_minute: 6, burst: 10 },
-        }
-    }
-}
-
-/// A range of addresses, such as `10.0.0.0/8`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Network {
-    base: IpAddr,
-    bits: u8,
-}
-
-impl Network {
-    /// Parses `address/bits`, or an address alone.
-    pub fn parse(text: &str) -> Option<Self> {
-        let (base, bits) = match text.split_once('/') {
-            Some((base, bits)) => (base.parse().ok()?, Some(bits.parse::<u8>().ok()?)),
-            None => (text.parse().ok()?, None),
-        };
-        let widest = if matches!(base, IpAddr::V4(_)) { 32 } else { 128 };
-        let bits = bits.unwrap_or(widest);
-        (bits <= widest).then_some(Self { base, bits })
-    }
-
-    pub fn contains(&self, address: IpAddr) -> bool {
-        match (self.base, address.to_canonical()) {
-            (IpAddr::V4(base), IpAddr::V4(address)) => {
-                let shift = 32 - u32::from(self.bits);
-                u64::from(base.to_bits()) >> shift == u64::from(address.to_bits()) >> shift
-            }
-            (IpAddr::V6(base), IpAddr::V6(address)) => {
-                let shift = 128 - u32::from(self.bits);
-                shift == 128 || base.to_bits() >> shift == address.to_bits() >> shift
-            }
-            _ => false,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn networks_contain_their_addresses() {
-        for (network, address, inside) in [
-            ("10.0.0.0/8", "10.255.0.1", true),
-            ("10.0.0.0/8", "11.0.0.1", false),
-            ("127.0.0.1", "127.0.0.1", true),
-            ("127.0.0.1", "127.0.0.2", false),
-            ("0.0.0.0/0", "8.8.8.8", true),
-            ("::/0", "fe80::1", true),
-            ("fd00::/8", "fd12::1", true),
-            ("fd00::/8", "fe80::1", false),
-            ("127.0.0.0/8", "::ffff:127.0.0.9", true),
-        ] {
-            let network = Network::parse(network).unwrap();
-            assert_eq!(network.contains(address.parse().unwrap()), inside, "{network:?} {address}");
-        }
-        for bad in ["", "10.0.0.0/33", "x/8", "10.0.0.0/", "::/129"] {
-            assert_eq!(Network::parse(bad), None, "{bad}");
         }
     }
 }

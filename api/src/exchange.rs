@@ -8,8 +8,11 @@ use std::time::Instant;
 use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, Response, header};
 use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
+use boxoffice_cluster_config::trace;
 use futures::FutureExt;
 use hyper::body::Body as _;
+use tracing::Span;
+use tracing::field::Empty;
 
 use crate::backend::{Context, Freshness};
 use crate::cors;
@@ -39,6 +42,26 @@ impl Exchange {
     pub fn context(&self, app: &AppState, from: IpAddr) -> Context {
         let deadline = self.started + if self.method == Verb::Get { app.config.read_deadline } else { app.config.write_deadline };
         Context { deadline, freshness: Freshness::Local, from: Some(from), request: RequestTag::of(self.id.as_bytes()), grant: None }
+    }
+
+    /// The span of the request, which continues the caller's trace. It has the route and its ids, because a path may contain a token.
+    pub fn span(&self, route: &str, path: &str, headers: &HeaderMap) -> Span {
+        if self.class == Class::Probe {
+            return Span::none();
+        }
+        let id = |prefix: &str| path.split('/').find(|part| part.starts_with(prefix));
+        let span = tracing::debug_span!(
+            target: LOG_TARGET, parent: None, "request",
+            otel.name = format!("{} {route}", format!("{:?}", self.method).to_uppercase()), otel.kind = "server", otel.status_code = Empty,
+            http.route = route, http.response.status_code = Empty, request_id = self.id.to_str().unwrap_or_default(),
+            event = id("evt_"), hold = id("hld_"), order = id("ord_"),
+        );
+        if !span.is_disabled()
+            && let Some(parent) = headers.get("traceparent").and_then(|value| value.to_str().ok())
+        {
+            trace::continue_from(&span, parent);
+        }
+        span
     }
 
     /// Turns a panic of `work` into a 500.

@@ -16,6 +16,7 @@ use bytes::Bytes;
 use futures::FutureExt;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Body as _;
+use tracing::Instrument;
 
 use crate::authenticate::{self, Proof};
 use crate::backend::Context;
@@ -39,8 +40,12 @@ pub async fn guard(State((app, route)): State<(App, &'static Route)>, from: Clie
     let exchange = Exchange::begin(&app, route.method, route.class, &parts.headers);
     let (uri, coding, expects_continue) = (parts.uri.clone(), Coding::accepted(&parts.headers), expects_continue(&parts.headers));
     let cx = exchange.context(&app, from.0);
-    let result = exchange.catch_panic(pin!(check_and_run(&app, route, cx, from.0, parts, &mut body, handler))).await;
+    let span = exchange.span(route.path, uri.path(), &parts.headers);
+    let result =
+        exchange.catch_panic(pin!(check_and_run(&app, route, cx, from.0, parts, &mut body, handler))).instrument(span.clone()).await;
     let mut response = app.packed.pack(coding, &uri, exchange.end(&app, &uri.path(), result));
+    span.record("http.response.status_code", i64::from(response.status().as_u16()));
+    span.record("otel.status_code", response.status().is_server_error().then_some("error"));
     discard(&app, body, expects_continue, &mut response).await;
     response
 }

@@ -10,7 +10,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use axum::body::Body;
-use axum::http::Request;
+use axum::http::{HeaderValue, Request, header};
 use boxoffice_tls::stream::Stream;
 use bytes::Bytes;
 use futures::future::{BoxFuture, Either, FutureExt, join, select};
@@ -27,6 +27,8 @@ use crate::limits::TIDY_EVERY;
 use crate::proxy_protocol::read_client;
 use crate::wake::poll_when_woken;
 
+/// Connections that may wait to be accepted.
+pub const WAITING_MAX: u32 = 1024;
 /// Most headers of a request, and most bytes of its head.
 const HEADERS_MAX: usize = 64;
 const HEAD_BYTES_MAX: usize = 32 * 1024;
@@ -37,6 +39,9 @@ const PROBES_MAX: usize = 64;
 const PROBE_TIME: Duration = Duration::from_secs(2);
 /// How long an idle connection may take to close.
 const IDLE_REST: Duration = Duration::from_secs(1);
+/// How long the connections of proxies stay open after the shutdown has begun. A proxy may be sending a request on any of them, and cannot
+/// repeat a write that gets no response. So the request is served, and its response closes the connection.
+const PROXY_REST: Duration = Duration::from_secs(1);
 /// Pause after a connection could not be accepted, such as when the process has no file descriptor left.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
@@ -58,15 +63,18 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
     let (ending, ended) = watch::channel(false);
     let mut tidy = tokio::time::interval(TIDY_EVERY);
     tracing::debug!(address = %listener.local_addr()?, "serving");
+    let begin = |(stream, from)| {
+        if let Some(place) = connections.take() {
+            let (http, api, ended, connections) = (Arc::clone(&http), api.clone(), ended.clone(), Arc::clone(&connections));
+            place.spawn(|place| Connection { http, api, ended, connections, place }.serve(stream, from));
+        }
+    };
     loop {
         tokio::select! {
             () = &mut shutdown => break,
             _ = tidy.tick() => api.state().limits.remove_idle(),
             accepted = listener.accept() => match accepted {
-                Ok((stream, from)) => if let Some(place) = connections.take() {
-                    let (http, api, ended, connections) = (Arc::clone(&http), api.clone(), ended.clone(), Arc::clone(&connections));
-                    place.spawn(|place| Connection { http, api, ended, connections, place }.serve(stream, from));
-                },
+                Ok(accepted) => begin(accepted),
                 Err(error) => {
                     tracing::debug!(%error, "failed to accept a connection");
                     tokio::time::sleep(ACCEPT_PAUSE).await;
@@ -74,13 +82,24 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
             },
         }
     }
-    drop(listener);
+    // Closing the listener would reset the connections that wait in it, whose requests may be sent already.
+    for (stream, from) in close(listener)? {
+        if let Ok(stream) = stream.set_nonblocking(true).and_then(|()| TcpStream::from_std(stream)) {
+            begin((stream, from));
+        }
+    }
     drop(ended);
     ending.send_replace(true);
     // WebSockets have left their connections' tasks, so the hub waits for them. The last requests can still open some.
     let hub = &api.state().hub;
     let _ = tokio::time::timeout(config.drain_timeout, join(hub.drain(), ending.closed()).then(|_| hub.drain())).await;
     Ok(())
+}
+
+/// Closes a listener, and returns the connections that were waiting to be accepted.
+fn close(listener: TcpListener) -> io::Result<Vec<(std::net::TcpStream, SocketAddr)>> {
+    let listener = listener.into_std()?;
+    Ok(std::iter::from_fn(|| listener.accept().ok()).take(WAITING_MAX as usize).collect())
 }
 
 struct Connection {
@@ -98,7 +117,7 @@ impl Connection {
     async fn handshake(&mut self, stream: TcpStream) -> Option<Stream> {
         let config = &self.api.state().config;
         let Some(tls) = &config.tls else { return Some(Stream::Plain(stream)) };
-        match unless_ended(&mut self.ended, tokio::time::timeout(config.header_timeout, tls.accept(stream))).await? {
+        match unless_ended(&mut self.ended, tokio::time::timeout(config.handshake_timeout, tls.accept(stream))).await? {
             Ok(Ok(stream)) => Some(stream),
             Ok(Err(_)) | Err(_) => {
                 self.api.state().metrics.handshake_failed();
@@ -114,8 +133,9 @@ impl Connection {
             return; // The client has already disconnected.
         }
         let mut from = from.ip().to_canonical();
-        if app.config.proxy_protocol && app.limits.is_proxy(from) {
-            let header = tokio::time::timeout(app.config.header_timeout, read_client(&mut stream));
+        let is_proxy = app.limits.is_proxy(from);
+        if app.config.proxy_protocol && is_proxy {
+            let header = tokio::time::timeout(app.config.handshake_timeout, read_client(&mut stream));
             let Some(Ok(Ok(client))) = unless_ended(&mut self.ended, header).await else { return };
             from = client.unwrap_or(from);
         }
@@ -128,13 +148,17 @@ impl Connection {
             },
         };
         let Some(stream) = self.handshake(stream).await else { return };
-        let (api, tracker) = (self.api, Arc::clone(self.place.tracker()));
+        let (api, tracker, ending) = (self.api, Arc::clone(self.place.tracker()), is_proxy.then(|| self.ended.clone()));
         let service = service_fn(move |request: Request<Incoming>| {
             let has_body = !request.body().is_end_stream();
             let work = tracker.begin(has_body);
             let request =
                 request.map(|body| if has_body { Body::new(RequestBody { body, tracker: Arc::clone(&tracker) }) } else { Body::empty() });
-            api.respond(request, from).map(|response| {
+            let is_last = ending.as_ref().is_some_and(|ending| *ending.borrow());
+            api.respond(request, from).map(move |mut response| {
+                if is_last {
+                    response.headers_mut().entry(header::CONNECTION).or_insert(HeaderValue::from_static("close"));
+                }
                 let is_long = is_long(response.body());
                 Ok::<_, Infallible>(if is_long {
                     response.map(|body| Body::new(LongBody { body, _work: work.sending() }))
@@ -144,8 +168,15 @@ impl Connection {
             })
         });
         let connection = self.http.serve_connection(TokioIo::new(stream), service).with_upgrades();
-        let ended = pin!(async { self.ended.wait_for(|ended| *ended).await.is_ok() });
-        let idle = pin!(self.place.tracker().idle(|| self.connections.idle_timeout(app.config.header_timeout)));
+        let ended = pin!(async {
+            let _ = self.ended.wait_for(|ended| *ended).await;
+            if is_proxy {
+                Box::pin(tokio::time::sleep(PROXY_REST)).await;
+            }
+        });
+        // A proxy relies on the configured time, however busy this node is.
+        let usual = app.config.idle_timeout;
+        let idle = pin!(self.place.tracker().idle(|| if is_proxy { usual } else { self.connections.idle_timeout(usual) }));
         let connection = pin!(connection);
         // The client causes these errors: it disconnected, or did not send HTTP (hyper has responded with 400 or 431).
         if let Either::Right((ended, mut connection)) = select(connection, poll_when_woken(select(ended, idle))).await {

@@ -83,7 +83,7 @@ pub fn run(command: CheckCommand) -> anyhow::Result<ExitCode> {
 }
 
 fn of_directory(dir: &std::path::Path, config: Option<&PathBuf>) -> anyhow::Result<Report> {
-    let config = config.map(|path| super::serve::read_config(path)).transpose()?;
+    let config = config.map(|path| boxoffice_node::settings::read(path)).transpose()?;
     let dir = DataDir::open(dir)?;
     let counts = counts_of(&dir, config.map(|config| config.groups))?;
     let told = |group| eprintln!("replaying group {group} of {}", counts.all().count());

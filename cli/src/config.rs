@@ -5,16 +5,17 @@ use std::process::ExitCode;
 
 use anyhow::Context as _;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::sources::{REQUIRED, variable_of};
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
 
 use super::output::{Output, flatten, table};
-use super::serve::read_config;
+use boxoffice_node::settings;
 
 /// Works with configuration files.
 #[derive(Subcommand)]
 pub enum ConfigCommand {
-    /// Validate a configuration file and the files it refers to.
+    /// Validate a configuration file, the variables that override it, and the files that they name.
     #[command(after_help = "Example:\n  boxoffice config check --config /etc/boxoffice/node.toml")]
     Check(FileArgs),
     /// Print all settings with their defaults. Of secrets, only the file names are shown.
@@ -52,7 +53,7 @@ pub fn run(command: ConfigCommand) -> anyhow::Result<ExitCode> {
 }
 
 fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
-    let config = read_config(path)?;
+    let config = settings::for_this_machine(&settings::sources(path)?)?;
     boxoffice_node::secret::read(&config.secret_file)?;
     boxoffice_node::payment::open(&config)?;
     boxoffice_node::open_mailer(&config)?;
@@ -71,33 +72,39 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The settings that a file must contain. All others have a default.
-const REQUIRED: [&str; 7] = ["cluster", "node", "data_dir", "http", "peer", "secret_file", "members"];
-
 fn show(args: &ShowArgs) -> anyhow::Result<ExitCode> {
-    let config = serde_json::to_value(read_config(&args.file.config)?)?;
-    let required: Map<String, Value> = REQUIRED.iter().map(|name| ((*name).to_owned(), config[*name].clone())).collect();
-    let default: Config = serde_json::from_value(required.into()).context("cannot compute the defaults")?;
-    let default = serde_json::to_value(default)?;
+    let sources = settings::sources(&args.file.config)?;
+    let config = serde_json::to_value(sources.config()?)?;
+    let (default, variables) = (defaults(&config)?, sources.variables().collect::<Vec<_>>());
+    let required = REQUIRED.map(|(name, _)| name);
     if args.output != Output::Table {
-        args.output.print_json(&json!({"object": "config", "values": config, "defaults": without(&default, &REQUIRED)}));
+        let defaults = without(&default, &required);
+        args.output.print_json(&json!({"object": "config", "values": config, "defaults": defaults, "variables": variables}));
         return Ok(ExitCode::SUCCESS);
     }
     let rows: Vec<Vec<String>> = lines(&config)
         .into_iter()
         .map(|(name, value)| {
-            let is_required = REQUIRED.contains(&name.split('.').next().unwrap_or_default());
+            let is_required = required.contains(&name.split('.').next().unwrap_or_default());
             let usual = lines(&default).into_iter().find(|(other, _)| *other == name).map(|(_, usual)| usual);
             let usual = match usual {
                 _ if is_required => "(required)".to_owned(),
                 Some(usual) if usual == value => String::new(),
                 other => other.unwrap_or_default(),
             };
-            vec![name, value, usual]
+            let variable = Some(variable_of(&name)).filter(|variable| variables.contains(&variable.as_str()));
+            vec![name, value, usual, variable.unwrap_or_default()]
         })
         .collect();
-    print!("{}", table(&["key", "value", "default, if different"], &rows));
+    print!("{}", table(&["key", "value", "default, if different", "set by variable"], &rows));
     Ok(ExitCode::SUCCESS)
+}
+
+/// The configuration that has only the required settings of `config`.
+fn defaults(config: &Value) -> anyhow::Result<Value> {
+    let required: Map<String, Value> = REQUIRED.iter().map(|(name, _)| ((*name).to_owned(), config[*name].clone())).collect();
+    let default: Config = serde_json::from_value(required.into()).context("cannot compute the defaults")?;
+    Ok(serde_json::to_value(default)?)
 }
 
 /// The settings as names and values. Those of members have names such as `members.1.peer`.
@@ -127,9 +134,7 @@ mod tests {
     fn omitted_settings_have_defaults() {
         let text = include_str!("../../cluster-config/examples/one-node.toml");
         let config = serde_json::to_value(Config::parse(text).unwrap()).unwrap();
-        let required: Map<String, Value> = REQUIRED.iter().map(|name| ((*name).to_owned(), config[*name].clone())).collect();
-        let default: Config = serde_json::from_value(required.into()).unwrap();
-        let names: Vec<String> = lines(&serde_json::to_value(default).unwrap()).into_iter().map(|(name, _)| name).collect();
+        let names: Vec<String> = lines(&defaults(&config).unwrap()).into_iter().map(|(name, _)| name).collect();
         for name in ["raft.heartbeat_ms", "members.1.peer", "secret_file", "groups.events"] {
             assert!(names.iter().any(|known| known == name), "{name} in {names:?}");
         }

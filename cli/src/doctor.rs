@@ -3,20 +3,23 @@
 mod archive;
 mod cluster;
 mod deliveries;
+mod first_sale;
 mod machine;
 mod payments;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use clap::Args;
 use serde_json::{Value, json};
 use strum::IntoStaticStr;
 
+use super::cluster::bootstrap;
 use super::connection::Connection;
 use super::exit;
 use super::output::{Output, table};
-use super::serve::read_config;
+use boxoffice_node::settings;
 
 /// The number of files and sockets that a node may have open. Below `FILES_FAIL`, a node cannot reserve the 4,096 that it needs for itself
 /// (`boxoffice_node::files`).
@@ -27,13 +30,13 @@ const FILES_ADVICE: &str = "raise LimitNOFILE of its service: each client connec
 /// Arguments.
 #[derive(Args)]
 #[command(after_help = "Exit code 8 if a check failed, 0 if there are only warnings.\n\nExamples:\n  \
-                  boxoffice doctor --config /etc/boxoffice/node.toml --token \"$(boxoffice token --config node.toml --role operator)\"\n  \
+                  boxoffice doctor --config /etc/boxoffice/node.toml\n  \
                   boxoffice doctor --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480 -o json")]
 pub struct DoctorArgs {
     #[command(flatten)]
     connection: Connection,
-    /// A node's configuration, to check this machine and its mail server, too. Sends no e-mail. Writes only small files to the configured
-    /// directories, and removes them.
+    /// A node's configuration, to check this machine, its mail server, and what is missing before the first real sale. Without a token, it
+    /// also names the nodes and signs one. Sends no e-mail. Writes only small files to the configured directories, and removes them.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
     config: Option<PathBuf>,
     /// How to print the report.
@@ -94,8 +97,14 @@ impl Verdict {
 /// When no client can be created. Any other failure is a finding.
 pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
     let mut findings = args.config.as_ref().map_or_else(Vec::new, |path| machine::check_machine(path));
-    let payments_max = args.config.as_ref().and_then(|path| read_config(path).ok()?.payment.requests_per_second);
-    findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(&args.connection, payments_max))?);
+    let config = args.config.as_ref().and_then(|path| settings::read(path).ok());
+    findings.extend(config.iter().flat_map(first_sale::check));
+    let mut target = args.connection.target()?;
+    if let (None, Some(config)) = (&target.token, &config) {
+        target = bootstrap::target_of(config, args.connection.named_endpoints(), Duration::ZERO).unwrap_or(target);
+    }
+    let payments_max = config.and_then(|config| config.payment.requests_per_second);
+    findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(target, payments_max))?);
     match args.output {
         Output::Table => {
             let row = |found: &Finding| {

@@ -28,6 +28,7 @@ mod serve;
 mod ticket;
 mod token;
 mod top;
+mod traces;
 mod user;
 mod venue;
 mod write;
@@ -38,8 +39,11 @@ use clap::{Parser, Subcommand};
 
 const ABOUT: &str = "A ticketing cluster in one binary: seats are never sold twice.";
 
+/// build.rs finds the commit.
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("BOXOFFICE_COMMIT"), ")");
+
 #[derive(Parser)]
-#[command(name = "boxoffice", bin_name = "boxoffice", version, about = ABOUT, after_help = exit::EXIT_CODES)]
+#[command(name = "boxoffice", bin_name = "boxoffice", version = VERSION, about = ABOUT, after_help = exit::EXIT_CODES)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -124,7 +128,7 @@ enum Command {
     /// Explain the exit codes.
     #[command(after_help = exit::EXIT_CODES)]
     ExitCodes,
-    /// Print the version of this build.
+    /// Print the version of this build, and its commit.
     #[command(after_help = "Example:\n  boxoffice version")]
     Version,
 }
@@ -171,7 +175,7 @@ pub fn main() -> ExitCode {
         Command::Completions(args) => completions::completions(&args),
         Command::Man(args) => completions::man(&args),
         Command::ExitCodes => print_line(exit::EXIT_CODES),
-        Command::Version => print_line(concat!("boxoffice ", env!("CARGO_PKG_VERSION"))),
+        Command::Version => print_line(&format!("boxoffice {VERSION}")),
     };
     exit::report(result, is_server)
 }

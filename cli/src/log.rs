@@ -71,7 +71,7 @@ pub fn run(command: LogCommand) -> anyhow::Result<ExitCode> {
 }
 
 fn of_directory(args: &ShowArgs, dir: &std::path::Path, lines: &mut Lines) -> anyhow::Result<()> {
-    let config = args.config.as_ref().map(|path| super::serve::read_config(path)).transpose()?;
+    let config = args.config.as_ref().map(|path| boxoffice_node::settings::read(path)).transpose()?;
     let dir = DataDir::open(dir)?;
     let group = GroupId(args.group);
     let kind = counts_of(&dir, config.map(|config| config.groups))?.kind(group);

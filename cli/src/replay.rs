@@ -62,7 +62,7 @@ fn until(text: &str) -> Result<Until, String> {
 /// # Errors
 /// When files cannot be read or do not reach back that far, or the node to compare with does not respond.
 pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
-    let config = args.config.as_ref().map(|path| super::serve::read_config(path)).transpose()?;
+    let config = args.config.as_ref().map(|path| boxoffice_node::settings::read(path)).transpose()?;
     let dir = DataDir::open(&args.data_dir)?;
     let group = GroupId(args.group);
     let kind = counts_of(&dir, config.map(|config| config.groups))?.kind(group);

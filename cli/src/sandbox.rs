@@ -49,7 +49,7 @@ fn after_help() -> String {
 /// # Errors
 /// When its files cannot be read or written, or its address cannot be bound.
 pub fn run(args: SandboxArgs) -> anyhow::Result<ExitCode> {
-    boxoffice_node::telemetry::start();
+    boxoffice_node::telemetry::start(None);
     let options = Options {
         data: args.data,
         listen: args.listen,

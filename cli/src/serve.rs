@@ -7,13 +7,15 @@ use std::process::ExitCode;
 use anyhow::Context;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::vital;
+use boxoffice_node::settings;
 use clap::Args;
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
 
 /// Arguments of `serve`.
 #[derive(Args)]
-#[command(after_help = "Example:\n  boxoffice serve --config /etc/boxoffice/node.toml")]
+#[command(after_help = "Variables such as BOXOFFICE_NODE and BOXOFFICE_LIMITS__PROXIES override the file: see docs/settings.md.\n\n\
+                  Example:\n  boxoffice serve --config /etc/boxoffice/node.toml")]
 pub struct ServeArgs {
     /// The node's configuration file.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
@@ -21,15 +23,6 @@ pub struct ServeArgs {
     /// Stop when standard input is closed, so that the node does not outlive its parent process.
     #[arg(long, hide = true)]
     pub until_stdin_closes: bool,
-}
-
-/// Reads a configuration file.
-///
-/// # Errors
-/// When it cannot be read or is not valid. The error lists all mistakes.
-pub fn read_config(path: &std::path::Path) -> anyhow::Result<Config> {
-    let text = std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
-    Config::parse(&text).with_context(|| format!("cannot read {}", path.display()))
 }
 
 /// The files that may have the secret of the configuration at `path`: `secret_file`, and a file of that name beside the configuration. That
@@ -40,12 +33,13 @@ pub fn secret_files(path: &std::path::Path, config: &Config) -> Vec<PathBuf> {
     if found.is_empty() { vec![config.secret_file.clone()] } else { found }
 }
 
-/// Reads a configuration file on any machine. Its `secret_file` becomes the first of [`secret_files`].
+/// Reads a configuration file on any machine. Its `secret_file` becomes the first of [`secret_files`]. A file for all nodes is read as that
+/// of the first.
 ///
 /// # Errors
-/// As [`read_config`].
+/// When it cannot be read or is not valid. The error lists all mistakes.
 pub fn read_config_anywhere(path: &std::path::Path) -> anyhow::Result<Config> {
-    let config = read_config(path)?;
+    let config = settings::sources(path)?.configs()?.swap_remove(0);
     Ok(Config { secret_file: secret_files(path, &config).swap_remove(0), ..config })
 }
 
@@ -54,14 +48,23 @@ pub fn read_config_anywhere(path: &std::path::Path) -> anyhow::Result<Config> {
 /// # Errors
 /// When it cannot start or cannot continue.
 pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
-    boxoffice_node::telemetry::start();
-    let config = read_config(&args.config)?;
+    let sources = settings::sources(&args.config)?;
+    let config = settings::for_this_machine(&sources)?;
+    let _traces = crate::traces::start(&config)?;
+    let served = serve(config, args.until_stdin_closes);
+    match sources.variables().collect::<Vec<_>>() {
+        variables if variables.is_empty() => served,
+        variables => served.with_context(|| format!("with the settings of {} and of {}", args.config.display(), variables.join(", "))),
+    }
+}
+
+fn serve(config: Config, until_stdin_closes: bool) -> anyhow::Result<ExitCode> {
     boxoffice_node::backup::restore::check_complete(&config.data_dir)?;
     boxoffice_node::scheduling::favour_throughput();
     boxoffice_node::files::raise_limit();
     let runtime = boxoffice_node::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::scheduling::cores()).http)?;
     ignore_hangups(&runtime)?;
-    runtime.block_on(vital::task(boxoffice_node::start::run(config, Box::pin(stop(args.until_stdin_closes)))))?;
+    runtime.block_on(vital::task(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes)))))?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -45,7 +45,7 @@ enum RoleArg {
 /// # Errors
 /// When the configuration or the secret cannot be read.
 pub fn run(args: &TokenArgs) -> anyhow::Result<ExitCode> {
-    let config = super::serve::read_config(&args.config)?;
+    let config = super::serve::read_config_anywhere(&args.config)?;
     let role = match args.role {
         RoleArg::Customer => Role::Customer,
         RoleArg::Gate => Role::Gate,

@@ -130,7 +130,7 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
                 print_object(args.common.output, &done);
                 eprintln!("{} now has the role {}; access tokens issued earlier can no longer write", args.user, cell(&done["role"]));
             }
-            UserCommand::AdminLink(args) => println!("{}", admin_link(&super::serve::read_config(&args.config)?)?),
+            UserCommand::AdminLink(args) => println!("{}", admin_link(&super::serve::read_config_anywhere(&args.config)?)?),
         }
         Ok(ExitCode::SUCCESS)
     })

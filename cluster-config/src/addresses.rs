@@ -3,6 +3,7 @@
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
 
 use crate::file::Config;
+use crate::mail::is_site;
 
 impl Config {
     /// The mistakes, each with its remedy.
@@ -16,8 +17,8 @@ impl Config {
             found.extend(family_error("peer", &self.peer, &own.peer));
             found.extend(family_error("http", &self.http, without_scheme(&own.http)));
         }
-        if let Some(links) = self.mail.links.as_ref().filter(|links| without_scheme(links).contains(['/', '?', '#'])) {
-            found.push(format!("mail.links = {links:?}: write https://host, without a path; the page works only at the root of a host"));
+        if let Some(url) = self.public_url.as_ref().filter(|url| !is_site(url) || without_scheme(url).contains(['/', '?', '#'])) {
+            found.push(format!("public_url = {url:?}: write https://host, without a path; the page works only at the root of a host"));
         }
         found
     }
@@ -40,11 +41,11 @@ mod tests {
     use super::*;
 
     /// The mistakes of a node that listens on these addresses, and is called at an IPv6 address.
-    fn mistakes(peer: &str, http: &str, links: &str) -> Vec<String> {
+    fn mistakes(peer: &str, http: &str, url: &str) -> Vec<String> {
         let text = format!(
-            "cluster = 'a'\nnode = 1\ndata_dir = 'data'\nsecret_file = 'secret'\npeer = '{peer}'\nhttp = '{http}'\n\
+            "cluster = 'a'\nnode = 1\ndata_dir = 'data'\nsecret_file = 'secret'\npeer = '{peer}'\nhttp = '{http}'\npublic_url = '{url}'\n\
              members = [{{ node = 1, peer = '[fd00::1]:7580', http = 'http://[fd00::1]:7480' }}]\n\
-             tls = {{ insecure_peers = true }}\nmail = {{ links = '{links}' }}\n"
+             tls = {{ insecure_peers = true }}\nlimits = {{ proxies = ['::1'] }}\n"
         );
         Config::parse(&text).err().map(|error| error.0).unwrap_or_default()
     }
@@ -53,14 +54,14 @@ mod tests {
     fn addresses_that_cannot_work_are_refused() {
         assert_eq!(mistakes("[::]:7580", "[::]:7480", "https://example.net/"), [""; 0]);
         assert_eq!(mistakes("[::]:7580", "127.0.0.1:7480", "https://example.net:8443"), [""; 0], "behind a proxy");
-        for (peer, http, links, remedy) in [
+        for (peer, http, url, remedy) in [
             ("0.0.0.0:7580", "[::]:7480", "https://example.net", "write [::]:7580"),
             ("[::]:7580", "0.0.0.0:7480", "https://example.net", "write [::]:7480"),
             ("box1:7580", "[::]:7480", "https://example.net", "write an IP address"),
             ("[::]:7580", "[::]:7480", "https://example.net/tickets", "without a path"),
             ("[::]:7580", "[::]:7480", "https://example.net?shop", "without a path"),
         ] {
-            let found = mistakes(peer, http, links);
+            let found = mistakes(peer, http, url);
             assert!(found.len() == 1 && found[0].contains(remedy), "{remedy}: {found:?}");
         }
     }

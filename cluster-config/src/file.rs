@@ -1,8 +1,7 @@
-//! The configuration file of one node. It is parsed from TOML into a checked [`Config`], and all mistakes are reported at once.
+//! The settings of one node, and their checks. [`crate::sources`] reads them from a file and the environment.
 
 use std::collections::BTreeMap;
-use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
@@ -15,8 +14,10 @@ use crate::groups::GroupCounts;
 use crate::ids::{ClusterName, NodeId};
 use crate::mail::{Mail, is_site};
 use crate::media::Media;
-use crate::payment::Payment;
+use crate::network::Network;
+use crate::payment::{Payment, ProviderKind};
 use crate::site::Site;
+use crate::sources::{ConfigError, Sources};
 use crate::tls::Tls;
 
 /// The configuration of one node. [`Config::parse`] checks it.
@@ -27,7 +28,7 @@ pub struct Config {
     pub cluster: ClusterName,
     /// This node's number: one of `members`, or the number that the node got when it joined the cluster.
     pub node: NodeId,
-    /// The directory for this node's files. A relative path is relative to the working directory.
+    /// The directory for this node's files. A relative path is relative to the working directory. `{node}` stands for `node`.
     pub data_dir: PathBuf,
     /// Address to listen on for HTTP, `host:port`.
     pub http: String,
@@ -38,6 +39,10 @@ pub struct Config {
     pub probes: Option<String>,
     /// A file with the cluster's secret: 64 hexadecimal digits, the same on every node. Tokens are signed with it.
     pub secret_file: PathBuf,
+    /// The address at which buyers reach the shop, such as `https://tickets.example`; the same on every node. Links in e-mails lead there.
+    /// With https, cookies are marked `Secure`, and responses have the header `Strict-Transport-Security`. Default: this node's address.
+    #[serde(default)]
+    pub public_url: Option<String>,
     /// Origins of other sites whose pages may call this cluster with an access token, such as `https://shop.example`.
     #[serde(default)]
     pub allowed_origins: Vec<String>,
@@ -149,6 +154,9 @@ pub struct Limits {
     pub sockets_max: usize,
     /// Open connections. Regardless of this limit, the process reserves some file descriptors for the log.
     pub connections_max: usize,
+    /// Seconds after which a connection without a request is closed. A proxy must close its idle connections earlier, or a request that
+    /// it sends at that moment is lost.
+    pub idle_timeout_s: u64,
     /// Shortest lifetime of holds that an event can have, in seconds. Tests lower it, so that they need not wait for minutes.
     pub hold_ttl_min_s: u64,
 }
@@ -166,8 +174,24 @@ impl Default for Limits {
             requests_max: 4096,
             sockets_max: 10_000,
             connections_max: 20_000,
+            idle_timeout_s: 30,
             hold_ttl_min_s: 120,
         }
+    }
+}
+
+impl Limits {
+    /// All mistakes in the section.
+    fn errors(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        for (name, networks) in [("proxies", &self.proxies), ("exempt", &self.exempt), ("metrics_readers", &self.metrics_readers)] {
+            let wrong = networks.iter().filter(|text| Network::parse(text).is_none());
+            found.extend(wrong.map(|text| format!("limits.{name}: {text:?}: write an IP address, or a network such as 10.0.0.0/8")));
+        }
+        if !(1..=3600).contains(&self.idle_timeout_s) {
+            found.push(format!("limits.idle_timeout_s = {}: use 1 to 3600", self.idle_timeout_s));
+        }
+        found
     }
 }
 
@@ -224,26 +248,38 @@ impl Threads {
     }
 }
 
-/// All mistakes in a configuration.
-#[derive(Debug, thiserror::Error)]
-pub struct ConfigError(pub Vec<String>);
-
-impl fmt::Display for ConfigError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the configuration has {} mistake(s):", self.0.len())?;
-        self.0.iter().try_for_each(|mistake| write!(f, "\n  - {mistake}"))
-    }
-}
-
 impl Config {
-    /// Parses and checks the text of a configuration file.
+    /// Parses and checks the text of a configuration file, without the environment.
     ///
     /// # Errors
-    /// All mistakes; a syntax error is reported alone.
+    /// As [`Sources::config`].
     pub fn parse(text: &str) -> Result<Self, ConfigError> {
-        let config: Self = toml::from_str(text).map_err(|error| ConfigError(vec![error.to_string()]))?;
-        let mistakes = config.mistakes();
-        if mistakes.is_empty() { Ok(config) } else { Err(ConfigError(mistakes)) }
+        Sources::new("the file", text, []).config()
+    }
+
+    /// The files that a node reads at its start, each with the name of its setting.
+    pub fn files(&self) -> Vec<(String, &Path)> {
+        let mut files = vec![("secret_file".to_owned(), &*self.secret_file)];
+        let mut named = vec![("backup.key_file", self.backup.key_file.as_ref())];
+        named.push(("mail.smtp_password_file", self.mail.smtp.as_ref().and(self.mail.smtp_password_file.as_ref())));
+        if self.payment.provider != ProviderKind::None {
+            named.push(("payment.key_file", self.payment.key_file.as_ref()));
+            named.extend(self.payment.webhook_secret_files.iter().map(|file| ("payment.webhook_secret_files", Some(file))));
+        }
+        if let Some(peers) = &self.tls.peers {
+            named.extend([("tls.peers.ca", Some(&peers.ca)), ("tls.peers.certificate", Some(&peers.certificate))]);
+            named.push(("tls.peers.key", Some(&peers.key)));
+        }
+        if let Some(clients) = &self.tls.clients {
+            named.extend([("tls.clients.certificate", Some(&clients.certificate)), ("tls.clients.key", Some(&clients.key))]);
+        }
+        files.extend(named.into_iter().filter_map(|(name, file)| Some((name.to_owned(), file?.as_path()))));
+        for (section, bucket) in [("backup", &self.backup.s3), ("media", &self.media.s3)] {
+            let Some(bucket) = bucket else { continue };
+            files.push((format!("{section}.s3.access_key_file"), &bucket.access_key_file));
+            files.push((format!("{section}.s3.secret_key_file"), &bucket.secret_key_file));
+        }
+        files
     }
 
     /// The peers' addresses by node.
@@ -260,18 +296,19 @@ impl Config {
     pub fn public_url_base(&self) -> String {
         // A node that joined later uses the address of a founder, because every node serves the page.
         let own = || self.members.iter().find(|member| member.node == self.node).or(self.members.first());
-        let links = self.mail.links.clone().or_else(|| own().map(|member| member.http.clone())).unwrap_or_default();
+        let links = self.public_url.clone().or_else(|| own().map(|member| member.http.clone())).unwrap_or_default();
         links.trim_end_matches('/').into()
     }
 
     /// The address to which banks send buyers back. Unlike [`Config::public_url_base`], it is the same on every node: a node that repeats
     /// the request for a payment must send the same parameters.
     pub fn return_url(&self) -> String {
-        let base = self.mail.links.as_deref().or(self.members.iter().min_by_key(|member| member.node).map(|member| &*member.http));
+        let base = self.public_url.as_deref().or(self.members.iter().min_by_key(|member| member.node).map(|member| &*member.http));
         self.payment.return_url.clone().unwrap_or_else(|| format!("{}/tickets", base.unwrap_or_default().trim_end_matches('/')))
     }
 
-    fn mistakes(&self) -> Vec<String> {
+    /// All mistakes. Each starts with the name of its setting, by which [`Sources::explain`] finds where that was set.
+    pub(crate) fn mistakes(&self) -> Vec<String> {
         let mut found = Vec::new();
         let mut check = |good: bool, mistake: String| {
             if !good {
@@ -317,6 +354,7 @@ impl Config {
             check(count <= 256, format!("threads.{name} = {count}: use at most 256, or 0 to derive it from the number of cores"));
         }
         check(raft.snapshot_entries >= 10, format!("raft.snapshot_entries = {}: use at least 10", raft.snapshot_entries));
+        found.extend(self.limits.errors());
         found.extend(self.site.errors());
         found.extend(self.mail.errors());
         found.extend(self.changes.error());
@@ -338,12 +376,7 @@ fn has_port(address: &str) -> bool {
 mod tests {
     use super::*;
 
-    const EXAMPLES: [&str; 4] = [
-        include_str!("../examples/one-node.toml"),
-        include_str!("../examples/three-nodes-n1.toml"),
-        include_str!("../examples/three-nodes-n2.toml"),
-        include_str!("../examples/three-nodes-n3.toml"),
-    ];
+    const EXAMPLES: [&str; 2] = [include_str!("../examples/one-node.toml"), include_str!("../examples/three-nodes.toml")];
 
     #[test]
     fn the_examples_are_valid() {
@@ -362,7 +395,7 @@ mod tests {
 
     #[test]
     fn a_node_that_joins_later_is_not_among_the_members() {
-        let text = EXAMPLES[1].replacen("node = 1\n", "node = 9\n", 1).replace("links = ", "# links = ");
+        let text = EXAMPLES[1].replacen("node = 1\n", "node = 9\n", 1).replace("public_url = ", "# public_url = ");
         let config = Config::parse(&text).unwrap();
         assert!(!config.is_founder());
         assert_eq!(config.public_url_base(), "http://box1.example.net:7480");
@@ -386,11 +419,11 @@ mod tests {
 
     #[test]
     fn mail_and_origins_are_checked() {
-        let text =
-            format!("allowed_origins = [\"https://a.example/x\"]\n{}\n[mail]\nfrom = \"nobody\"\nlinks = \"ftp://x\"\n", EXAMPLES[0]);
-        assert_eq!(Config::parse(&text).unwrap_err().0.len(), 3);
-        let text = format!("allowed_origins = [\"https://a.example\"]\n{}\n[mail]\nlinks = \"https://b.example/\"\n", EXAMPLES[0]);
-        assert_eq!(Config::parse(&text).unwrap().public_url_base(), "https://b.example");
+        let with = |first: &str, last: &str| Config::parse(&format!("{first}\n{}\n{last}\n", EXAMPLES[0]));
+        let wrong = with("allowed_origins = ['https://a.example/x']\npublic_url = 'ftp://x'", "[mail]\nfrom = 'nobody'");
+        assert_eq!(wrong.unwrap_err().0.len(), 3);
+        let right = with("allowed_origins = ['https://a.example']\npublic_url = 'http://b.example/'", "");
+        assert_eq!(right.unwrap().public_url_base(), "http://b.example");
     }
 
     #[test]

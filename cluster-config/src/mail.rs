@@ -1,4 +1,4 @@
-//! The section `[mail]`: the mail server, the sender of e-mails, and the address that their links lead to.
+//! The section `[mail]`: the mail server and the sender of e-mails.
 
 use std::path::PathBuf;
 
@@ -24,9 +24,6 @@ pub struct Mail {
     pub from: Option<String>,
     /// Who gets replies, in the same form. Default: the sender.
     pub reply_to: Option<String>,
-    /// The public address of the page for links in e-mails, such as `https://tickets.example`. Default: this node's address. With
-    /// https, cookies are marked `Secure`, and responses have the header `Strict-Transport-Security`.
-    pub links: Option<String>,
 }
 
 /// The parts of `mail.smtp`.
@@ -64,7 +61,6 @@ impl Default for Mail {
             dir: None,
             from: None,
             reply_to: None,
-            links: None,
         }
     }
 }
@@ -117,9 +113,6 @@ impl Mail {
         }
         if self.emails_per_minute == 0 {
             found.push("mail.emails_per_minute = 0: use at least 1".into());
-        }
-        if let Some(links) = self.links.as_ref().filter(|links| !is_site(links)) {
-            found.push(format!("mail.links = {links:?}: write https://host"));
         }
         found
     }

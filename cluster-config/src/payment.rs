@@ -8,7 +8,7 @@ use strum::{IntoStaticStr, VariantNames};
 
 /// The payment provider.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, IntoStaticStr, VariantNames)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "lowercase", try_from = "String")]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ProviderKind {
     /// No provider: only free orders can be paid.
@@ -18,6 +18,14 @@ pub enum ProviderKind {
     Sandbox,
     /// Stripe, or a server with the same API at `base_url`.
     Stripe,
+}
+
+impl TryFrom<String> for ProviderKind {
+    type Error = &'static str;
+
+    fn try_from(name: String) -> Result<Self, Self::Error> {
+        [Self::None, Self::Sandbox, Self::Stripe].into_iter().find(|kind| kind.into_str() == name).ok_or("write stripe, sandbox or none")
+    }
 }
 
 /// The section. Secrets are in separate files, never in the configuration.

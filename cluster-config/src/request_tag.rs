@@ -5,7 +5,7 @@ use std::fmt;
 /// Most bytes of a tag.
 pub const REQUEST_TAG_BYTES: usize = 16;
 
-/// Target of the debug log lines that trace a request from node to node: `BOXOFFICE_LOG=info,boxoffice::requests=debug`.
+/// Target of the spans and debug log lines that follow a request from node to node: `BOXOFFICE_LOG=info,boxoffice::requests=debug`.
 pub const LOG_TARGET: &str = "boxoffice::requests";
 
 /// Identifies a request, and is sent with its commands and reads from node to node. The tag is the `X-Request-Id`, or its last 16

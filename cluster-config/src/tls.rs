@@ -28,9 +28,9 @@ pub struct Tls {
 pub struct PeerCertificates {
     /// A file with the certificate of the cluster's CA, or with two certificates while one CA replaces the other.
     pub ca: PathBuf,
-    /// A file with this node's certificate, whose DNS name is that of [`peer_name`].
+    /// A file with this node's certificate, whose DNS name is that of [`peer_name`]. `{node}` stands for the node's number.
     pub certificate: PathBuf,
-    /// A file with the private key.
+    /// A file with the private key. `{node}` stands for the node's number.
     pub key: PathBuf,
 }
 
@@ -84,6 +84,15 @@ impl Config {
         if let Some(own) = own.filter(|own| self.tls.clients.is_some() && own.http.starts_with("http://")) {
             found.push(format!("members: http = {:?} of node {}: use https://, because [tls.clients] is set", own.http, self.node.0));
         }
+        if self.tls.clients.is_none() && self.limits.proxies.is_empty() {
+            let urls = [("public_url", self.public_url.as_ref()), ("members: http", own.or(self.members.first()).map(|own| &own.http))];
+            for (name, url) in urls.into_iter().filter_map(|(name, url)| Some((name, url.filter(|url| url.starts_with("https://"))?))) {
+                found.push(format!(
+                    "{name} = {url:?}: this node serves plain HTTP, and knows no proxy that adds TLS: name your load balancers in \
+                     limits.proxies, or set certificate and key under [tls.clients]"
+                ));
+            }
+        }
         found
     }
 }
@@ -101,7 +110,7 @@ mod tests {
     use super::*;
 
     const ONE: &str = include_str!("../examples/one-node.toml");
-    const THREE: &str = include_str!("../examples/three-nodes-n1.toml");
+    const THREE: &str = include_str!("../examples/three-nodes.toml");
 
     #[test]
     fn names_are_dns_names_and_no_two_are_the_same() {
@@ -134,6 +143,17 @@ mod tests {
         Config::parse(ONE).unwrap();
         let exposed = ONE.replacen("peer = \"127.0.0.1", "peer = \"0.0.0.0", 1);
         assert_eq!(Config::parse(&exposed).unwrap_err().0.len(), 1, "one node that listens to everybody");
+    }
+
+    #[test]
+    fn an_https_address_needs_a_certificate_or_a_proxy() {
+        let public = format!("public_url = 'https://tickets.example'\n{ONE}");
+        let member = ONE.replace("http = \"http://", "http = \"https://");
+        for (text, name) in [(&public, "public_url"), (&member, "members: http")] {
+            let mistakes = Config::parse(text).unwrap_err().0;
+            assert!(mistakes.len() == 1 && mistakes[0].starts_with(name) && mistakes[0].contains("limits.proxies"), "{mistakes:?}");
+            Config::parse(&format!("{text}\n[limits]\nproxies = ['10.0.0.9']")).unwrap();
+        }
     }
 
     #[test]

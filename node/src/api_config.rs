@@ -1,26 +1,23 @@
 //! Translates the node's configuration into that of the API server.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use anyhow::bail;
 use boxoffice_api::config::{ApiConfig, Network, Rate};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_tls::clients::Clients;
 
 use crate::files;
 
-/// Creates the API server's configuration.
-///
-/// # Errors
-/// When a network is not written as `address/bits`.
-pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> anyhow::Result<ApiConfig> {
+/// Creates the API server's configuration from a checked one.
+pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> ApiConfig {
     let mut api = ApiConfig::new(config.cluster.0.clone(), secret);
     api.tls = tls;
     let limits = &config.limits;
-    api.proxies = networks("proxies", &limits.proxies)?;
+    api.proxies = networks(&limits.proxies);
     api.proxy_protocol = limits.proxy_protocol;
-    api.exempt = networks("exempt", &limits.exempt)?;
-    api.metrics_readers = networks("metrics_readers", &limits.metrics_readers)?;
+    api.exempt = networks(&limits.exempt);
+    api.metrics_readers = networks(&limits.metrics_readers);
     [api.connections_max, api.sockets_max] = files::for_clients([limits.connections_max, limits.sockets_max]);
     api.allowed_origins.clone_from(&config.allowed_origins);
     api.provider = config.payment.provider;
@@ -36,13 +33,10 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> a
     api.limits.login_address = rate(config.limits.log_ins_per_minute);
     api.requests_max = config.limits.requests_max;
     api.hold_ttl_min_s = config.limits.hold_ttl_min_s;
-    Ok(api)
+    api.idle_timeout = Duration::from_secs(config.limits.idle_timeout_s);
+    api
 }
 
-fn networks(name: &str, texts: &[String]) -> anyhow::Result<Vec<Network>> {
-    let read = |text: &String| match Network::parse(text) {
-        Some(network) => Ok(network),
-        None => bail!("limits.{name}: {text:?}: write address/bits, such as 10.0.0.0/8"),
-    };
-    texts.iter().map(read).collect()
+fn networks(texts: &[String]) -> Vec<Network> {
+    texts.iter().filter_map(|text| Network::parse(text)).collect()
 }

@@ -34,6 +34,7 @@ pub mod scheduling;
 mod search_index;
 pub mod secret;
 mod service;
+pub mod settings;
 mod shared_settings;
 #[cfg(feature = "sim")]
 pub mod sim;

@@ -115,7 +115,7 @@ pub trait Mailer: Send + Sync {
 pub fn open(config: &Config) -> anyhow::Result<Arc<dyn Mailer>> {
     let sender = Sender::new(&config.mail, &config.site)?;
     Ok(match config.mail.server() {
-        Some(server) => Arc::new(SmtpMailer::new(server, &config.mail, sender)?),
+        Some(server) => Arc::new(SmtpMailer::new(server, &config.mail, config.public_url.as_deref(), sender)?),
         None => Arc::new(FileMailer::new(config.mail.dir.clone().unwrap_or_else(|| config.data_dir.join("mail")), sender)),
     })
 }

@@ -1,6 +1,7 @@
 //! Keeps data, backups and keys from the other users of a machine.
 
-use std::os::unix::fs::PermissionsExt;
+use std::fs::Metadata;
+use std::os::unix::fs::MetadataExt;
 
 use boxoffice_cluster_config::file::Config;
 use rustix::fs::{FileType, Mode};
@@ -29,13 +30,21 @@ pub fn exposed(config: &Config) -> Vec<String> {
     paths.extend(&payment.webhook_secret_files);
     paths.extend(backup.s3.iter().chain(&media.s3).map(|bucket| &bucket.secret_key_file));
     paths.extend(tls.peers.iter().map(|peers| &peers.key).chain(tls.clients.iter().map(|clients| &clients.key)));
-    let modes = paths.into_iter().filter_map(|path| Some((path, path.metadata().ok()?.permissions().mode() & 0o777)));
-    modes.filter(|(_, mode)| mode & OTHERS != 0).map(|(path, mode)| format!("{} has mode {mode:03o}", path.display())).collect()
+    let modes = paths.into_iter().filter_map(|path| Some((path, path.metadata().ok().filter(is_exposed)?.mode() & 0o777)));
+    modes.map(|(path, mode)| format!("{} has mode {mode:03o}", path.display())).collect()
+}
+
+/// Root may share a file with this process through its group, as Kubernetes does with secrets.
+fn is_exposed(file: &Metadata) -> bool {
+    let group = rustix::process::getegid();
+    let is_shared_with_us = file.uid() == 0 && file.gid() == group.as_raw() && !group.is_root();
+    file.mode() & OTHERS & !(if is_shared_with_us { 0o070 } else { 0 }) != 0
 }
 
 #[cfg(test)]
 mod tests {
     use std::fs::{self, Permissions};
+    use std::os::unix::fs::PermissionsExt;
 
     use super::*;
 

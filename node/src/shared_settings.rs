@@ -26,7 +26,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("single_organiser", config.single_organiser.to_string()),
         ("media.base_url", media.base().to_owned()),
         ("media.s3", format!("{:?}", bucket(&media.s3))),
-        ("mail.links", format!("{:?}", config.mail.links)),
+        ("public_url", format!("{:?}", config.public_url)),
         ("backup", format!("{} {} {} {:?}", backup.enabled, backup.every_hours, backup.ship_seconds, bucket(&backup.s3))),
         ("backup.key_file", backup.key_file.is_some().to_string()),
     ];
@@ -44,12 +44,11 @@ fn fingerprint(name: &str, value: &str) -> u64 {
 mod tests {
     use super::*;
 
-    const EXAMPLE: &str = include_str!("../../cluster-config/examples/three-nodes-n1.toml");
-    const OTHER: &str = include_str!("../../cluster-config/examples/three-nodes-n2.toml");
+    const EXAMPLE: &str = include_str!("../../cluster-config/examples/three-nodes.toml");
 
     #[test]
     fn nodes_of_one_cluster_agree_and_a_different_secret_is_detected() {
-        let [one, two] = [EXAMPLE, OTHER].map(|text| Config::parse(text).unwrap());
+        let [one, two] = [EXAMPLE, &EXAMPLE.replacen("node = 1", "node = 2", 1)].map(|text| Config::parse(text).unwrap());
         let expected = fingerprints(&one, &[1; 32]);
         assert_eq!(fingerprints(&two, &[1; 32]), expected);
         assert!(ESSENTIAL.iter().all(|name| expected.contains_key(*name)));

@@ -8,6 +8,7 @@ use boxoffice_api::api::Api;
 use boxoffice_api::backend::Backend;
 use boxoffice_api::cache::Cache;
 use boxoffice_api::live::Hub;
+use boxoffice_api::server::WAITING_MAX;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
@@ -52,9 +53,6 @@ use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
 use crate::{api_config, payment, secret, shared_settings, workers};
 
-/// Connections that may wait to be accepted.
-const WAITING_MAX: u32 = 1024;
-
 /// Runs a node until `stop` completes, then hands over its leaderships and closes. Boxed, so that the node is compiled in this crate
 /// instead of where it is called.
 ///
@@ -78,7 +76,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     let certificates = Arc::new(Certificates::open(&config)?);
     let (provider, pacer) = payment::open(&config)?;
     let keyring = Keyring::new(&secret, &config.tickets)?;
-    let mut api = api_config::config(&config, secret, certificates.clients.clone())?;
+    let mut api = api_config::config(&config, secret, certificates.clients.clone());
     let hub = Hub::new();
     let lists = Arc::new(JoinLists::new(&config.data_dir));
     let feed = Arc::new(Feed::new(Arc::clone(&hub), journal(&config)?, lists, config.groups.all()));

@@ -358,6 +358,9 @@ pub struct ForwardedCommand {
     /// An operator sets the group's wall time back, if it is ahead of cluster time.
     #[prost(bool, tag = "5")]
     pub resets_time: bool,
+    /// The W3C context of the trace that it is part of; empty = none.
+    #[prost(string, tag = "6")]
+    pub trace_parent: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Forward {

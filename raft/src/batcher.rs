@@ -8,8 +8,10 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
+use boxoffice_cluster_config::trace;
 use openraft::errors::ClientWriteError;
 use tokio::time::{Instant, sleep_until};
+use tracing::{Span, debug_span};
 
 use crate::adapter::Raft;
 use crate::codec::encode_batch;
@@ -103,6 +105,8 @@ struct InFlight {
     core: Arc<GroupCore>,
     begun: Instant,
     commands: Vec<Pending>,
+    /// The spans of the traced commands. They end with the flight.
+    spans: Vec<Span>,
     _slot: BatchSlot,
 }
 
@@ -119,6 +123,7 @@ impl InFlight {
         match result {
             Ok(response) => {
                 let position = Position { incarnation: self.core.incarnation(), group: self.core.id, index: response.log_id.index };
+                self.spans.drain(..).for_each(|span| _ = span.record("index", position.index));
                 let at_us = response.data.at_us;
                 let replies = response.data.replies.into_iter();
                 self.core.batches.count(self.begun.elapsed());
@@ -156,7 +161,10 @@ async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, slo
     // Later than everything that these commands can depend on, in any group.
     let stamp = core.progress.clock.next(now_us.max(core.time.observed_us() + 1));
     let batch = encode_batch(stamp, commands.iter().map(|pending| pending.command.clone()).collect());
-    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, _slot: slot };
+    let traced = commands.iter().filter(|pending| !pending.span.is_disabled());
+    let (batch_size, index) = (commands.len(), tracing::field::Empty);
+    let spans = traced.map(|pending| debug_span!(target: LOG_TARGET, parent: &pending.span, "commit", batch_size, index)).collect();
+    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, spans, _slot: slot };
     let callback = Callback::new(move |result| flight.complete(result));
     // If the core has stopped, the responder is dropped with the call and has reported `Unknown`.
     if let Err(fatal) = raft.client_write_ff(batch, Some(callback)).await {
@@ -168,22 +176,27 @@ async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, slo
 fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, slot: BatchSlot) {
     let now = Instant::now();
     let left_ms = |pending: &Pending| u32::try_from(pending.deadline.saturating_duration_since(now).as_millis()).unwrap_or(u32::MAX);
+    let mut spans = Vec::new();
     let forwarded = commands
         .iter()
         .map(|pending| {
             tracing::debug!(target: LOG_TARGET, group = %core.id, to = leader, request_id = %pending.request, "forwarded to the leader");
             let [request_high, request_low] = pending.request.halves();
+            let span = pending.span.id().map(|id| debug_span!(target: LOG_TARGET, parent: id, "forward", otel.kind = "client", leader));
+            let trace_parent = span.as_ref().map(trace::parent_for_peer).unwrap_or_default();
+            spans.extend(span);
             proto::ForwardedCommand {
                 command: pending.command.clone(),
                 deadline_ms: left_ms(pending),
                 request_high,
                 request_low,
                 resets_time: pending.resets_time,
+                trace_parent,
             }
         })
         .collect();
     let timeout = commands.iter().map(|pending| pending.deadline).max().unwrap_or(now).saturating_duration_since(now);
-    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, _slot: slot };
+    let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, spans, _slot: slot };
     core.runtime.spawn(async move {
         let core = flight.core.clone();
         let body = request::Body::Forward(proto::Forward { commands: forwarded, after_us: core.time.observed_us() });

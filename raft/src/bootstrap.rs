@@ -64,6 +64,11 @@ pub fn prepare(
     identity.enter(Founding { cluster_id, directories: Vec::new() }).map(drop)
 }
 
+/// Whether a data directory belongs to this node, and the node to a cluster of this name.
+pub fn is_of_member(disk: &dyn Disk, dir: &Path, cluster: &ClusterName, node: NodeId) -> bool {
+    crate::identity::owner(disk, dir).is_ok_and(|owner| owner.cluster == *cluster && owner.node == node && owner.cluster_id.is_some())
+}
+
 /// This node's part in the bootstrap.
 pub(crate) struct Bootstrap {
     peers: Arc<PeerClient>,

@@ -130,6 +130,7 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
         request_high: 7,
         request_low: 9,
         resets_time: true,
+        trace_parent: String::new(),
     };
     let offer = proto::SnapshotOffer { last: Some(last), bytes: 4096, membership: Some(membership.clone()), membership_at: Some(last) };
     let calls = [

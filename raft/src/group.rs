@@ -4,11 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
-use boxoffice_cluster_config::request_tag::RequestTag;
+use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
 use bytes::Bytes;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout_at};
+use tracing::{Span, debug_span};
 
 use crate::core::GroupCore;
 pub use crate::core::Leadership;
@@ -90,7 +91,8 @@ impl Group {
 
     /// Like [`Group::propose`], for a request whose tag appears in the logs of all nodes involved.
     pub async fn propose_for(&self, request: RequestTag, command: Bytes, deadline: Instant) -> Result<Committed, ProposeError> {
-        self.submit(Proposal { command, deadline, request, resets_time: false }).await
+        let span = if is_traced() { debug_span!(target: LOG_TARGET, "propose", group = self.core.id.0) } else { Span::none() };
+        self.submit(Proposal { command, deadline, request, span, resets_time: false }).await
     }
 
     /// Until this time, lets this node's batches wait for more commands, so that they are at least `interval` apart. Fewer batches take
@@ -102,7 +104,7 @@ impl Group {
     /// Sets the group's wall time back to cluster time, if fast clocks have moved it ahead. Otherwise it only adds an entry.
     pub async fn reset_time(&self, request: RequestTag, deadline: Instant) -> Result<Committed, ProposeError> {
         let command = self.core.progress.pulse().ok_or(ProposeError::NoLeader)?;
-        self.submit(Proposal { command, deadline, request, resets_time: true }).await
+        self.submit(Proposal { command, deadline, request, span: Span::none(), resets_time: true }).await
     }
 
     async fn submit(&self, proposal: Proposal) -> Result<Committed, ProposeError> {
@@ -153,6 +155,7 @@ impl Group {
 
     /// Like [`Group::read_barrier`], for a request whose tag appears in the leader's log.
     pub async fn read_barrier_for(&self, request: RequestTag, deadline: Instant) -> Result<u64, ReadError> {
+        let _span = is_traced().then(|| debug_span!(target: LOG_TARGET, "read barrier", group = self.core.id.0));
         loop {
             match timeout_at(deadline, read_point(&self.core, request)).await {
                 Ok(Ok(index)) => {
@@ -293,4 +296,9 @@ impl Group {
             sleep(Duration::from_millis(20)).await;
         }
     }
+}
+
+/// Whether the caller is in a span. The constant writes of background work are not, and would each be a trace of their own.
+fn is_traced() -> bool {
+    tracing::span_enabled!(target: LOG_TARGET, tracing::Level::DEBUG) && !Span::current().is_none()
 }

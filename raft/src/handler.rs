@@ -7,9 +7,11 @@ use std::time::Duration;
 use async_trait::async_trait;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
+use boxoffice_cluster_config::trace;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest};
 use openraft::raft::{TransferLeaderError, TransferLeaderRequest};
 use tokio::time::{Instant, timeout_at};
+use tracing::{Span, debug_span};
 
 use crate::batcher::to_wire;
 use crate::blobs::BlobServer;
@@ -194,7 +196,12 @@ async fn handle_forwarded(core: &GroupCore, from: u64, forward: proto::Forward) 
             let request = RequestTag::from_halves(one.request_high, one.request_low);
             tracing::debug!(target: LOG_TARGET, group = %core.id, from, request_id = %request, "received a forwarded command");
             let deadline = now + Duration::from_millis(one.deadline_ms.into());
-            Proposal { command: one.command, deadline, request, resets_time: one.resets_time }
+            let mut span = Span::none();
+            if !one.trace_parent.is_empty() {
+                span = debug_span!(target: LOG_TARGET, parent: None, "forwarded command", otel.kind = "server", group = core.id.0, from);
+                trace::continue_from(&span, &one.trace_parent);
+            }
+            Proposal { command: one.command, deadline, request, span, resets_time: one.resets_time }
         };
         let commands: Vec<_> = forward.commands.into_iter().map(asked).collect();
         let deadline = commands.iter().map(|asked| asked.deadline).max().unwrap_or(now);

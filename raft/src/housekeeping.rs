@@ -10,6 +10,7 @@ use futures::stream::FuturesUnordered;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::{Notify, Semaphore};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, timeout};
+use tracing::Span;
 
 use crate::adapter::Raft;
 use crate::blocking::blocking;
@@ -168,7 +169,13 @@ pub async fn pulse(groups: Vec<Arc<GroupCore>>) {
             }
             let Some(pulse) = core.progress.pulse() else { continue };
             // The outcome does not matter: if the pulse fails, the next tick proposes another one.
-            let proposal = Proposal { command: pulse, deadline: Instant::now() + PULSE_MAX, request: RequestTag::NONE, resets_time: false };
+            let proposal = Proposal {
+                command: pulse,
+                deadline: Instant::now() + PULSE_MAX,
+                request: RequestTag::NONE,
+                span: Span::none(),
+                resets_time: false,
+            };
             if let Ok((_, outcome)) = core.queue.push(proposal) {
                 core.runtime.spawn(async move { drop(timeout(PULSE_MAX, outcome).await) });
             }

@@ -10,6 +10,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::Instant;
+use tracing::Span;
 
 use crate::error::ProposeError;
 use crate::state_machine::Position;
@@ -36,6 +37,8 @@ pub struct Pending {
     pub deadline: Instant,
     /// The request that the command is part of.
     pub request: RequestTag,
+    /// The parent of the spans of its steps; disabled if it is not traced.
+    pub span: Span,
     /// Whether the group's wall time is set back with this command, if it is ahead.
     pub resets_time: bool,
     pub reply: ReplyTo,
@@ -46,6 +49,7 @@ pub struct Proposal {
     pub command: Bytes,
     pub deadline: Instant,
     pub request: RequestTag,
+    pub span: Span,
     pub resets_time: bool,
 }
 
@@ -194,7 +198,7 @@ impl Queue {
 
     /// Returns the command's number, and whether it is held back behind others.
     fn insert(&self, proposal: Proposal, reply: ReplyTo) -> Result<(u64, bool), ProposeError> {
-        let Proposal { command, deadline, request, resets_time } = proposal;
+        let Proposal { command, deadline, request, span, resets_time } = proposal;
         if command.len() > self.command_bytes_max {
             return Err(ProposeError::TooLarge);
         }
@@ -207,7 +211,7 @@ impl Queue {
         }
         let sequence = inner.next_sequence;
         inner.next_sequence += 1;
-        inner.commands.push_back(Pending { sequence, command, deadline, request, resets_time, reply });
+        inner.commands.push_back(Pending { sequence, command, deadline, request, span, resets_time, reply });
         Ok((sequence, inner.hold_until.is_some() && inner.commands.len() > 1))
     }
 
@@ -379,7 +383,7 @@ mod tests {
 
     fn proposal() -> Proposal {
         let deadline = Instant::now() + Duration::from_secs(60);
-        Proposal { command: Bytes::new(), deadline, request: RequestTag::NONE, resets_time: false }
+        Proposal { command: Bytes::new(), deadline, request: RequestTag::NONE, span: Span::none(), resets_time: false }
     }
 
     #[test]

@@ -143,7 +143,7 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
 }
 
 /// The blocks of `sh` in a document.
-fn shell_blocks(path: &str) -> Vec<String> {
+pub fn shell_blocks(path: &str) -> Vec<String> {
     let text = std::fs::read_to_string(binary::source_tree().join(path)).expect("the document is there");
     text.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next()).map(str::to_owned).collect()
 }

@@ -10,7 +10,11 @@ use boxoffice_tests::http::Client;
 pub fn cluster() -> &'static Cluster {
     static CLUSTER: OnceLock<Cluster> = OnceLock::new();
     CLUSTER.get_or_init(|| {
-        let options = Options { log: "info,boxoffice::requests=debug", is_shared: true, ..Options::default() };
+        let options = Options {
+            environment: vec![("BOXOFFICE_LOG", "info,boxoffice::requests=debug".into())],
+            is_shared: true,
+            ..Options::default()
+        };
         Cluster::start(options).expect("the cluster starts")
     })
 }

@@ -73,8 +73,8 @@ pub struct Options {
     /// The offset of each node's clock, such as `+1h`. Needs [`crate::faketime`]. Other nodes, and those with an empty text, have the right
     /// time.
     pub clocks: Vec<String>,
-    /// The nodes' log filter, as in `BOXOFFICE_LOG`; empty = the default.
-    pub log: &'static str,
+    /// Environment variables of the nodes, such as `BOXOFFICE_LOG`.
+    pub environment: Vec<(&'static str, String)>,
     /// Planted bugs, as in `BOXOFFICE_PLANTED`; empty = none.
     pub planted: &'static str,
     /// A folder that is kept. If it has the data of an earlier cluster, that one is continued. `None` = a temporary folder.
@@ -111,7 +111,7 @@ impl Default for Options {
             https: false,
             can_be_armed: false,
             clocks: Vec::new(),
-            log: "",
+            environment: Vec::new(),
             planted: "",
             folder: None,
             secret: None,
@@ -202,6 +202,7 @@ impl Cluster {
                 peer: address(2 * node - 1),
                 probes: None,
                 secret_file: secret_file.clone(),
+                public_url: None,
                 members: members.clone(),
                 groups: options.groups,
                 limits: options.limits.clone(),
@@ -383,9 +384,7 @@ impl Cluster {
         command.arg("serve").arg("--config").arg(folder.join("config.toml"));
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).env("NO_COLOR", "1");
         command.env("BOXOFFICE_PLANTED", self.options.planted);
-        if !self.options.log.is_empty() {
-            command.env("BOXOFFICE_LOG", self.options.log);
-        }
+        command.envs(self.options.environment.iter().cloned());
         if self.node(node).is_newer.load(Ordering::Relaxed) {
             command.env("BOXOFFICE_NEXT_LEVEL", "1");
         }

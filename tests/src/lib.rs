@@ -25,7 +25,9 @@ pub mod faketime;
 pub mod fuzz;
 pub mod http;
 pub mod mail_server;
+pub mod moto;
 pub mod people;
+pub mod ports;
 pub mod process;
 pub mod provider;
 pub mod queue;
@@ -34,6 +36,5 @@ pub mod shop;
 pub mod sim;
 
 mod certificates;
-mod ports;
 mod readiness;
 pub mod requirements;

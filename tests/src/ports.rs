@@ -19,7 +19,7 @@ pub(crate) fn ports_of(folder: &Path, count: usize) -> anyhow::Result<Vec<u16>> 
 }
 
 /// Free ports below the range that the kernel uses for outgoing connections, so that a node's port is still free when it restarts.
-pub(crate) fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
+pub fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
     let range = fs::read_to_string("/proc/sys/net/ipv4/ip_local_port_range").unwrap_or_default();
     let lowest: u16 = range.split_whitespace().next().and_then(|low| low.parse().ok()).unwrap_or(32_768);
     let span = u64::from(lowest.max(11_000)) - 10_000;

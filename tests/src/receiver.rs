@@ -12,6 +12,8 @@ use tokio::net::{TcpListener, TcpStream};
 pub struct Message {
     head: String,
     pub body: String,
+    /// The body as it was sent, which may not be text.
+    pub bytes: Vec<u8>,
     /// Whether the response was a success.
     pub taken: bool,
 }
@@ -102,9 +104,9 @@ async fn serve(mut stream: TcpStream, heard: Arc<Heard>) -> Option<()> {
             read(&mut stream, &mut bytes).await?;
         }
         let body = String::from_utf8_lossy(&bytes[head_end..end]).into_owned();
-        bytes.drain(..end);
+        let sent = bytes.drain(..end).skip(head_end).collect();
         let status = heard.status.load(Ordering::SeqCst);
-        let message = Message { head, body, taken: (200..300).contains(&status) };
+        let message = Message { head, body, bytes: sent, taken: (200..300).contains(&status) };
         heard.messages.lock().unwrap_or_else(PoisonError::into_inner).push(message);
         stream.write_all(format!("HTTP/1.1 {status} Said\r\ncontent-length: 0\r\n\r\n").as_bytes()).await.ok()?;
     }

@@ -31,7 +31,7 @@ async fn connections_without_a_tls_handshake_are_closed() {
     folder.make_node(1, &["localhost".into(), "127.0.0.1".into()], Validity::days(2), Existing::Keep).unwrap();
     let mut config = config();
     config.tls = Some(Arc::new(Clients::open(folder.node(1).own).unwrap()));
-    config.header_timeout = Duration::from_millis(500);
+    config.handshake_timeout = Duration::from_millis(500);
     // Only one connection at a time, so the test fails if a closed one keeps its permit.
     config.connections_max = 1;
     let server = Server::start(config).await;

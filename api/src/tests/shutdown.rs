@@ -81,7 +81,7 @@ async fn the_server_waits_for_a_socket_that_opens_during_the_shutdown() {
 #[tokio::test]
 async fn the_server_does_not_wait_for_a_proxy_that_has_sent_nothing() {
     let (proxies, long) = (vec![Network::parse("127.0.0.1").unwrap()], SOON * 2);
-    let config = ApiConfig { proxies, proxy_protocol: true, drain_timeout: long, header_timeout: long, ..config() };
+    let config = ApiConfig { proxies, proxy_protocol: true, drain_timeout: long, handshake_timeout: long, ..config() };
     let mut server = Server::start(config).await;
     let _silent = TcpStream::connect(server.address).await.unwrap();
     // Connections are accepted in order. The server closes this one, because it has no PROXY header.
@@ -89,5 +89,18 @@ async fn the_server_does_not_wait_for_a_proxy_that_has_sent_nothing() {
     later.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
     let _ = timeout(SOON, later.read_u8()).await.unwrap();
     server.stop.take().unwrap().send(()).unwrap();
+    timeout(SOON, server.done).await.unwrap().unwrap();
+}
+
+#[tokio::test]
+async fn a_proxy_can_use_its_connection_once_more_during_the_shutdown() {
+    const REQUEST: &[u8] = b"GET /healthz HTTP/1.1\r\nhost: x\r\n\r\n";
+    let mut server = Server::start(ApiConfig { proxies: vec![Network::parse("127.0.0.1").unwrap()], ..config() }).await;
+    let mut proxy = TcpStream::connect(server.address).await.unwrap();
+    server.stop.take().unwrap().send(()).unwrap();
+    timeout(SOON, server.app.api.state().hub.drained().wait()).await.unwrap();
+    proxy.write_all(REQUEST).await.unwrap();
+    let response = read_until(&mut proxy, "").await;
+    assert!(response.starts_with("HTTP/1.1 200") && response.contains("connection: close"), "{response}");
     timeout(SOON, server.done).await.unwrap().unwrap();
 }

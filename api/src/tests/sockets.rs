@@ -335,7 +335,7 @@ async fn a_node_that_shuts_down_tells_its_clients() {
 #[tokio::test]
 async fn slow_and_huge_requests_are_ended() {
     let mut quick = config();
-    quick.header_timeout = Duration::from_millis(200);
+    quick.idle_timeout = Duration::from_millis(200);
     quick.body_timeout = Duration::from_millis(200);
     let strict = Server::start(quick).await;
     let slow = strict.raw(b"GET /healthz HT", "").await;
@@ -385,7 +385,7 @@ async fn a_connection_survives_a_refusal_or_announces_its_end() {
 #[tokio::test]
 async fn idle_connections_are_closed_and_streams_stay_open() {
     let mut quick = config();
-    quick.header_timeout = Duration::from_millis(50);
+    quick.idle_timeout = Duration::from_millis(50);
     let server = Server::start(quick).await;
     let mut stream = TcpStream::connect(server.address).await.unwrap();
     let head = format!("GET /event/{}/seat/stream HTTP/1.1\r\nhost: x\r\n\r\n", event_id());

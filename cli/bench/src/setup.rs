@@ -38,8 +38,7 @@ impl Cluster {
     /// # Errors
     /// When the configuration or the secret cannot be read.
     pub fn open(config: &Path, endpoints: &[String]) -> anyhow::Result<Self> {
-        let text = std::fs::read_to_string(config).with_context(|| format!("cannot read {}", config.display()))?;
-        let config = Config::parse(&text)?;
+        let config = boxoffice_node::settings::read(config)?;
         let secret = secret::read(&config.secret_file)?;
         let members = config.members.iter().map(|member| member.http.clone());
         let urls: Vec<String> = if endpoints.is_empty() { members.collect() } else { endpoints.to_vec() };

@@ -71,7 +71,7 @@ impl LocationArgs {
         match (&self.from, &self.config) {
             (Some(dir), _) => Location::at(dir, self.key_file.as_deref()),
             (None, Some(path)) => {
-                let config = super::serve::read_config(path)?;
+                let config = boxoffice_node::settings::read(path)?;
                 Location::of_config(&config.backup, &config.data_dir)
             }
             (None, None) => bail!("no backup location: use --from or --config"),

@@ -12,12 +12,13 @@ use serde_json::{Value, json};
 
 use super::{LocationArgs, Output, print_progress, select_backup};
 use crate::output::table;
-use crate::serve::{read_config, secret_files};
+use crate::serve::secret_files;
 use boxoffice_node::backup::archive;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
 use boxoffice_node::backup::restore::{Plan, format_time};
 use boxoffice_node::secret;
+use boxoffice_node::settings;
 
 /// Arguments.
 #[derive(Args)]
@@ -30,7 +31,8 @@ pub struct RestoreArgs {
     /// Restore the state at this time (RFC 3339). Default: the latest in the backup.
     #[arg(long, value_name = "TIME", value_parser = super::parse_time)]
     until: Option<u64>,
-    /// The configurations of all nodes of the new cluster, comma separated. Their number can differ from the old cluster's.
+    /// The configurations of all nodes of the new cluster, comma separated, or one file that they share. Their number can differ from
+    /// the old cluster's.
     #[arg(long, value_name = "FILE", value_delimiter = ',', required = true)]
     into: Vec<PathBuf>,
     /// Write the data directories to DIR/n1, DIR/n2 and so on, instead of each `data_dir`. Copy them to the nodes afterwards.
@@ -58,7 +60,12 @@ pub struct RestoreArgs {
 pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
     let target = args.place.choose(args.backup).await?;
     let stored = select_backup(&target, args.backup, args.until).await?;
-    let configs = args.into.iter().map(|path| config_of(&args, path, &stored)).collect::<anyhow::Result<_>>()?;
+    let mut configs = Vec::new();
+    for path in &args.into {
+        for config in settings::sources(path)?.configs()? {
+            configs.push(adapt(&args, path, config, &stored)?);
+        }
+    }
     let plan = Plan::new(&stored, configs, args.until)?;
     let begun = Instant::now();
     let mut state = Replayed::build(&target, &stored, plan.cut_us, &mut print_progress).await?;
@@ -104,9 +111,8 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Reads the configuration of a new node, checks its secret, and applies `--out`.
-fn config_of(args: &RestoreArgs, path: &Path, stored: &Stored) -> anyhow::Result<Config> {
-    let mut config = read_config(path)?;
+/// Checks the secret in the configuration of a new node, and applies `--out`.
+fn adapt(args: &RestoreArgs, path: &Path, mut config: Config, stored: &Stored) -> anyhow::Result<Config> {
     if !args.new_secret {
         for file in secret_files(path, &config) {
             ensure!(file.exists(), "cannot find {}: put the old cluster's secret there, or beside {}", file.display(), path.display());

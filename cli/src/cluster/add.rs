@@ -60,7 +60,7 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     eprintln!("\nnext, on the machine with the CA:");
     eprintln!("  boxoffice cluster cert node --dir certificates --cluster {cluster} --node {number} --host {host}");
     eprintln!(
-        "then copy the configuration of another node to the new machine. Set node = {number}, its own addresses and its certificate;"
+        "then copy the configuration of another node to the new machine. Set node = {number}, check its addresses, and add its certificate;"
     );
     eprintln!("do not change members. Save the token in a file that only you can read, and run:");
     eprintln!("  boxoffice cluster join --config node.toml --token-file token");

@@ -1,21 +1,23 @@
 //! `boxoffice cluster init`: writes one folder per node with all files that it needs to start, and one with the CA, which no node gets.
 
-use std::fmt::Write as _;
+mod production;
+
 use std::fs;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
-use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
+use boxoffice_cluster_config::sources::Sources;
 use boxoffice_cluster_config::tls::peer_name;
+use boxoffice_node::secret;
 use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, NODE_DAYS, Validity};
 use clap::Args;
 use serde_json::{Value, json};
 
+use self::production::{Production, quoted};
 use crate::output::{Output, table};
-use boxoffice_node::secret;
 
 /// Arguments.
 #[derive(Args)]
@@ -26,13 +28,17 @@ pub struct InitArgs {
     /// The cluster's name: a-z, 0-9 and -.
     #[arg(long, value_name = "NAME")]
     cluster: String,
-    /// The addresses of a node, for other nodes and for clients. Repeat it for each node; use an odd number of nodes.
-    #[arg(long, value_name = "HOST:PORT,URL", required = true)]
+    /// A node's host, if it uses the ports 7580 and 7480; or its addresses for other nodes and for clients. Repeat it for each node; use an
+    /// odd number of nodes.
+    #[arg(long, value_name = "HOST | HOST:PORT,URL", required = true)]
     node: Vec<String>,
+    /// Write one folder for all nodes, as containers need it. Each node gets its number from BOXOFFICE_NODE.
+    #[arg(long)]
+    shared: bool,
     /// The directory of a node's files on its machine. Default: where they are written.
     #[arg(long, value_name = "DIR")]
     at: Option<PathBuf>,
-    /// A node's data directory. Default: `data` beside its configuration.
+    /// A node's data directory; with --shared, each node has its own folder in it. Default: `data` beside the configuration.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// Do not use certificates between the nodes. Only for a network that is protected by other means.
@@ -44,6 +50,8 @@ pub struct InitArgs {
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
+    #[command(flatten)]
+    production: Production,
 }
 
 /// A node of the new cluster.
@@ -56,25 +64,28 @@ struct Node {
 /// Writes the folders.
 ///
 /// # Errors
-/// When the directory is not empty, an address is not valid, or a file cannot be written.
+/// When the directory is not empty, an address or a setting is not valid, or a file cannot be read or written.
 pub fn run(args: &InitArgs) -> anyhow::Result<ExitCode> {
     ensure!(ClusterName(args.cluster.clone()).is_valid(), "--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", args.cluster);
-    let nodes = nodes(&args.node)?;
+    let nodes = nodes(args)?;
     if matches!(boxoffice_node::files::is_empty_dir(&args.dir), Ok(false)) {
         bail!("{} is not empty; choose an empty or new directory", args.dir.display());
     }
-    // All configurations are validated before anything is written.
+    // Everything is read and validated before anything is written.
     let configs: Vec<String> = nodes.iter().map(|node| config(args, &nodes, node)).collect::<anyhow::Result<_>>()?;
+    let is_same = configs.iter().all(|config| *config == configs[0]);
+    ensure!(is_same || !args.shared, "--shared: the nodes would listen on different addresses: give all of them the same ports");
+    let mut secrets = args.production.secrets()?;
+    secrets.push(("secret", secret::fresh()?));
     if args.dry_run {
         eprintln!("dry run: would write {} for {} nodes", args.dir.display(), nodes.len());
         return Ok(ExitCode::SUCCESS);
     }
-    let secret = secret::fresh()?;
     let folders: Vec<PathBuf> = nodes.iter().map(|node| folder(args, node)).collect();
-    for (folder, config) in folders.iter().zip(&configs) {
+    for (folder, config) in folders.iter().zip(&configs).take(if args.shared { 1 } else { nodes.len() }) {
         fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
         write(&folder.join("node.toml"), config, 0o644)?;
-        write(&folder.join("secret"), &secret, 0o600)?;
+        secrets.iter().try_for_each(|(name, text)| write(&folder.join(name), text, 0o600))?;
     }
     if !args.insecure_peers {
         certify(args, &nodes)?;
@@ -83,16 +94,20 @@ pub fn run(args: &InitArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn nodes(given: &[String]) -> anyhow::Result<Vec<Node>> {
+fn nodes(args: &InitArgs) -> anyhow::Result<Vec<Node>> {
     let node = |(number, text): (u64, &String)| {
-        let (peer, http) = text.split_once(',').with_context(|| format!("--node {text:?}: expected HOST:PORT,URL"))?;
+        let Some((peer, http)) = text.split_once(',') else {
+            let is_host = !text.is_empty() && !text.contains('/') && (!text.contains(':') || text.ends_with(']'));
+            ensure!(is_host, "--node {text:?}: write a host, or HOST:PORT,URL such as box1:7580,http://box1:7480");
+            return Ok(Node { number, peer: format!("{text}:7580"), http: format!("{}://{text}:7480", args.production.scheme()) });
+        };
         Ok(Node { number, peer: peer.to_owned(), http: http.trim_end_matches('/').to_owned() })
     };
-    (1..).zip(given).map(node).collect()
+    (1..).zip(&args.node).map(node).collect()
 }
 
 fn folder(args: &InitArgs, node: &Node) -> PathBuf {
-    args.dir.join(format!("n{}", node.number))
+    args.dir.join(if args.shared { "nodes".to_owned() } else { format!("n{}", node.number) })
 }
 
 /// The text of a node's configuration, validated.
@@ -101,24 +116,29 @@ fn config(args: &InitArgs, nodes: &[Node], node: &Node) -> anyhow::Result<String
         Some(at) => at.clone(),
         None => std::path::absolute(folder(args, node))?,
     };
-    let data = args.data.clone().unwrap_or_else(|| at.join("data"));
+    let mut data = args.data.clone().unwrap_or_else(|| at.join("data"));
     let listen = |address: &str| listen(address).with_context(|| format!("{address:?}: expected HOST:PORT"));
-    let quoted = |path: &Path| toml::Value::from(path.display().to_string()).to_string();
-    let mut text = format!("# Node {} of {}.\ncluster = \"{}\"\n", node.number, args.cluster, args.cluster);
-    writeln!(text, "node = {}\ndata_dir = {}\nhttp = \"{}\"", node.number, quoted(&data), listen(authority(&node.http))?)?;
-    writeln!(text, "peer = \"{}\"\nsecret_file = {}", listen(&node.peer)?, quoted(&at.join("secret")))?;
-    for member in nodes {
-        let [peer, http] = [&member.peer, &member.http].map(|text| toml::Value::from(text.as_str()).to_string());
-        writeln!(text, "\n[[members]]\nnode = {}\npeer = {peer}\nhttp = {http}", member.number)?;
+    let file = |name: &str| quoted(at.join(name).display());
+    let mut lines = vec!["# Variables such as BOXOFFICE_NODE override this file. `boxoffice config show` prints all settings.".to_owned()];
+    lines.push(format!("cluster = {}", quoted(&args.cluster)));
+    match args.shared {
+        true => data.push("n{node}"),
+        false => lines.push(format!("node = {}", node.number)),
     }
-    if args.insecure_peers {
-        writeln!(text, "\n[tls]\ninsecure_peers = true")?;
-    } else {
-        let file = |name: String| quoted(&at.join(name));
-        let (certificate, key) = (file(format!("n{}.pem", node.number)), file(format!("n{}.key", node.number)));
-        writeln!(text, "\n[tls.peers]\nca = {}\ncertificate = {certificate}\nkey = {key}", file("ca.pem".to_owned()))?;
+    lines.push(format!("data_dir = {}\nsecret_file = {}", quoted(data.display()), file("secret")));
+    lines.push(format!("http = {}\npeer = {}", quoted(listen(authority(&node.http))?), quoted(listen(&node.peer)?)));
+    lines.push(args.production.sections(&at));
+    lines.push(match args.insecure_peers {
+        true => "\n[tls]\ninsecure_peers = true".to_owned(),
+        false => format!("\n[tls.peers]\nca = {}\ncertificate = {}\nkey = {}", file("ca.pem"), file("n{node}.pem"), file("n{node}.key")),
+    });
+    for Node { number, peer, http } in nodes {
+        lines.push(format!("\n[[members]]\nnode = {number}\npeer = {}\nhttp = {}", quoted(peer), quoted(http)));
     }
-    Config::parse(&text)?;
+    let text = lines.join("\n") + "\n";
+    let checked = Sources::new("the options", &text, []).configs();
+    checked
+        .context("the options give a configuration that cannot work; `boxoffice cluster init --help` names the option of each setting")?;
     Ok(text)
 }
 
@@ -185,15 +205,16 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
         }
     }
     if let Some(at) = &args.at {
-        eprintln!("next: copy the files of each folder nN to {} on its machine, and run there:", at.display());
+        eprintln!("next: copy the files of each node's folder to {} on its machine, and run there:", at.display());
     }
-    for folder in folders {
-        let at = args.at.as_ref().unwrap_or(folder);
-        eprintln!("  boxoffice serve --config {}", at.join("node.toml").display());
+    for (node, folder) in nodes.iter().zip(folders) {
+        let variable = if args.shared { format!("BOXOFFICE_NODE={} ", node.number) } else { String::new() };
+        eprintln!("  {variable}boxoffice serve --config {}", args.at.as_ref().unwrap_or(folder).join("node.toml").display());
     }
     if let Some(first) = folders.first() {
         eprintln!("then create the cluster, once, from here or from a node:\n  boxoffice cluster bootstrap --config {}", config(first));
     }
+    eprintln!("keep {} in a safe place: no backup can be restored without its secrets", args.dir.display());
     if !args.insecure_peers {
         eprintln!("keep {} off the nodes: its CA signs the certificates of nodes that join later", args.dir.join("certificates").display());
     }

@@ -17,9 +17,9 @@ use clap::Args;
 use serde_json::json;
 
 use crate::output::Output;
-use crate::serve::read_config;
 use crate::write::{Attempt, definite_result};
 use boxoffice_node::secret;
+use boxoffice_node::settings;
 
 /// The environment variable with the token, if there is no file.
 const TOKEN_VARIABLE: &str = "BOXOFFICE_JOIN_TOKEN";
@@ -46,13 +46,17 @@ pub struct JoinArgs {
     output: Output,
 }
 
-/// Joins the cluster, and prepares the data directory.
+/// Joins the cluster, and prepares the data directory. Does nothing if that is done already, so it can run before every start.
 ///
 /// # Errors
 /// When the configuration is not that of a node that can join, the token is not valid, or the data directory cannot be written.
 pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
-    let config = read_config(&args.config)?;
+    let config = settings::read(&args.config)?;
     ensure!(!config.is_founder(), "node {} is a founder of the cluster and needs no token: run `boxoffice serve`", config.node.0);
+    if bootstrap::is_of_member(&RealDisk, &config.data_dir, &config.cluster, config.node) {
+        eprintln!("node {} has joined {} already", config.node.0, config.cluster);
+        return Ok(ExitCode::SUCCESS);
+    }
     secret::read(&config.secret_file)?;
     boxoffice_node::certificates::check(&config)?;
     // This check comes first, because the token can be used only once.

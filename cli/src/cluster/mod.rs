@@ -30,10 +30,11 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 #[derive(Subcommand)]
 pub enum ClusterCommand {
     /// Write the configuration files, secret, CA and certificates of a new cluster. Never overwrites a file.
-    #[command(after_help = "Examples:\n  boxoffice cluster init --dir arena --cluster arena --node box1:7580,http://box1:7480 \\\n    \
-                      --node box2:7580,http://box2:7480 --node box3:7580,http://box3:7480 --at /etc/boxoffice --data /var/lib/boxoffice\n  \
+    #[command(after_help = "Examples (docs/production.md has a complete one):\n  \
+                      boxoffice cluster init --dir arena --cluster arena --node box1 --node box2 --node box3 \\\n    \
+                      --at /etc/boxoffice --data /var/lib/boxoffice --public-url https://tickets.example.net --proxy 10.0.0.9\n  \
                       boxoffice cluster init --dir try --cluster try --node 127.0.0.1:7580,http://127.0.0.1:7480")]
-    Init(init::InitArgs),
+    Init(Box<init::InitArgs>),
     /// Create the cluster from its running, empty nodes. Run it once. Refused, with exit code 4, if a node already belongs to a cluster.
     #[command(after_help = "Examples:\n  boxoffice cluster bootstrap --config arena/n1/node.toml\n  \
                       boxoffice cluster bootstrap --endpoint http://box1:7480 --token \"$ADMIN_TOKEN\"")]

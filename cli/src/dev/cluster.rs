@@ -19,6 +19,7 @@ use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::mail::Mail;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_cluster_config::site::Site;
+use boxoffice_cluster_config::sources::is_setting;
 use boxoffice_cluster_config::tls::Tls;
 use boxoffice_node::stderr;
 
@@ -150,7 +151,8 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
             site: Site::default(),
             accounts: Accounts::default(),
             // One origin for all links, because a browser keeps its session by origin.
-            mail: Mail { dir: Some(data.join("mail")), links: Some(members[0].http.clone()), ..Mail::default() },
+            public_url: Some(members[0].http.clone()),
+            mail: Mail { dir: Some(data.join("mail")), ..Mail::default() },
             allowed_origins: Vec::new(),
             media: Media::default(),
             tickets: TicketKeys::default(),
@@ -215,7 +217,12 @@ impl Nodes {
 
     /// Starts a node that is not running.
     pub fn start_node(&mut self, data: &Path, node: NodeId) -> anyhow::Result<()> {
-        let child = Command::new(this_program()?)
+        let mut command = Command::new(this_program()?);
+        // The settings of a real node on this machine, such as its data directory, must not reach these.
+        for (name, _) in std::env::vars_os().filter(|(name, _)| is_setting(&name.to_string_lossy())) {
+            command.env_remove(name);
+        }
+        let child = command
             .arg("serve")
             .arg("--config")
             .arg(config_file(data, node))

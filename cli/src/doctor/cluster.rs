@@ -10,7 +10,7 @@ use serde_json::Value;
 use tokio::time::timeout;
 
 use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
-use crate::connection::Connection;
+use crate::connection::Target;
 use crate::top::sample::Sample;
 
 /// The timeout of each node. A slower one counts as unreachable.
@@ -38,10 +38,9 @@ const REQUESTS_PER_SEAT: f64 = 1.5;
 /// Checks all nodes. `payments_max` is the configured number of requests per second to the payment provider.
 ///
 /// # Errors
-/// When there is no such context, or no client can be created for the addresses.
-pub async fn check_cluster(connection: &Connection, payments_max: Option<u32>) -> anyhow::Result<Vec<Finding>> {
-    let target = connection.target()?;
-    let first = connection.client()?;
+/// When no client can be created for the addresses.
+pub async fn check_cluster(target: Target, payments_max: Option<u32>) -> anyhow::Result<Vec<Finding>> {
+    let first = Client::new(target.endpoints.clone(), target.token.clone())?;
     let members = match timeout(TIMEOUT, first.members()).await {
         Ok(Ok(members)) => members,
         Ok(Err(error)) => return Ok(vec![unreachable("the cluster", &error.to_string())]),

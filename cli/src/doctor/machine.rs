@@ -10,7 +10,7 @@ use boxoffice_raft::disk::{Disk, RealDisk};
 use rustix::process::{Resource, getrlimit};
 
 use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
-use crate::serve::read_config;
+use boxoffice_node::settings;
 
 const HERE: &str = "this machine";
 /// Free space on the disk of the data directory, in GiB.
@@ -23,9 +23,9 @@ const SYNCS: u32 = 20;
 
 /// Runs all checks.
 pub fn check_machine(path: &Path) -> Vec<Finding> {
-    let config = match read_config(path) {
+    let config = match settings::read(path) {
         Ok(config) => config,
-        Err(error) => return vec![Finding::new(Verdict::Fail, "configuration", HERE, format!("{error:#}"), "correct the file")],
+        Err(error) => return vec![Finding::new(Verdict::Fail, "configuration", HERE, format!("{error:#}"), "correct it")],
     };
     let mut findings = vec![configuration(&config, path), permissions(&config), certificates(&config)];
     findings.extend(disk(&config.data_dir));

@@ -41,7 +41,7 @@ impl SmtpMailer {
     ///
     /// # Errors
     /// When the password file or the machine's root certificates cannot be read.
-    pub fn new(server: MailServer, config: &Mail, sender: Sender) -> anyhow::Result<Self> {
+    pub fn new(server: MailServer, config: &Mail, public_url: Option<&str>, sender: Sender) -> anyhow::Result<Self> {
         let mut credentials = None;
         if let (Some(user), Some(file)) = (&config.smtp_user, &config.smtp_password_file) {
             let password =
@@ -50,7 +50,7 @@ impl SmtpMailer {
         }
         let tls = (server.encryption != Encryption::None).then(|| TlsParameters::new(server.host.clone()));
         let tls = tls.transpose().context("cannot set up TLS for mail.smtp")?;
-        let name = server.hello_name.clone().or_else(|| config.links.as_deref().and_then(public_host));
+        let name = server.hello_name.clone().or_else(|| public_url.and_then(public_host));
         let hello = ClientId::Domain(name.unwrap_or_else(|| sender.address().domain().to_owned()));
         Ok(Self { server, tls, hello, credentials, sender, idle: Mutex::default() })
     }

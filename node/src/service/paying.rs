@@ -8,6 +8,7 @@ use boxoffice_api::backend::{
     BackendResult, Booking, Caller, Checkout, Context, Failure, Freshness, HoldView, InPersonSale, Payment, Progress, Revision,
     WriteContext, Written,
 };
+use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
 use boxoffice_ledger::money::Money;
@@ -169,6 +170,7 @@ impl Service {
     }
 
     /// Waits for the provider's response to an authorization, and records it.
+    #[tracing::instrument(target = LOG_TARGET, level = "debug", skip_all, fields(order = %begun.origin.order))]
     async fn authorize(
         &self,
         begun: ActivePayment,

@@ -4,6 +4,7 @@
 //! An attempt is cancelled at the provider only after the ledger has decided to (`must_cancel`). From then on the ledger refuses to confirm
 //! it, so the two cannot end in different states.
 
+use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PAYMENT_URL_BYTES_MAX;
@@ -29,6 +30,7 @@ pub enum StepOutcome {
 
 impl Service {
     /// Runs the next step of an open attempt.
+    #[tracing::instrument(target = LOG_TARGET, level = "debug", name = "payment step", skip_all, fields(order = %open.order))]
     pub async fn reconcile(&self, open: &OpenAttempt) -> StepOutcome {
         let command = match (open.attempt.state, open.must_cancel) {
             (AttemptState::Authorized, false) => self.capture(open).await,

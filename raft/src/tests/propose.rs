@@ -6,6 +6,7 @@ use std::time::Duration;
 use boxoffice_cluster_config::request_tag::RequestTag;
 use bytes::Bytes;
 use tokio::time::Instant;
+use tracing::Span;
 
 use super::cluster::{Cluster, SOON, eventually, quick, sum, undisturbed};
 use crate::error::ProposeError;
@@ -63,7 +64,13 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
         cluster.wires.isolate(leader);
         let group = cluster.group(leader, 0);
         let waiting = parking_lot::Mutex::new(Vec::new());
-        let proposal = || Proposal { command: Bytes::from_static(b"+1"), deadline: far, request: RequestTag::NONE, resets_time: false };
+        let proposal = || Proposal {
+            command: Bytes::from_static(b"+1"),
+            deadline: far,
+            request: RequestTag::NONE,
+            span: Span::none(),
+            resets_time: false,
+        };
         // A leader without its peers commits nothing. Once the maximum number of batches is in flight, further commands stay in the queue.
         let fill = || group.core.queue.push(proposal()).map(|more| waiting.lock().push(more));
         eventually("its batch slots to fill", || {

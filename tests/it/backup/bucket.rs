@@ -1,58 +1,19 @@
 //! A restore drill against moto, an S3-compatible server of a third party. A node with its backups and images in buckets sells, loses all
 //! its data, starts again with what is in the buckets, and checks its ledgers.
 
-use std::fs::{self, File};
-use std::process::Child;
+use std::fs;
 
-use boxoffice_cluster_config::media::{Bucket, Media};
-use boxoffice_tests::process;
-use boxoffice_tests::requirements::{has_program, skip};
+use boxoffice_cluster_config::media::Media;
+use boxoffice_tests::moto::Moto;
 use image::ImageFormat;
 
 use super::*;
 use crate::media::{picture, shown, uploaded};
 
-/// A running server. Dropping it stops it.
-struct Moto {
-    child: Child,
-    url: String,
-    key_file: PathBuf,
-}
-
-impl Moto {
-    async fn start(place: &Path) -> Self {
-        let (log, key_file) = (place.join("moto.log"), place.join("key"));
-        fs::write(&key_file, "drill\n").expect("it is written");
-        let (mut command, output) = (Command::new("moto_server"), File::create(&log).expect("it is new"));
-        command.args(["--host", "127.0.0.1", "--port", "0"]).stdout(output.try_clone().expect("a second handle")).stderr(output);
-        let mut moto = Self { child: process::spawn(command).expect("moto starts"), url: String::new(), key_file };
-        let url = async || Some(fs::read_to_string(&log).ok()?.split_once("Running on ")?.1.split_once('\n')?.0.to_owned());
-        moto.url = shop::eventually("moto to listen", TIMEOUT, url).await;
-        moto
-    }
-
-    async fn create_bucket(&self, name: &str) -> Bucket {
-        let created = Client::at(&self.url).request("PUT", &format!("/{name}")).send().await.expect("a response");
-        assert!(created.status().is_success(), "{created:?}");
-        let (endpoint, access_key_file, secret_key_file) = (Some(self.url.clone()), self.key_file.clone(), self.key_file.clone());
-        Bucket { bucket: name.into(), region: "us-east-1".into(), endpoint, access_key_file, secret_key_file }
-    }
-}
-
-impl Drop for Moto {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
-
 #[tokio::test]
 async fn a_lost_node_is_restored_from_a_bucket() {
-    if !has_program("moto_server") {
-        return skip("moto", "pip install 'moto[s3]' flask flask-cors");
-    }
     let place = tempfile::tempdir().expect("a folder");
-    let moto = Moto::start(place.path()).await;
+    let Some(moto) = Moto::start(place.path()).await else { return };
     let backup = Backup { s3: Some(moto.create_bucket("backups").await), ship_seconds: 1, keep: 1, ..Backup::default() };
     let media = Media { s3: Some(moto.create_bucket("images").await), ..Media::default() };
     // Snapshots are uploaded in parts, unlike the log.

@@ -3,7 +3,7 @@
 use super::source::{files, has_word, members, none, production_code, read, root, rust_files};
 
 /// Where a word is allowed, as the start of a path. Words that are not listed are allowed everywhere.
-const HOMES: [(&str, &[&str]); 19] = [
+const HOMES: [(&str, &[&str]); 20] = [
     // HTTP belongs to the edge. Tests and fault tests are clients.
     ("axum", &["api/", "tests/"]),
     ("hyper", &["api/", "cli/sandbox/src"]),
@@ -15,13 +15,14 @@ const HOMES: [(&str, &[&str]); 19] = [
     ("serde_json", &["api/", "tests/", "jepsen/", "cli/", "node/src/payment", "node/src/beacon.rs"]),
     ("blst", &["api/src/beacon.rs", "tests/"]),
     ("openraft", &["raft/"]),
-    ("tonic", &["raft/"]),
+    ("tonic", &["raft/", "tests/it/traces.rs"]),
     ("rustls", &["tls/", "jepsen/src/client.rs"]),
     ("tokio_rustls", &["tls/"]),
     ("x509_cert", &["tls/"]),
     ("rcgen", &["tls/"]),
     ("crc32c", &["raft/"]),
-    ("prost", &["ledger/", "raft/", "node/src/backup"]),
+    ("prost", &["ledger/", "raft/", "node/src/backup", "tests/it/traces.rs"]),
+    ("opentelemetry", &["cli/src/traces"]),
     ("tantivy", &["search/"]),
     ("sled", &["node/src/archive"]),
     ("bincode", &["node/src/archive"]),

@@ -17,7 +17,7 @@ pub fn real() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
         add(name, bytes);
     }
     let root = binary::source_tree();
-    for name in ["one-node", "three-nodes-n1"] {
+    for name in ["one-node", "three-nodes"] {
         add("configuration", fs::read(root.join(format!("cluster-config/examples/{name}.toml")))?);
     }
     for query in ["evening of tests", "zauberfl\u{f6}te\nk\u{f6}ln\nmusic", "ac/dc", "\u{6771}\u{4eac}", "test\ntestville"] {

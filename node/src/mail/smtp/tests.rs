@@ -18,7 +18,6 @@ async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (Smt
         smtp_user: Some("tickets".into()),
         smtp_password_file: Some(password.path().into()),
         from: Some("Arena <tickets@example.net>".into()),
-        links: Some("https://shop.example.net:8443/arena".into()),
         ..Mail::default()
     };
     let lines = Arc::clone(&heard);
@@ -39,7 +38,16 @@ async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (Smt
             }
         }
     });
-    (SmtpMailer::new(config.server().unwrap(), &config, Sender::new(&config, &Default::default()).unwrap()).unwrap(), heard)
+    (
+        SmtpMailer::new(
+            config.server().unwrap(),
+            &config,
+            Some("https://shop.example.net:8443/arena"),
+            Sender::new(&config, &Default::default()).unwrap(),
+        )
+        .unwrap(),
+        heard,
+    )
 }
 
 fn email(to: &str) -> Email {

@@ -4,9 +4,11 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use anyhow::Context;
+use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use parking_lot::Mutex;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use serde_json::Value;
+use tracing::Instrument;
 
 use super::reading;
 use crate::payment::health::Requests;
@@ -129,7 +131,8 @@ impl Wire {
     }
 
     async fn send(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
-        let response = self.send_in_turn(path, request).await;
+        let span = tracing::debug_span!(target: LOG_TARGET, "payment provider", otel.kind = "client", url.path = path);
+        let response = self.send_in_turn(path, request).instrument(span).await;
         match &response {
             Ok(ApiResponse::Denied(error)) => self.record_account_error(path, error),
             Ok(ApiResponse::KeySpent) | Err(NoResponse) => self.requests.lock().no_response += 1,

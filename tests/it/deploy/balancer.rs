@@ -1,0 +1,77 @@
+//! HAProxy and nginx with the files in `ops/`. Only addresses and paths are changed.
+
+use std::fs;
+use std::net::TcpStream;
+use std::path::PathBuf;
+use std::process::Command;
+
+use boxoffice_tests::http::Client;
+use boxoffice_tests::ports::free_ports;
+use boxoffice_tests::{binary, requirements};
+use boxoffice_tls::issue::{Existing, Folder, Validity};
+use tempfile::TempDir;
+
+use super::{Daemon, replace, shipped, wait_until};
+
+pub struct Balancer {
+    pub daemon: Daemon,
+    /// `host:port` without TLS, and with it.
+    pub http: String,
+    pub https: String,
+    /// The CA of its certificate.
+    pub ca: PathBuf,
+    _folder: TempDir,
+}
+
+/// Whether `haproxy` or `nginx` is installed. If not, the test is skipped.
+pub fn is_installed(program: &str) -> bool {
+    let is_there = requirements::has_program(program);
+    if !is_there {
+        requirements::skip(program, &format!("install {program}, and add its folder (/usr/sbin) to PATH"));
+    }
+    is_there
+}
+
+impl Balancer {
+    /// Starts `haproxy` or `nginx` in front of three nodes, given as `host:port`.
+    pub fn start(program: &str, nodes: &[String]) -> Self {
+        let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
+        let (dir, ports) = (folder.path().display().to_string(), free_ports(2).expect("ports"));
+        let [http, https] = [0, 1].map(|index| format!("127.0.0.1:{}", ports[index]));
+        let issuer = Folder::at(folder.path(), "balancer");
+        issuer.make_ca(Validity::days(2), Existing::Keep).expect("a CA");
+        issuer.make_node(1, &["127.0.0.1".into()], Validity::days(2), Existing::Keep).expect("a certificate");
+        let (own, certificate) = (issuer.node(1).own, format!("{dir}/tickets.pem"));
+        fs::write(&certificate, [own.certificate, own.key].map(|file| fs::read(file).expect("a file")).concat()).expect("a file");
+        let mut command = Command::new(program);
+        if program == "haproxy" {
+            command.arg("-db").arg("-f").arg(binary::source_tree().join("ops/haproxy.cfg"));
+            command.envs([("HTTP", &http), ("HTTPS", &https), ("CERTIFICATE", &certificate)]).env("UNPRIVILEGED", "1");
+            command.envs(["NODE1", "NODE2", "NODE3"].into_iter().zip(nodes));
+        } else {
+            let mut site = replace(&shipped("ops/nginx.conf"), "listen 80", &format!("listen {http}"));
+            site = replace(&site, "listen 443", &format!("listen {https}"));
+            site = replace(&replace(&site, "/etc/nginx", &dir), "/var/lib/nginx", &dir);
+            site = (1..).zip(nodes).fold(site, |site, (number, node)| replace(&site, &format!("10.0.0.{number}:7480"), node));
+            let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|kind| format!("{kind}_temp_path {dir}/{kind};")).concat();
+            let main = format!("daemon off; user root; pid {dir}/pid; events {{}}\nhttp {{ access_log off; {paths}\n{site}}}");
+            fs::write(format!("{dir}/nginx.conf"), main).expect("a file");
+            command.args(["-e", "stderr", "-c", &format!("{dir}/nginx.conf")]);
+        }
+        let mut daemon = Daemon::start(command, &folder.path().join("log"));
+        wait_until("the balancer to listen", || {
+            daemon.assert_running();
+            TcpStream::connect(&https).is_ok()
+        });
+        Self { daemon, http, https, ca: issuer.ca().certificate, _folder: folder }
+    }
+
+    pub fn url(&self) -> String {
+        format!("https://{}", self.https)
+    }
+
+    /// A client without a token.
+    pub fn client(&self) -> Client {
+        Client::trusting(&self.url(), &self.ca)
+    }
+}

@@ -1,0 +1,94 @@
+//! The commands of docs/production.md lead to a sold ticket. Here its three machines are ports on loopback, and the sandbox provider, moto
+//! and a local mail server stand in for the real ones.
+
+use std::fs;
+use std::process::Command;
+
+use boxoffice_tests::budget::permit;
+use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::mail_server::MailServer;
+use boxoffice_tests::moto::Moto;
+use boxoffice_tests::ports::free_ports;
+use boxoffice_tests::provider::Provider;
+use boxoffice_tests::shop::{self, Terms};
+use boxoffice_tests::{binary, people};
+use serde_json::json;
+
+use super::balancer::{self, Balancer};
+use super::{Daemon, is_ok, output, replace, shell};
+use crate::dev_command::shell_blocks;
+
+/// The guide's commands that run `boxoffice`, each on one line. Those for a node run here too.
+fn commands() -> Vec<String> {
+    let script = shell_blocks("docs/production.md").concat().replace("\\\n", "").replace("ssh root@10.0.0.1 runuser -u boxoffice -- ", "");
+    let ours = script.lines().filter(|line| line.starts_with("boxoffice "));
+    ours.map(|line| line.replace("/etc/boxoffice/node.toml", "arena/n1/node.toml")).collect()
+}
+
+/// The guide's `cluster init`, for this machine.
+fn local_init(init: &str, nodes: &[String], [public, smtp, provider, s3]: [&str; 4]) -> String {
+    let mut init = replace(init, "--at /etc/boxoffice --data /var/lib/boxoffice", "");
+    for ((number, http), peer) in (1..).zip(nodes).zip(free_ports(3).expect("ports")) {
+        init = replace(&init, &format!("--node 10.0.0.{number}"), &format!("--node 127.0.0.1:{peer},http://{http}"));
+    }
+    let changes = [
+        ("--proxy 10.0.0.1", "--proxy 127.0.0.1".to_owned()),
+        ("https://tickets.example.net", public.to_owned()),
+        ("--s3-region eu-central-1", format!("--s3-region us-east-1 --s3-endpoint {s3}")),
+        ("smtps://mail.example.net --smtp-user tickets --smtp-password-file smtp-password", smtp.to_owned()),
+        ("--payment stripe", format!("--payment stripe --payment-url {provider}")),
+    ];
+    changes.iter().fold(init, |init, (from, to)| replace(&init, from, to))
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_production_guide_leads_to_a_sold_ticket() {
+    if !balancer::is_installed("haproxy") {
+        return;
+    }
+    let (_permit, scratch) = (permit(), tempfile::tempdir_in(binary::scratch()).expect("a folder"));
+    let (folder, mail) = (scratch.path(), MailServer::start(0).await.expect("a mail server"));
+    let Some(moto) = Moto::start(folder).await else { return };
+    let s3 = moto.create_bucket("tickets").await.endpoint.expect("an address");
+    let nodes: Vec<String> = free_ports(3).expect("ports").iter().map(|port| format!("127.0.0.1:{port}")).collect();
+    let provider = Provider::start(&folder.join("provider"), Vec::new()).expect("a provider");
+    let secrets = [("stripe-key", provider.key()), ("stripe-webhook-secret", provider.webhook_secret())];
+    for (name, secret) in secrets.into_iter().chain([("s3-access-key", "id"), ("s3-secret-key", "key")]) {
+        fs::write(folder.join(name), secret).expect("a file");
+    }
+    let balancer = Balancer::start("haproxy", &nodes);
+    let [init, bootstrap, admin_link, doctor] = commands().try_into().expect("the guide has these commands");
+
+    output(&mut shell(folder, &local_init(&init, &nodes, [&balancer.url(), mail.url(), &provider.url(), &s3])));
+    let _nodes = [1, 2, 3].map(|node| {
+        let mut serve = Command::new(binary::boxoffice());
+        serve.arg("serve").env("BOXOFFICE_CONFIG", folder.join(format!("arena/n{node}/node.toml")));
+        // Few groups and slow timers, because the nodes share this machine.
+        serve.envs([("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1"), ("BOXOFFICE_RAFT__ELECTION_MAX_MS", "1500")]);
+        Daemon::start(serve, &folder.join(format!("log{node}")))
+    });
+    output(&mut shell(folder, &bootstrap));
+    let link = output(&mut shell(folder, &admin_link));
+    assert!(link.starts_with(&balancer.url()), "{link}");
+
+    let visitor = balancer.client();
+    shop::eventually("the shop", TIMEOUT, async || (visitor.get("/readyz").await.status == 200).then_some(())).await;
+    let admin = json!({"token": people::token(&link, "claim"), "email": "boss@example.net", "name": "Boss", "password": people::PASSWORD});
+    let _ = visitor.post("/admin/claim", &admin).await.expect(201);
+    let admin = people::as_person(&visitor, &people::log_in(&visitor, "boss@example.net", people::PASSWORD).await.expect(201));
+    let event = shop::put_on_sale(&admin, &Terms::free(4).priced(2500)).await;
+    let order = shop::buy(&people::guest(&visitor, "ada@example.net").await, &event, 0).await;
+    assert_eq!((&order["state"], provider.ledger().await.len()), (&json!("confirmed"), 1), "{order}");
+    let has_ticket = |message: &String| message.contains("To: ada@example.net") && message.contains(&balancer.url());
+    shop::eventually("the e-mail with the ticket", TIMEOUT, async || mail.messages().iter().any(has_ticket).then_some(())).await;
+
+    // Its verdict on the disk depends on this machine.
+    let report = shop::eventually("the first backup", TIMEOUT, async || {
+        let report = output(&mut shell(folder, &format!("{doctor} || true")));
+        report.contains("h old").then_some(report)
+    })
+    .await;
+    for check in ["first sale", "mail server", "permissions", "certificates"] {
+        assert!(is_ok(&report, check), "{check}:\n{report}");
+    }
+}

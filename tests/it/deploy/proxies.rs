@@ -1,0 +1,187 @@
+//! What buyers see through real HAProxy and nginx, while nodes restart and die. The clients here never repeat a request.
+
+use std::net::IpAddr;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
+
+use boxoffice_cluster_config::file::Limits;
+use boxoffice_ledger::command::Role;
+use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
+use boxoffice_tests::people;
+use boxoffice_tests::shop::{self, Terms};
+use futures::{SinkExt, StreamExt};
+use serde_json::json;
+use tokio::runtime::Runtime;
+use tokio_tungstenite::WebSocketStream;
+use tokio_tungstenite::tungstenite::protocol::Role::Client as AsClient;
+
+use super::balancer::{self, Balancer};
+use super::wait_until;
+
+/// The only address that may read the metrics.
+const PROMETHEUS: &str = "127.0.0.3";
+/// How often a rolling restart is tried. On a busy machine, a node may be too slow for a request without any fault.
+const ROLLS: usize = 3;
+
+#[test]
+#[ignore = "campaign"]
+fn haproxy_hides_restarts_and_outages() {
+    examine("haproxy");
+}
+
+#[test]
+#[ignore = "campaign"]
+fn nginx_hides_restarts_and_outages_and_caches_only_what_is_public() {
+    examine("nginx");
+}
+
+fn examine(program: &str) {
+    if !balancer::is_installed(program) {
+        return;
+    }
+    let limits = Limits { proxies: vec!["127.0.0.1".into()], metrics_readers: vec![PROMETHEUS.into()], ..Options::default().limits };
+    let cluster = Cluster::start(Options { limits, ..Options::default() }).expect("the cluster starts");
+    let balancer = Balancer::start(program, &[1, 2, 3].map(|node| cluster.address(node)));
+    let runtime = Runtime::new().expect("a runtime");
+    let coordinator = balancer.client().with_token(&cluster.new_token(Role::Coordinator).token);
+    let event = runtime.block_on(shop::put_on_sale(&coordinator, &Terms::free(8_000)));
+    runtime.block_on(async {
+        clients_get_tls_and_keep_their_address(&balancer).await;
+        a_websocket_shows_a_hold(&cluster, &balancer, &event).await;
+        private_responses_are_not_shared(&balancer).await;
+    });
+    if program == "nginx" {
+        runtime.block_on(shop::eventually("a response from the cache", TIMEOUT, async || {
+            (balancer.client().get(&format!("/event/{event}")).await.header("x-cache") == Some("HIT")).then_some(())
+        }));
+    }
+    let mut rolls = (0..ROLLS).map(|_| failures_of_a_rolling_restart(&runtime, &cluster, &balancer, &event));
+    assert!(rolls.any(|failures| failures == 0), "every rolling restart failed a request");
+    runtime.block_on(reads_survive_the_loss_of_a_majority(&cluster, &balancer, &event, program));
+}
+
+/// A client at this address that speaks only HTTP/1.1, and follows no redirect.
+fn client_at(balancer: &Balancer, address: &str) -> reqwest::Client {
+    let ca = reqwest::Certificate::from_pem(&std::fs::read(&balancer.ca).expect("the CA")).expect("a certificate");
+    let builder = reqwest::Client::builder().no_proxy().http1_only().redirect(reqwest::redirect::Policy::none()).tls_certs_only([ca]);
+    builder.local_address(address.parse::<IpAddr>().expect("an address")).build().expect("a client")
+}
+
+async fn clients_get_tls_and_keep_their_address(balancer: &Balancer) {
+    let status = async |from: &str, url: String| {
+        let request = client_at(balancer, from).get(url).header("X-Forwarded-For", PROMETHEUS);
+        request.send().await.expect("a response").status().as_u16()
+    };
+    assert_eq!(status("127.0.0.2", format!("http://{}/", balancer.http)).await, 308);
+    assert_eq!(status(PROMETHEUS, format!("{}/metrics", balancer.url())).await, 200);
+    assert_eq!(status("127.0.0.2", format!("{}/metrics", balancer.url())).await, 401, "the header is forged");
+}
+
+async fn a_websocket_shows_a_hold(cluster: &Cluster, balancer: &Balancer, event: &str) {
+    let request = client_at(balancer, "127.0.0.2").get(format!("{}/event/{event}/seat/live", balancer.url()));
+    let headers = [
+        ("Connection", "Upgrade"),
+        ("Upgrade", "websocket"),
+        ("Origin", &balancer.url()),
+        ("Sec-WebSocket-Version", "13"),
+        ("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ=="),
+        ("Sec-WebSocket-Protocol", "boxoffice.seat.v1"),
+    ];
+    let response = headers.iter().fold(request, |request, (name, value)| request.header(*name, *value)).send().await.expect("a response");
+    assert_eq!(response.status(), 101);
+    let mut socket = WebSocketStream::from_raw_socket(response.upgrade().await.expect("an upgrade"), AsClient, None).await;
+    socket.send(r#"{"type":"subscribe"}"#.into()).await.expect("it is sent");
+    let mut wait_for = async |kind: &str| {
+        let mut next =
+            async || tokio::time::timeout(TIMEOUT, socket.next()).await.expect(kind).expect("an open socket").expect("a message");
+        while !next().await.to_string().contains(kind) {}
+    };
+    wait_for("snapshot").await;
+    let _ = shop::hold(&cluster.client(1, Role::Customer), event, &[0]).await.expect(201);
+    wait_for("delta").await;
+}
+
+async fn private_responses_are_not_shared(balancer: &Balancer) {
+    let visitor = balancer.client();
+    for name in ["ada", "bob"] {
+        let person = people::register(&visitor, name).await;
+        let session = visitor.post("/session", &json!({"email": person.email, "password": people::PASSWORD})).await;
+        let cookies = session.headers.get_all("set-cookie").iter().filter_map(|cookie| cookie.to_str().ok()?.split(';').next());
+        let by_cookie = visitor.request("GET", "/user").header("Cookie", cookies.collect::<Vec<_>>().join("; "));
+        assert_eq!(visitor.send(by_cookie).await.expect("a response").expect(200)["email"], person.email);
+        let session = people::log_in(&visitor, &person.email, people::PASSWORD).await.expect(201);
+        assert_eq!(people::as_person(&visitor, &session).get("/user").await.expect(200)["email"], person.email);
+        assert_eq!(visitor.get("/user").await.status, 401);
+    }
+}
+
+/// Restarts one node after the other while people buy. Returns how many requests the nodes could not decide in time.
+fn failures_of_a_rolling_restart(runtime: &Runtime, cluster: &Cluster, balancer: &Balancer, event: &str) -> u32 {
+    let (enough, bought, failures) = (AtomicBool::new(false), AtomicU32::new(0), AtomicU32::new(0));
+    let buy_on = async |buyer: Client| {
+        let succeeded = |reply: reqwest::Result<Reply>| {
+            let reply = reply.expect("a response");
+            assert!(reply.status < 300 || reply.is_undecided(), "{} {}", reply.status, reply.text);
+            if reply.is_undecided() {
+                eprintln!("failed: {}", reply.text);
+                failures.fetch_add(1, Relaxed);
+            }
+            (reply.status < 300).then_some(reply.body)
+        };
+        while !enough.load(Relaxed) {
+            succeeded(buyer.try_get(&format!("/event/{event}")).await);
+            let held = buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}})).await;
+            let Some(hold) = succeeded(held) else { continue };
+            succeeded(buyer.try_post(&format!("/event/{event}/hold/{}/pay", shop::id(&hold)), &new_key(), &json!({})).await);
+            bought.fetch_add(1, Relaxed);
+            tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+        }
+    };
+    std::thread::scope(|scope| {
+        let buyers = [(); 3].map(|()| buy_on(balancer.client().with_token(&cluster.new_token(Role::Customer).token)));
+        let operator = scope.spawn(|| {
+            let progress = || {
+                let wanted = bought.load(Relaxed) + 10;
+                wait_until("purchases", || bought.load(Relaxed) >= wanted);
+            };
+            for node in 1..=3 {
+                progress();
+                cluster.stop(node).expect("it stops in order");
+                cluster.spawn(node).expect("it starts");
+                cluster.wait_ready().expect("it gets ready");
+            }
+            progress();
+        });
+        let end = shop::eventually("the last restart", TIMEOUT * 3, async || operator.is_finished().then(|| enough.store(true, Relaxed)));
+        runtime.block_on(futures::future::join(futures::future::join_all(buyers), end));
+    });
+    failures.into_inner()
+}
+
+async fn reads_survive_the_loss_of_a_majority(cluster: &Cluster, balancer: &Balancer, event: &str, program: &str) {
+    let visitor = balancer.client();
+    let buyer = visitor.with_token(&cluster.new_token(Role::Customer).token);
+    // The token keeps the cache out of it.
+    let read = async || {
+        for path in [format!("/event/{event}"), "/event".to_owned(), "/event/search/test".to_owned()] {
+            for client in [&visitor, &buyer] {
+                let _ = client.try_get(&path).await.expect("a response").expect(200);
+            }
+        }
+    };
+    let fallbacks = || balancer.daemon.log().matches("Running on backup").count();
+    let before = fallbacks();
+    cluster.kill(1);
+    cluster.kill(2);
+    shop::eventually("the last node to be given up for bookings", TIMEOUT, async || {
+        read().await;
+        (!cluster.is_ready(3) && (program == "nginx" || fallbacks() > before)).then_some(())
+    })
+    .await;
+    for _ in 0..2 {
+        assert!(buyer.try_get(&format!("/event/{event}?consistency=linearizable")).await.expect("a response").status >= 500);
+        read().await;
+    }
+    let refused = buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}})).await;
+    let _ = refused.expect("a response").problem(503, "no_quorum");
+}
