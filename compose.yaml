@@ -55,7 +55,7 @@ services:
 
   init:
     <<: *boxoffice
-    build: .
+    build: {context: ., args: [BOXOFFICE_COMMIT]}
     profiles: [once]
     command: >-
       cluster init --dir /var/lib/boxoffice --shared --cluster boxoffice --node n1 --node n2 --node n3

@@ -50,7 +50,7 @@ spec:
             - -ec
             - |
               invitation=/etc/boxoffice/$POD.json
-              if [ -e "$invitation" ]; then
+              if [ -s "$invitation" ]; then
                 BOXOFFICE_NODE=$(grep -o '"node": *[0-9]*' "$invitation" | tr -dc 0-9)
                 BOXOFFICE_JOIN_TOKEN=$(grep -o '"token": *"[^"]*' "$invitation" | cut -d '"' -f 4) \
                   boxoffice cluster join --key "join-$BOXOFFICE_NODE"

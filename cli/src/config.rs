@@ -54,6 +54,7 @@ pub fn run(command: ConfigCommand) -> anyhow::Result<ExitCode> {
 
 fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     let config = settings::for_this_machine(&settings::sources(path)?)?;
+    crate::traces::check_environment()?;
     boxoffice_node::secret::read(&config.secret_file)?;
     boxoffice_node::payment::open(&config)?;
     boxoffice_node::open_mailer(&config)?;

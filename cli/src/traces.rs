@@ -3,25 +3,41 @@
 #[cfg(feature = "otel")]
 mod otlp;
 
+use anyhow::ensure;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_node::telemetry;
 
-/// OpenTelemetry's standard variables for the address of a collector.
-const ENDPOINTS: [&str; 2] = ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
+/// Whether OpenTelemetry's standard variables ask for an export.
+///
+/// # Errors
+/// When one of them is not valid, which the library would silently ignore, or this build cannot export.
+pub fn check_environment() -> anyhow::Result<bool> {
+    let get = |name: &str| Some((name.to_owned(), std::env::var(name).ok().filter(|value| !value.is_empty())?));
+    let of_exporter = |name: &str| get(&format!("OTEL_EXPORTER_OTLP_TRACES_{name}")).or_else(|| get(&format!("OTEL_EXPORTER_OTLP_{name}")));
+    let is = |name: &str, value: &str| get(name).is_some_and(|(_, found)| found.eq_ignore_ascii_case(value));
+    let is_off = is("OTEL_SDK_DISABLED", "true") || is("OTEL_TRACES_EXPORTER", "none");
+    let Some((variable, url)) = of_exporter("ENDPOINT").filter(|_| !is_off) else { return Ok(false) };
+    ensure!(cfg!(feature = "otel"), "{variable}: this build exports no traces: remove the variable, or build with --features otel");
+    ensure!(url.starts_with("http://") || url.starts_with("https://"), "{variable} = {url:?}: write http://host:4318");
+    if let Some((variable, protocol)) = of_exporter("PROTOCOL") {
+        ensure!(protocol == "http/protobuf", "{variable} = {protocol:?}: write http/protobuf, and use the collector's port 4318");
+    }
+    if let Some((variable, share)) = get("OTEL_TRACES_SAMPLER_ARG") {
+        ensure!(share.parse().is_ok_and(|share| (0.0..=1.0).contains(&share)), "{variable} = {share:?}: write 0 to 1, such as 0.01");
+    }
+    Ok(true)
+}
 
 /// Dropping the result sends the last spans.
 ///
 /// # Errors
-/// When the collector's settings are not valid, or this build cannot export.
+/// As [`check_environment`].
+#[cfg_attr(not(feature = "otel"), expect(unused_variables))]
 pub fn start(config: &Config) -> anyhow::Result<Option<Box<dyn Send>>> {
-    let set = |name| Some((name, std::env::var(name).ok().filter(|url| !url.is_empty())?));
-    let Some((variable, url)) = ENDPOINTS.into_iter().find_map(set) else {
-        telemetry::start(None);
-        return Ok(None);
-    };
-    anyhow::ensure!(url.starts_with("http://") || url.starts_with("https://"), "{variable} = {url:?}: write http://host:4318");
-    #[cfg(feature = "otel")]
-    return Ok(Some(Box::new(otlp::start(config)?)));
-    #[cfg(not(feature = "otel"))]
-    anyhow::bail!("{variable}: this build of node {} exports no traces: remove the variable, or build with --features otel", config.node.0)
+    if check_environment()? {
+        #[cfg(feature = "otel")]
+        return Ok(Some(Box::new(otlp::start(config)?)));
+    }
+    telemetry::start(None);
+    Ok(None)
 }

@@ -17,7 +17,21 @@ impl Config {
             found.extend(family_error("peer", &self.peer, &own.peer));
             found.extend(family_error("http", &self.http, without_scheme(&own.http)));
         }
-        if let Some(url) = self.public_url.as_ref().filter(|url| !is_site(url) || without_scheme(url).contains(['/', '?', '#'])) {
+        for (place, member) in self.members.iter().enumerate() {
+            let (peer, node) = (&member.peer, member.node.0);
+            let is_odd = |letter: char| !letter.is_ascii_alphanumeric() && !"-_.:[]%".contains(letter);
+            if self.members[..place].iter().any(|other| other.peer == *peer && other.node != member.node) {
+                found.push(format!("members: peer = {peer:?} of node {node}: another node has this address: give each its own"));
+            } else if peer.contains(is_odd) || peer.parse::<SocketAddr>().is_ok_and(|address| address.ip().is_unspecified()) {
+                found.push(format!("members: peer = {peer:?} of node {node}: write the host and port at which other nodes reach it"));
+            }
+        }
+        for (name, address) in [("peer", Some(&self.peer)), ("probes", self.probes.as_ref())] {
+            if address == Some(&self.http) && !self.http.ends_with(":0") {
+                found.push(format!("{name} = {:?}: http has this address: use another port", self.http));
+            }
+        }
+        if let Some(url) = self.public_url.as_ref().filter(|url| !is_site(url) || without_scheme(url).contains(['/', '?', '#', '@'])) {
             found.push(format!("public_url = {url:?}: write https://host, without a path; the page works only at the root of a host"));
         }
         found
@@ -48,6 +62,20 @@ mod tests {
              tls = {{ insecure_peers = true }}\nlimits = {{ proxies = ['::1'] }}\n"
         );
         Config::parse(&text).err().map(|error| error.0).unwrap_or_default()
+    }
+
+    #[test]
+    fn every_node_and_every_listener_needs_its_own_address() {
+        let three = include_str!("../examples/three-nodes.toml");
+        for (from, to, remedy) in [
+            ("box2.example.net:7580", "box1.example.net:7580", "give each its own"),
+            ("box2.example.net:7580", "0.0.0.0:7580", "at which other nodes reach it"),
+            ("box2.example.net:7580", "box 2:7580", "at which other nodes reach it"),
+            ("0.0.0.0:7580", "0.0.0.0:7480", "use another port"),
+        ] {
+            let found = Config::parse(&three.replace(from, to)).unwrap_err().0;
+            assert!(found.len() == 1 && found[0].contains(remedy), "{remedy}: {found:?}");
+        }
     }
 
     #[test]

@@ -188,6 +188,9 @@ impl Limits {
             let wrong = networks.iter().filter(|text| Network::parse(text).is_none());
             found.extend(wrong.map(|text| format!("limits.{name}: {text:?}: write an IP address, or a network such as 10.0.0.0/8")));
         }
+        if self.proxy_protocol && self.proxies.is_empty() {
+            found.push("limits.proxy_protocol = true: name the load balancers that send it in limits.proxies".into());
+        }
         if !(1..=3600).contains(&self.idle_timeout_s) {
             found.push(format!("limits.idle_timeout_s = {}: use 1 to 3600", self.idle_timeout_s));
         }

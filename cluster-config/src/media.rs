@@ -36,6 +36,9 @@ pub struct Bucket {
 impl Bucket {
     /// The mistake in the bucket of this section, if there is one.
     pub(crate) fn error(&self, section: &str) -> Option<String> {
+        if self.bucket.is_empty() || self.bucket.contains(['/', ':', ' ']) {
+            return Some(format!("{section}.s3.bucket = {:?}: write only the bucket's name, without s3:// or a path", self.bucket));
+        }
         let endpoint = self.endpoint.as_deref().filter(|url| !is_plain_site(url))?;
         Some(format!("{section}.s3.endpoint = {endpoint:?}: write https://host"))
     }

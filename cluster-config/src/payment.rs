@@ -84,7 +84,7 @@ impl Payment {
                 found.push("payment.publishable_key: missing: copy the key that starts with pk_ from Stripe's dashboard".into());
             }
             // The value is not printed, because it may be the secret key.
-            Some(key) if !key.starts_with("pk_") => {
+            Some(key) if !key.starts_with("pk_") || key.contains(['.', ' ']) => {
                 found.push("payment.publishable_key: write the key that starts with pk_; every visitor can read it".into());
             }
             _ => {}

@@ -146,7 +146,11 @@ impl Sources {
     }
 
     fn table(&self) -> Result<Table, ConfigError> {
-        self.text.parse().map_err(|error| ConfigError(vec![format!("{}: {error}", self.file)]))
+        // The library's own text repeats the line, which may have a secret.
+        self.text.parse().map_err(|error: toml::de::Error| {
+            let line = 1 + self.text.bytes().take(error.span().unwrap_or_default().start).filter(|byte| *byte == b'\n').count();
+            ConfigError(vec![format!("line {line} of {} is not valid TOML: {}", self.file, error.message())])
+        })
     }
 
     /// Finds the names that the library would misread as paths, and variables for the members, which have no place in the environment.

@@ -241,7 +241,7 @@ fn certificates_are_created_checked_and_renewed_by_commands() {
     shell.configure("10.0.0.1:7580", &peers(1));
     assert!(shell.run("config check --config n1.toml").status.success());
     let _ = shell.json("cluster cert node --dir certs --cluster arena --node 2 -o json");
-    shell.configure("127.0.0.1:1", &peers(2));
+    shell.configure("127.0.0.1:2", &peers(2));
     for command in ["config check", "serve"] {
         let complaint = shell.complaint(&format!("{command} --config n1.toml"));
         assert!(complaint.contains("is not a certificate for node-1.arena, but for node-2.arena"), "{complaint}");
@@ -249,7 +249,7 @@ fn certificates_are_created_checked_and_renewed_by_commands() {
     let past = Validity { from_s: now_s() - 9 * 86_400, until_s: now_s() - 3 * 86_400 };
     let folder = Folder::at(scratch.path().join("certs"), "arena");
     folder.make_node(1, &["node-1.arena".to_owned()], past, Existing::Replace).expect("a certificate");
-    shell.configure("127.0.0.1:1", &peers(1));
+    shell.configure("127.0.0.1:2", &peers(1));
     assert!(shell.complaint("config check --config n1.toml").contains("expired 3 days ago"));
     fs::set_permissions(folder.node(1).own.key, fs::Permissions::from_mode(0o644)).expect("changed");
     assert!(shell.complaint("config check --config n1.toml").contains("chmod 600"));

@@ -16,7 +16,7 @@ use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, NODE_DAYS, Validity};
 use clap::Args;
 use serde_json::{Value, json};
 
-use self::production::{Production, quoted};
+use self::production::{Production, absolute, quoted};
 use crate::output::{Output, table};
 
 /// Arguments.
@@ -36,10 +36,10 @@ pub struct InitArgs {
     #[arg(long)]
     shared: bool,
     /// The directory of a node's files on its machine. Default: where they are written.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", value_parser = absolute)]
     at: Option<PathBuf>,
     /// A node's data directory; with --shared, each node has its own folder in it. Default: `data` beside the configuration.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", value_parser = absolute)]
     data: Option<PathBuf>,
     /// Do not use certificates between the nodes. Only for a network that is protected by other means.
     #[arg(long)]
@@ -98,7 +98,10 @@ fn nodes(args: &InitArgs) -> anyhow::Result<Vec<Node>> {
     let node = |(number, text): (u64, &String)| {
         let Some((peer, http)) = text.split_once(',') else {
             let is_host = !text.is_empty() && !text.contains('/') && (!text.contains(':') || text.ends_with(']'));
-            ensure!(is_host, "--node {text:?}: write a host, or HOST:PORT,URL such as box1:7580,http://box1:7480");
+            ensure!(
+                is_host,
+                "--node {text:?}: write a host such as box1 or [fd00::1], or HOST:PORT,URL such as box1:7580,http://box1:7480"
+            );
             return Ok(Node { number, peer: format!("{text}:7580"), http: format!("{}://{text}:7480", args.production.scheme()) });
         };
         Ok(Node { number, peer: peer.to_owned(), http: http.trim_end_matches('/').to_owned() })
@@ -204,12 +207,14 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
             output.print_json(&Value::from(lines.collect::<Vec<_>>()));
         }
     }
-    if let Some(at) = &args.at {
-        eprintln!("next: copy the files of each node's folder to {} on its machine, and run there:", at.display());
-    }
-    for (node, folder) in nodes.iter().zip(folders) {
-        let variable = if args.shared { format!("BOXOFFICE_NODE={} ", node.number) } else { String::new() };
-        eprintln!("  {variable}boxoffice serve --config {}", args.at.as_ref().unwrap_or(folder).join("node.toml").display());
+    let variable = if args.shared { "BOXOFFICE_NODE=N " } else { "" };
+    match &args.at {
+        Some(at) => eprintln!(
+            "next: copy each node's files to {0} on its machine, as ops/install does, and run there:\n  \
+             {variable}boxoffice serve --config {0}/node.toml",
+            at.display()
+        ),
+        None => folders.iter().for_each(|folder| eprintln!("  {variable}boxoffice serve --config {}", config(folder))),
     }
     if let Some(first) = folders.first() {
         eprintln!("then create the cluster, once, from here or from a node:\n  boxoffice cluster bootstrap --config {}", config(first));

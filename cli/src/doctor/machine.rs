@@ -23,7 +23,7 @@ const SYNCS: u32 = 20;
 
 /// Runs all checks.
 pub fn check_machine(path: &Path) -> Vec<Finding> {
-    let config = match settings::read(path) {
+    let config = match settings::sources(path).and_then(|sources| settings::for_this_machine(&sources)) {
         Ok(config) => config,
         Err(error) => return vec![Finding::new(Verdict::Fail, "configuration", HERE, format!("{error:#}"), "correct it")],
     };

@@ -47,7 +47,7 @@ pub fn start(config: &Config) -> anyhow::Result<Export> {
     let http = boxoffice_api::client::http().timeout(EXPORT_MAX).pool_max_idle_per_host(0).build()?;
     let client = Blocking { http, runtime: Builder::new_current_thread().enable_all().build()? };
     let exporter = SpanExporter::builder().with_http().with_http_client(client).build();
-    let exporter = exporter.context("cannot export traces: check OTEL_EXPORTER_OTLP_*; the protocol must be http/protobuf")?;
+    let exporter = exporter.context("cannot export traces: check OTEL_EXPORTER_OTLP_*")?;
     let name = std::env::var("OTEL_SERVICE_NAME").unwrap_or_else(|_| "boxoffice".to_owned());
     let resource = Resource::builder().with_service_name(name).with_attributes([
         KeyValue::new("service.namespace", config.cluster.0.clone()),

@@ -64,6 +64,7 @@ fn a_mistake_names_the_setting_its_source_and_the_remedy() {
         ("", "PAYMENT__KEY=hunter2", "name its file in payment.key_file (from BOXOFFICE_PAYMENT__KEY)"),
         ("", "PORT=tcp://10.96.0.7:80", "set enableServiceLinks: false in the pod (from BOXOFFICE_PORT)"),
         ("", "MEMBERS=a,b", "members: cannot be a variable: write [[members]] in node.toml (from BOXOFFICE_MEMBERS)"),
+        ("key = hunter2", "", "line 15 of node.toml is not valid TOML"),
         ("", "A[9999999999]=1", "no such setting"),
     ] {
         let mistakes = sources(&format!("{ONE}\n{section}"), variables).config().unwrap_err().0;

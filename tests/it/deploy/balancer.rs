@@ -51,11 +51,13 @@ impl Balancer {
         } else {
             let mut site = replace(&shipped("ops/nginx.conf"), "listen 80", &format!("listen {http}"));
             site = replace(&site, "listen 443", &format!("listen {https}"));
-            site = replace(&replace(&site, "/etc/nginx", &dir), "/var/lib/nginx", &dir);
+            for path in ["/etc/nginx", "/var/lib/nginx", "/run"] {
+                site = replace(&site, path, &dir);
+            }
+            site = replace(&replace(&site, "/var/log/nginx/error.log", "stderr"), "user www-data", "daemon off; user root");
             site = (1..).zip(nodes).fold(site, |site, (number, node)| replace(&site, &format!("10.0.0.{number}:7480"), node));
             let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|kind| format!("{kind}_temp_path {dir}/{kind};")).concat();
-            let main = format!("daemon off; user root; pid {dir}/pid; events {{}}\nhttp {{ access_log off; {paths}\n{site}}}");
-            fs::write(format!("{dir}/nginx.conf"), main).expect("a file");
+            fs::write(format!("{dir}/nginx.conf"), replace(&site, "\nhttp {", &format!("\nhttp {{ {paths}"))).expect("a file");
             command.args(["-e", "stderr", "-c", &format!("{dir}/nginx.conf")]);
         }
         let mut daemon = Daemon::start(command, &folder.path().join("log"));

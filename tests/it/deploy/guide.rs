@@ -36,6 +36,7 @@ fn local_init(init: &str, nodes: &[String], [public, smtp, provider, s3]: [&str;
         ("https://tickets.example.net", public.to_owned()),
         ("--s3-region eu-central-1", format!("--s3-region us-east-1 --s3-endpoint {s3}")),
         ("smtps://mail.example.net --smtp-user tickets --smtp-password-file smtp-password", smtp.to_owned()),
+        ("pk_live_...", "pk_live_sandbox".to_owned()),
         ("--payment stripe", format!("--payment stripe --payment-url {provider}")),
     ];
     changes.iter().fold(init, |init, (from, to)| replace(&init, from, to))

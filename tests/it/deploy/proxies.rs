@@ -1,6 +1,7 @@
 //! What buyers see through real HAProxy and nginx, while nodes restart and die. The clients here never repeat a request.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
 use boxoffice_cluster_config::file::Limits;
@@ -8,9 +9,12 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people;
+use boxoffice_tests::ports::free_ports;
 use boxoffice_tests::shop::{self, Terms};
 use futures::{SinkExt, StreamExt};
 use serde_json::json;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::protocol::Role::Client as AsClient;
@@ -33,6 +37,34 @@ fn haproxy_hides_restarts_and_outages() {
 #[ignore = "campaign"]
 fn nginx_hides_restarts_and_outages_and_caches_only_what_is_public() {
     examine("nginx");
+}
+
+#[tokio::test]
+async fn a_write_that_was_sent_is_never_repeated() {
+    // One node is down. The others pass the health checks, but die before they respond to anything else.
+    let (heard, listener) = (Arc::new(AtomicU32::new(0)), TcpListener::bind("127.0.0.1:0").await.expect("a port"));
+    let (dying, count) = (listener.local_addr().expect("an address").to_string(), Arc::clone(&heard));
+    tokio::spawn(async move {
+        while let Ok((mut stream, _)) = listener.accept().await {
+            let mut request = [0; 4096];
+            let _ = stream.read(&mut request).await;
+            if request.starts_with(b"GET /readyz") {
+                let _ = stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n").await;
+            } else if request[0] != 0 {
+                count.fetch_add(1, Relaxed);
+            }
+        }
+    });
+    let nodes = [format!("127.0.0.1:{}", free_ports(1).expect("a port")[0]), dying.clone(), dying];
+    for program in ["haproxy", "nginx"].into_iter().filter(|program| balancer::is_installed(program)) {
+        for method in ["POST", "PATCH", "PUT", "DELETE"] {
+            let balancer = Balancer::start(program, &nodes);
+            // Over HTTP/2, HAProxy resets the stream, and the client itself would try again.
+            let request = client_at(&balancer, "127.0.0.1").request(method.parse().expect("a method"), balancer.url() + "/event/1");
+            let status = request.send().await.expect("a response").status().as_u16();
+            assert_eq!((status, heard.swap(0, Relaxed)), (502, 1), "{method} through {program}");
+        }
+    }
 }
 
 fn examine(program: &str) {
@@ -62,6 +94,7 @@ fn examine(program: &str) {
 
 /// A client at this address that speaks only HTTP/1.1, and follows no redirect.
 fn client_at(balancer: &Balancer, address: &str) -> reqwest::Client {
+    boxoffice_tls::install();
     let ca = reqwest::Certificate::from_pem(&std::fs::read(&balancer.ca).expect("the CA")).expect("a certificate");
     let builder = reqwest::Client::builder().no_proxy().http1_only().redirect(reqwest::redirect::Policy::none()).tls_certs_only([ca]);
     builder.local_address(address.parse::<IpAddr>().expect("an address")).build().expect("a client")
@@ -130,9 +163,14 @@ fn failures_of_a_rolling_restart(runtime: &Runtime, cluster: &Cluster, balancer:
         };
         while !enough.load(Relaxed) {
             succeeded(buyer.try_get(&format!("/event/{event}")).await);
-            let held = buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}})).await;
-            let Some(hold) = succeeded(held) else { continue };
-            succeeded(buyer.try_post(&format!("/event/{event}/hold/{}/pay", shop::id(&hold)), &new_key(), &json!({})).await);
+            let hold = async || {
+                let held = buyer.try_post(&format!("/event/{event}/hold"), &new_key(), &json!({"best": {"quantity": 1}})).await;
+                succeeded(held).map(|hold| format!("/event/{event}/hold/{}", shop::id(&hold)))
+            };
+            let Some(released) = hold().await else { continue };
+            succeeded(buyer.send_once(buyer.request("DELETE", &released)).await);
+            let Some(paid) = hold().await else { continue };
+            succeeded(buyer.try_post(&format!("{paid}/pay"), &new_key(), &json!({})).await);
             bought.fetch_add(1, Relaxed);
             tokio::time::sleep(std::time::Duration::from_millis(50)).await;
         }

@@ -16,6 +16,8 @@ fn a_wrong_setting_stops_the_start_and_says_where_it_came_from() {
         ("BOXOFFICE_NODE=2 BOXOFFICE_PUBLIC_URL=https://tickets.example", "[tls.clients] (from BOXOFFICE_PUBLIC_URL)"),
         ("BOXOFFICE_NODE=2 BOXOFFICE_SECRET_FILE=nowhere", "prints a new secret (from BOXOFFICE_SECRET_FILE)"),
         ("BOXOFFICE_NODE=2 BOXOFFICE_LIMITS__IDLE_TIMEOUT_S=0", "use 1 to 3600 (from BOXOFFICE_LIMITS__IDLE_TIMEOUT_S)"),
+        ("BOXOFFICE_NODE=2 BOXOFFICE_DATA_DIR=arena/nodes/secret", "give it to this user (from BOXOFFICE_DATA_DIR)"),
+        ("BOXOFFICE_NODE=2 OTEL_EXPORTER_OTLP_ENDPOINT=http://collector OTEL_TRACES_SAMPLER_ARG=0,01", "such as 0.01"),
     ] {
         for command in ["serve", "config check"] {
             let done = run(&format!("{variables}; boxoffice {command}")).output().expect("it runs");

@@ -28,7 +28,7 @@ pub struct Production {
     https_key_file: Option<PathBuf>,
     /// The directory for backups, on a disk that all nodes mount (backup.dir). They are encrypted with a new key, backup.key.
     #[arg(long, value_name = "DIR", conflicts_with = "backup_bucket", value_parser = absolute)]
-    backup_dir: Option<String>,
+    backup_dir: Option<PathBuf>,
     /// An S3 bucket for backups instead (backup.s3).
     #[arg(long, value_name = "NAME", requires_all = ["s3_region", "s3_access_key_file", "s3_secret_key_file"])]
     backup_bucket: Option<String>,
@@ -87,8 +87,9 @@ pub fn quoted(text: impl Display) -> String {
     toml::Value::from(text.to_string()).to_string()
 }
 
-fn absolute(path: &str) -> Result<String, &'static str> {
-    if path.starts_with('/') { Ok(path.to_owned()) } else { Err("write an absolute path on the nodes; for S3, use --backup-bucket") }
+/// Parses a path that is used on the nodes, where a relative one would depend on the working directory.
+pub fn absolute(path: &str) -> Result<PathBuf, &'static str> {
+    if path.starts_with('/') { Ok(path.into()) } else { Err("write an absolute path on the nodes") }
 }
 
 /// The line of a setting: active with `value`, or else a comment with `example`.
@@ -127,7 +128,8 @@ impl Production {
         ];
         let mut secrets = Vec::new();
         for (name, path) in given.into_iter().filter_map(|(name, path)| Some((name, path.as_ref()?))) {
-            let content = std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
+            // The path is not shown, because it may be the secret itself.
+            let content = std::fs::read_to_string(path).with_context(|| format!("cannot read the file that was given for {name}"))?;
             anyhow::ensure!(!content.trim().is_empty(), "{} is empty: put the secret into it", path.display());
             secrets.push((name, content));
         }
@@ -159,7 +161,7 @@ impl Production {
             "\n# Without a provider, only free tickets can be sold. Its webhooks go to /payment/webhook.\n[payment]".to_owned(),
             text("provider", self.payment.as_ref(), "stripe"),
             line(pays, "base_url", &quoted(self.payment_url.as_deref().unwrap_or("https://api.stripe.com"))),
-            text("publishable_key", self.payment_publishable_key.as_ref(), "pk_live_..."),
+            text("publishable_key", self.payment_publishable_key.as_ref(), "pk_live_replace_me"),
             file(pays, "key_file", "payment-key"),
             line(pays, "webhook_secret_files", &format!("[{}]", quoted(at.join("payment-webhook-secret").display()))),
             "\n# Without a mail server, e-mails are only written to files.\n[mail]".to_owned(),
@@ -168,7 +170,7 @@ impl Production {
             file(self.smtp_user.is_some(), "smtp_password_file", "smtp-password"),
             text("from", self.mail_from.as_ref(), "Arena Tickets <tickets@example.net>"),
             "\n# Without `dir` or a bucket, backups are lost with their node. `boxoffice secret` prints a key.\n[backup]".to_owned(),
-            text("dir", self.backup_dir.as_ref(), "/mnt/backups"),
+            text("dir", self.backup_dir.as_ref().map(|dir| dir.display().to_string()).as_ref(), "/mnt/backups"),
             file(self.has_backups(), "key_file", "backup.key"),
             format!("\n{}[backup.s3]", comment(has_bucket)),
             text("bucket", self.backup_bucket.as_ref(), "tickets-backup"),
