@@ -9,11 +9,12 @@ use axum::extract::Request;
 use axum::http::{StatusCode, header};
 use axum::response::Response;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use tower_service::Service;
 
 use crate::audit_denials::Denials;
 use crate::auth::{KeyError, Tokens};
-use crate::backend::{Backend, Caller};
+use crate::backend::{Backend, Caller, ForwardedRequest, ForwardedResponse};
 use crate::client_address::client;
 use crate::compression::Packed;
 use crate::config::ApiConfig;
@@ -92,6 +93,15 @@ impl Api {
     /// reach the router.
     pub fn respond(&self, request: Request, from: IpAddr) -> impl Future<Output = Response> + use<> {
         let from = client(request.headers(), from, &self.app.config.proxies);
+        self.respond_to_client(request, from)
+    }
+
+    /// Responds to a request that another node has forwarded for the client at this address. `None` if it is not valid HTTP.
+    pub fn respond_to_peer(&self, request: ForwardedRequest, from: IpAddr) -> BoxFuture<'_, Option<ForwardedResponse>> {
+        crate::forward::serve(request, from, |request, from| self.respond_to_client(request, from)).boxed()
+    }
+
+    fn respond_to_client(&self, request: Request, from: IpAddr) -> impl Future<Output = Response> + use<> {
         if let Some(response) = fast_path::respond(&self.app, &request, from) {
             return response.left_future();
         }

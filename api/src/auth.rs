@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
-use boxoffice_ledger::accounts::KeyEpoch;
+use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{SessionId, UserId};
 use jsonwebtoken::{Algorithm, Header, Validation};
@@ -123,13 +123,13 @@ impl Tokens {
     /// Issues a token for this caller, signed with the key for holders of the cluster's secret. It is valid for `ttl` from `now_us`
     /// (microseconds since the Unix epoch), or until the next rotation. The account need not exist.
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
-        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes: None }, ttl, now_us)
+        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes: None, email_confirmed: None }, ttl, now_us)
     }
 
     /// Like [`Tokens::issue`], for the device of a steward: the token can do nothing but scan.
     pub fn issue_for_scans(&self, user: UserId, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
         let (caller, scopes) = (Caller { user, role: Role::Gate }, Some(Scopes::from_iter([Scope::Scan])));
-        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes }, ttl, now_us)
+        self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes, email_confirmed: None }, ttl, now_us)
     }
 
     /// Issues a token of a session, signed with the newest key.
@@ -231,6 +231,7 @@ impl Tokens {
         let expires_s = until_us.map_or(claims.exp, |until| claims.exp.min(until / 1_000_000));
         Some(VerifiedToken {
             grant: Grant {
+                email_confirmed: None,
                 caller,
                 version: claims.ver,
                 session,

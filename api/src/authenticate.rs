@@ -127,26 +127,31 @@ pub async fn with_access(app: &AppState, route: &Route, who: Who, cx: &Context, 
     if route.access == Access::Public {
         return Ok(Who::Visitor);
     }
-    match check_token_status(app, &who, cx, proof).await {
-        Err(problem) if route.access == Access::Optional && problem.code == Code::Unauthenticated => Ok(Who::Visitor),
-        checked => checked.map(|()| who),
+    let is_optional = route.access == Access::Optional;
+    match (check_token_status(app, &who, cx, proof).await, who) {
+        (Ok(email_confirmed), Who::Person(grant)) => Ok(Who::Person(Grant { email_confirmed, ..grant })),
+        (Ok(_), who) => Ok(who),
+        // Public pages also work while the shard of the account is down.
+        (Err(problem), _) if is_optional && (problem.code == Code::Unauthenticated || proof == Proof::OfReader) => Ok(Who::Visitor),
+        (Err(problem), _) => Err(problem),
     }
 }
 
-/// Checks that this token may still be used: the account's password or role may have changed, and the session may have ended.
+/// Checks that this token may still be used: the account's password or role may have changed, and the session may have ended. Returns
+/// whether the account's address is confirmed, if that is known.
 ///
 /// # Errors
-/// 401 if it may not.
-async fn check_token_status(app: &AppState, who: &Who, cx: &Context, proof: Proof) -> Result<(), HttpProblem> {
-    let Who::Person(grant) = who else { return Ok(()) };
-    let mut standing = app.backend.token_status(grant);
+/// 401 if it may not be used. 503 if no replica of the account responds.
+async fn check_token_status(app: &AppState, who: &Who, cx: &Context, proof: Proof) -> Result<Option<bool>, HttpProblem> {
+    let Who::Person(grant) = who else { return Ok(None) };
+    let (mut standing, email_confirmed) = app.backend.token_status(*cx, grant).await?;
     // Tokens issued with the cluster's secret have no account version that a quorum could confirm.
     let is_proved = proof != Proof::ByQuorum || grant.version.is_none();
     if standing == TokenStatus::Unsure || (standing == TokenStatus::Good && !is_proved) {
         let confirmed = app.backend.confirmed_token_status(Context { freshness: Freshness::Linearizable, ..*cx }, grant).await;
         standing = if proof == Proof::OfReader { confirmed.unwrap_or(TokenStatus::Good) } else { confirmed? };
     }
-    if standing == TokenStatus::Good { Ok(()) } else { Err(HttpProblem::unauthenticated()) }
+    if standing == TokenStatus::Good { Ok(email_confirmed) } else { Err(HttpProblem::unauthenticated()) }
 }
 
 fn allow(route: &Route, who: &Who) -> Result<(), HttpProblem> {

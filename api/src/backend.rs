@@ -31,6 +31,7 @@ mod reads;
 mod records;
 mod sale;
 mod search;
+mod shards;
 mod team;
 mod tickets;
 mod types;
@@ -65,6 +66,7 @@ pub use reads::*;
 pub use records::*;
 pub use sale::*;
 pub use search::*;
+pub use shards::*;
 pub use team::*;
 pub use tickets::*;
 pub use types::*;
@@ -103,5 +105,6 @@ pub trait Backend:
     + Backups
     + ArchiveAdmin
     + Inspection
+    + Shards
 {
 }

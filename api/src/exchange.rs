@@ -38,6 +38,10 @@ impl Exchange {
         Self { id: app.ids.take(headers), origin: cors::allowed(&app.config, headers), started: Instant::now(), method, class }
     }
 
+    pub fn id(&self) -> &HeaderValue {
+        &self.id
+    }
+
     /// The context of calls to the backend, before the caller is known.
     pub fn context(&self, app: &AppState, from: IpAddr) -> Context {
         let deadline = self.started + if self.method == Verb::Get { app.config.read_deadline } else { app.config.write_deadline };
@@ -111,6 +115,6 @@ pub fn set_headers(app: &AppState, headers: &mut HeaderMap, id: HeaderValue) {
     if headers.contains_key(header::CACHE_CONTROL) {
         set_vary(headers);
     } else {
-        headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-store"));
+        headers.insert(header::CACHE_CONTROL, crate::headers::NO_STORE);
     }
 }

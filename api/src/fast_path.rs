@@ -15,6 +15,7 @@ use boxoffice_ledger::ids::EventId;
 use futures::future::Either;
 use hyper::body::Body as _;
 
+use crate::backend::Owner;
 use crate::endpoint::{Class, Verb};
 use crate::exchange::Exchange;
 use crate::headers::MIN_REVISION;
@@ -27,7 +28,8 @@ pub fn respond(app: &App, request: &Request, from: IpAddr) -> Option<impl Future
     let (uri, headers) = (request.uri(), request.headers());
     let event: EventId = uri.path().strip_suffix("/queue")?.strip_prefix("/event/")?.parse().ok()?;
     let is_unusual = |name| name == header::AUTHORIZATION || name == MIN_REVISION;
-    if uri.query().is_some() || !request.body().is_end_stream() || headers.keys().any(is_unusual) {
+    if uri.query().is_some() || !request.body().is_end_stream() || headers.keys().any(is_unusual) || !app.backend.holds(Owner::Event(event))
+    {
         return None;
     }
     match *request.method() {

@@ -23,6 +23,8 @@ pub const BEARER: HeaderValue = HeaderValue::from_static("Bearer");
 pub const CACHE_BRIEFLY: HeaderValue = HeaderValue::from_static("public, max-age=1, stale-while-revalidate=5");
 /// Clients may keep the response, but must ask whether it is current before each use.
 pub const REVALIDATE: HeaderValue = HeaderValue::from_static("no-cache");
+/// For every response whose handler says nothing else.
+pub const NO_STORE: HeaderValue = HeaderValue::from_static("private, no-store");
 /// For what never changes.
 pub const CACHE_FOREVER: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
 /// The `Vary` of a handler whose path has several representations. [`set_vary`] completes it.

@@ -49,6 +49,7 @@ mod exchange;
 mod export;
 mod extract;
 mod fast_path;
+mod forward;
 mod headers;
 mod idempotency;
 mod json;

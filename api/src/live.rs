@@ -26,7 +26,7 @@ use boxoffice_ledger::ids::EventId;
 use parking_lot::RwLock;
 use tokio::sync::watch;
 
-use crate::backend::{Backend, BackendResult, Context, Failure, Freshness};
+use crate::backend::{Backend, BackendResult, Context, Failure, Freshness, Owner};
 use crate::event_version::EventVersions;
 pub(crate) use feed::Subscription;
 use feed::{Feed, Item};
@@ -39,8 +39,10 @@ const TICK: Duration = Duration::from_millis(100);
 const A_READER: Duration = Duration::from_micros(40);
 /// Ticks without readers after which an event's feed is dropped.
 const IDLE_TICKS: u32 = 100;
-/// Ticks between two reads of an event whose group has no replica on this node.
-const POLL_TICKS: u32 = 10;
+/// Ticks between two reads of an event whose group has published nothing since its snapshot was installed.
+const RELOAD_TICKS: u32 = 10;
+/// Ticks between two polls of an event in another shard.
+const POLL_TICKS: u32 = 2;
 /// How long loading a map may take.
 const LOAD_DEADLINE: Duration = Duration::from_secs(3);
 
@@ -160,16 +162,17 @@ impl Hub {
     }
 
     async fn load(&self, event: EventId) -> BackendResult<feed::Loaded> {
-        let backend = self.backend.get().ok_or(Failure::Overloaded(1_000))?;
-        let cx = Context {
-            deadline: Instant::now() + LOAD_DEADLINE,
-            freshness: Freshness::Local,
-            from: None,
-            request: RequestTag::NONE,
-            grant: None,
-        };
-        let read = backend.seat_map(cx, event).await?;
+        let read = self.backend()?.seat_map(load_context(), event).await?;
         Ok((read.revision, read.value))
+    }
+
+    /// Reads a map in another shard. Another holder may be behind the previous one, so only a newer map counts.
+    async fn poll(&self, event: EventId, after: u64) -> BackendResult<Option<feed::Loaded>> {
+        Ok(self.backend()?.newer_seat_map(load_context(), event, after).await?.map(|read| (read.revision, read.value)))
+    }
+
+    fn backend(&self) -> BackendResult<&Arc<dyn Backend>> {
+        self.backend.get().ok_or(Failure::Overloaded(1_000))
     }
 
     fn start(self: &Arc<Self>) {
@@ -187,11 +190,15 @@ impl Hub {
         for feed in feeds {
             // A feed without a map is not loaded again here: its event may not exist.
             let applied = feed.group().map(|group| self.published(group));
-            let stale = feed.advance(applied.unwrap_or(0), apart) || (applied == Some(0) && number.is_multiple_of(POLL_TICKS));
-            if stale && feed.begin_refresh() {
-                let hub = Arc::clone(self);
-                let feed = Arc::clone(&feed);
-                tokio::spawn(vital::task(async move { feed.end_refresh(hub.load(feed.event).await) }));
+            let is_stale = feed.advance(applied.unwrap_or(0), apart);
+            let is_here = self.backend().is_ok_and(|backend| backend.holds(Owner::Event(feed.event)));
+            let is_due = applied == Some(0) && number.is_multiple_of(if is_here { RELOAD_TICKS } else { POLL_TICKS });
+            if (is_due || (is_stale && is_here)) && feed.begin_refresh() {
+                let (hub, feed) = (Arc::clone(self), Arc::clone(&feed));
+                tokio::spawn(vital::task(async move {
+                    let loaded = if is_here { hub.load(feed.event).await.map(Some) } else { hub.poll(feed.event, feed.known()).await };
+                    feed.end_refresh(loaded);
+                }));
             }
             if feed.idle_ticks() >= IDLE_TICKS {
                 idle.push(feed.event);
@@ -206,6 +213,10 @@ impl Hub {
             }
         }
     }
+}
+
+fn load_context() -> Context {
+    Context { deadline: Instant::now() + LOAD_DEADLINE, freshness: Freshness::Local, from: None, request: RequestTag::NONE, grant: None }
 }
 
 /// A signal that the node shuts down. The shutdown waits until it is dropped.

@@ -1,5 +1,6 @@
 //! The one middleware, which runs around every handler. It is one function because the order of its checks is a security property:
-//! limit the rate, authenticate, check the role and the query, read the body, authenticate again, limit concurrency.
+//! limit the rate, forward to another shard or else authenticate, check the role and the query, read the body, authenticate again,
+//! limit concurrency.
 //!
 //! Afterwards it turns a problem or a panic into a response, handles `If-None-Match`, sets the common headers and compresses.
 
@@ -25,6 +26,7 @@ use crate::endpoint::{BodyKind, Class, Key, Route, Verb};
 use crate::error::{Code, HttpProblem};
 use crate::exchange::Exchange;
 use crate::extract::{self, Checked, ClientAddress};
+use crate::forward;
 use crate::response::HttpResult;
 use crate::state::{App, AppState};
 use crate::{headers, idempotency};
@@ -41,8 +43,18 @@ pub async fn guard(State((app, route)): State<(App, &'static Route)>, from: Clie
     let (uri, coding, expects_continue) = (parts.uri.clone(), Coding::accepted(&parts.headers), expects_continue(&parts.headers));
     let cx = exchange.context(&app, from.0);
     let span = exchange.span(route.path, uri.path(), &parts.headers);
-    let result =
-        exchange.catch_panic(pin!(check_and_run(&app, route, cx, from.0, parts, &mut body, handler))).instrument(span.clone()).await;
+    let responding = async {
+        check_rate(&app, route, from.0, &parts)?;
+        let Some(owner) = forward::owner_elsewhere(&app, route, &parts, &cx).await? else {
+            return check_and_run(&app, route, cx, from.0, parts, &mut body, handler).await;
+        };
+        let is_read = route.method == Verb::Get;
+        let body = if is_read { Bytes::new() } else { read_body(&app, route, &parts.headers, &mut body).await? };
+        let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
+        let response = Box::pin(forward::respond(&app, route, cx, owner, exchange.id().clone(), parts, body)).await?;
+        Ok(not_modified(response, if_none_match.as_ref()))
+    };
+    let result = exchange.catch_panic(pin!(responding)).instrument(span.clone()).await;
     let mut response = app.packed.pack(coding, &uri, exchange.end(&app, &uri.path(), result));
     span.record("http.response.status_code", i64::from(response.status().as_u16()));
     span.record("otel.status_code", response.status().is_server_error().then_some("error"));
@@ -50,9 +62,8 @@ pub async fn guard(State((app, route)): State<(App, &'static Route)>, from: Clie
     response
 }
 
-async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut parts: Parts, body: &mut Body, next: Next) -> HttpResult {
-    let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
-    if target.len() > URI_BYTES_MAX {
+fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResult<()> {
+    if parts.uri.path_and_query().is_some_and(|target| target.as_str().len() > URI_BYTES_MAX) {
         return Err(HttpProblem::new(Code::UriTooLong, format!("Path and query can have at most {URI_BYTES_MAX} bytes.")));
     }
     match route.class {
@@ -62,6 +73,11 @@ async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut 
     if route.class == Class::Login {
         app.limits.login(authenticate::known_device(app, &parts.headers), from)?;
     }
+    Ok(())
+}
+
+async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut parts: Parts, body: &mut Body, next: Next) -> HttpResult {
+    let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
     let is_read = route.method == Verb::Get;
     let who = authenticate::identify(app, route, &parts, &cx).await?;
     if let Some(caller) = who.caller() {
@@ -78,6 +94,9 @@ async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut 
         Key::Required => Some(idempotency::key_of(&parts.headers)?.ok_or_else(idempotency::key_required)?),
     };
     let body = if is_read { Bytes::new() } else { read_body(app, route, &parts.headers, body).await? };
+    if !body.is_empty() {
+        check_media_type(route.body_kind, &parts.headers)?;
+    }
     // The body may have taken long to arrive, and access may have been revoked meanwhile.
     if authenticate::needs_quorum(route) {
         who = authenticate::with_access(app, route, who, &cx, Proof::ByQuorum).await?;
@@ -149,16 +168,12 @@ async fn read_body(app: &AppState, route: &Route, headers: &HeaderMap, body: &mu
         Some(read) => Ok(read),
         None => tokio::time::timeout(app.config.body_timeout, reading).await,
     };
-    let bytes = match read {
-        Ok(Ok(read)) => read.to_bytes(),
-        Ok(Err(_)) if length.is_none() => return Err(too_large()),
-        Ok(Err(_)) => return Err(HttpProblem::new(Code::MalformedRequest, "The body is incomplete.")),
-        Err(_) => return Err(HttpProblem::new(Code::RequestTimeout, "The body did not arrive in time.")),
-    };
-    if !bytes.is_empty() {
-        check_media_type(route.body_kind, headers)?;
+    match read {
+        Ok(Ok(read)) => Ok(read.to_bytes()),
+        Ok(Err(_)) if length.is_none() => Err(too_large()),
+        Ok(Err(_)) => Err(HttpProblem::new(Code::MalformedRequest, "The body is incomplete.")),
+        Err(_) => Err(HttpProblem::new(Code::RequestTimeout, "The body did not arrive in time.")),
     }
-    Ok(bytes)
 }
 
 fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {

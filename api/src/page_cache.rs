@@ -2,6 +2,7 @@
 //! memory by `route::page`.
 
 use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
 
 use axum::http::HeaderValue;
 use boxoffice_ledger::ids::EventId;
@@ -17,6 +18,10 @@ use crate::json::Expand;
 const MAPS_MAX: usize = 512;
 /// Other pages in the cache. Each has a few kB.
 const PAGES_MAX: usize = 8192;
+/// Responses of other shards in the cache. A tile of a join list has 1 MB.
+const FORWARDED_MAX: usize = 256;
+/// How long a node serves what it has got from another shard.
+pub const KEPT_FOR: Duration = Duration::from_millis(250);
 
 /// A representation of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -55,6 +60,8 @@ pub struct Rendered {
     pub until: Option<Timestamp>,
     /// The state that the page shows: log indexes of the catalog and of the event's group; 0 if it shows nothing from a group.
     pub shows: [u64; 2],
+    /// The age of that state, in milliseconds.
+    pub age_ms: u64,
 }
 
 /// A body in one content coding.
@@ -120,24 +127,35 @@ pub struct CachedPage {
     pub until: Option<Timestamp>,
     /// See [`Rendered`].
     pub shows: [u64; 2],
+    /// When it was rendered, and the age of its state then, in milliseconds.
+    pub age: (Instant, u64),
 }
 
 impl CachedPage {
     pub fn new(event: Arc<TrackedEvent>, rendered_at: Version, rendered: Rendered) -> Self {
-        let Rendered { body, version, public, until, shows } = rendered;
-        Self { event, rendered_at, body: Variants::new(body, version), public, until, shows }
+        let Rendered { body, version, public, until, shows, age_ms } = rendered;
+        Self { event, rendered_at, body: Variants::new(body, version), public, until, shows, age: (Instant::now(), age_ms) }
     }
+}
+
+/// A call to another shard, which all requests for the same page share.
+pub struct SharedResponse {
+    pub asked: Instant,
+    /// Headers and body; `None` if the response is not for everyone.
+    pub response: tokio::sync::OnceCell<Option<(axum::http::HeaderMap, Bytes)>>,
 }
 
 /// The rendered pages that a node keeps in memory.
 pub struct PageCache {
     maps: Cache<EventId, Arc<CachedPage>>,
     pages: Cache<(EventId, PageKind), Arc<CachedPage>>,
+    /// By the hash of what selects the response.
+    pub forwarded: Cache<blake3::Hash, Arc<SharedResponse>>,
 }
 
 impl Default for PageCache {
     fn default() -> Self {
-        Self { maps: Cache::new(MAPS_MAX), pages: Cache::new(PAGES_MAX) }
+        Self { maps: Cache::new(MAPS_MAX), pages: Cache::new(PAGES_MAX), forwarded: Cache::new(FORWARDED_MAX) }
     }
 }
 

@@ -10,6 +10,8 @@
 //!
 //! A page can also show a later state, if an entry was applied while it was rendered. The page records the state that it shows, and the
 //! response names the later of the two. A client that sends this revision to another node does not get an older state there.
+//!
+//! A node sees no changes of a sale in another shard. So it serves such a page only for a moment, and only for local reads.
 
 use std::sync::Arc;
 
@@ -18,10 +20,10 @@ use axum::response::Response;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::time::Timestamp;
 
-use crate::backend::{Context, Freshness, ReadPosition};
+use crate::backend::{Context, Freshness, Owner, ReadPosition};
 use crate::compression::Coding;
 use crate::headers;
-use crate::page_cache::{CachedPage, PageKind, Rendered};
+use crate::page_cache::{CachedPage, KEPT_FOR, PageKind, Rendered};
 use crate::response::HttpResult;
 use crate::state::AppState;
 
@@ -32,32 +34,39 @@ pub async fn cached(
     coding: Coding,
     event: EventId,
     kind: PageKind,
-    render: impl AsyncFnOnce() -> HttpResult<Rendered>,
+    render: impl AsyncFnOnce(Context) -> HttpResult<Rendered>,
 ) -> HttpResult {
     // This index must be read before the cache: see the module documentation.
     let reach = match cx.freshness {
         Freshness::Local => app.backend.read_position(event),
         _ => app.backend.fresh_read_position(cx, event).await?,
     };
+    let is_here = app.backend.holds(Owner::Event(event));
     let respond = |page: &CachedPage| {
         if let Some(from) = cx.from.filter(|_| page.public && matches!(kind, PageKind::Event(_) | PageKind::Shop(_))) {
             page.event.view(app.visitors.of(event, from));
         }
-        response(coding, kind, page, reach)
+        let age_ms = if is_here { reach.age_ms } else { page.age.1.saturating_add(page.age.0.elapsed().as_millis() as u64) };
+        response(coding, kind, page, ReadPosition { age_ms, ..reach })
     };
     let versions = app.hub.versions();
     let is_over = |until: Timestamp| until.0 <= app.config.now_us();
-    let is_current = |page: &Arc<CachedPage>| versions.current(&page.event) == page.rendered_at && !page.until.is_some_and(is_over);
+    let can_share = is_here || cx.freshness == Freshness::Local;
+    let is_current = |page: &Arc<CachedPage>| {
+        let is_recent = is_here || (can_share && page.age.0.elapsed() < KEPT_FOR);
+        is_recent && versions.current(&page.event) == page.rendered_at && !page.until.is_some_and(is_over)
+    };
     if let Some(page) = app.pages.get(event, kind).filter(is_current) {
         return Ok(respond(&page));
     }
     let tracked = versions.track(event);
-    let _turn = tracked.rendering.lock().await;
+    let _turn = if can_share { Some(tracked.rendering.lock().await) } else { None };
     if let Some(page) = app.pages.get(event, kind).filter(is_current) {
         return Ok(respond(&page));
     }
     let version = versions.current(&tracked);
-    let page = Arc::new(CachedPage::new(Arc::clone(&tracked), version, render().await?));
+    let cx = if is_here { Context { freshness: Freshness::Local, ..cx } } else { cx };
+    let page = Arc::new(CachedPage::new(Arc::clone(&tracked), version, render(cx).await?));
     if page.public {
         app.pages.put(event, kind, &page);
     }

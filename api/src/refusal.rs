@@ -80,6 +80,7 @@ pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem 
         Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, "Nothing happened. Please try again shortly.").after_ms(ms),
         Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, "Nothing happened. Please try again shortly.").after_ms(ms),
         Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),
+        Failure::Misrouted => HttpProblem::new(Code::Internal, "The request reached a node that does not have its data."),
         Failure::Gone => HttpProblem::new(Code::RevisionGone, "The cluster was restored from a backup after this revision."),
         Failure::ChangesGone(oldest) => {
             let oldest: Vec<Value> = oldest.iter().map(|place| place.to_string().into()).collect();

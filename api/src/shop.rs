@@ -63,7 +63,7 @@ impl<'a> Page<'a> {
     }
 
     async fn with_event(self, app: &AppState, cx: Context, event: EventId, coding: Coding) -> Response {
-        let render = async || {
+        let render = async |cx| {
             let found = app.backend.event(cx, None, event).await?;
             Ok(rendered(&found, self.html(app, Some(&found.value)).into_bytes()))
         };

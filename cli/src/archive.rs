@@ -9,6 +9,7 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
 use crate::connection::Connection;
+use crate::coverage::{self, Reached, Survey};
 use crate::exit;
 use crate::output::{Output, cell, table};
 
@@ -36,7 +37,8 @@ pub enum ArchiveCommand {
         #[command(flatten)]
         common: CommonArgs,
     },
-    /// Check every file on every named node against its hash. Exits with 8 if one is missing or damaged, with 9 if a node does not respond.
+    /// Check every file against its hash: on the named nodes, or on all if those lack a shard. Exits with 8 if a file is missing or
+    /// damaged, with 9 if a node does not respond.
     #[command(after_help = "Example:\n  boxoffice archive verify --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480")]
     Verify(CommonArgs),
     /// Like verify, and replace bad files from other nodes or from the backups.
@@ -85,30 +87,41 @@ const REPAIR: View = View {
     advice: "These nodes found no intact copy, or could not store it: their logs say which. See \"A file is lost\" in docs/archive.md.",
 };
 
-/// The responses of the named nodes.
+/// The responses of the nodes.
 #[derive(Default)]
 struct Responses {
     nodes: Vec<Value>,
     /// The endpoints that failed, with the reasons.
     failed: Vec<String>,
+    /// The groups that none of `nodes` holds.
+    missing_groups: Vec<u32>,
 }
 
-/// Asks each named node.
+/// Asks each node of the [`Survey`].
 ///
 /// # Errors
 /// When all of them fail.
 async fn ask_nodes(args: &CommonArgs, ask: impl AsyncFn(&Client) -> Result<Value, ClientError>) -> anyhow::Result<Responses> {
-    let (mut responses, mut last_error) = (Responses::default(), None);
-    for (endpoint, client) in args.connection.each()? {
-        match ask(&client).await {
-            Ok(response) => responses.nodes.push(response),
+    let survey = Survey::of(&args.connection).await?;
+    let failed = survey.failed.iter().map(|(endpoint, error)| format!("{endpoint}: {error}")).collect();
+    let (mut responses, mut responded, mut last_error) = (Responses { failed, ..Responses::default() }, Vec::new(), None);
+    for Reached { endpoint, client, status } in &survey.nodes {
+        match ask(client).await {
+            Ok(response) => {
+                responses.nodes.push(response);
+                responded.push(status);
+            }
             Err(error) => {
                 responses.failed.push(format!("{endpoint}: {error}"));
-                last_error = Some(error);
+                last_error = Some(anyhow::Error::from(error));
             }
         }
     }
-    last_error.filter(|_| responses.nodes.is_empty()).map_or(Ok(responses), |error| Err(error.into()))
+    match (last_error.filter(|_| responded.is_empty()), coverage::describe_missing(&survey.missing())) {
+        (Some(error), Some(missing)) => Err(error.context(missing)),
+        (Some(error), None) => Err(error),
+        (None, _) => Ok(Responses { missing_groups: coverage::missing(responded), ..responses }),
+    }
 }
 
 async fn status(args: &CommonArgs) -> anyhow::Result<ExitCode> {
@@ -149,7 +162,7 @@ async fn repair(args: &CommonArgs) -> anyhow::Result<ExitCode> {
 
 /// Prints a row for each node, and the files that they lack.
 fn report(args: &CommonArgs, responses: &Responses, view: &View) -> anyhow::Result<ExitCode> {
-    let (Responses { nodes, failed }, columns) = (responses, view.columns);
+    let (Responses { nodes, failed, missing_groups }, columns) = (responses, view.columns);
     let missing: Vec<(&Value, &Value)> =
         nodes.iter().flat_map(|node| list(&node["missing"]).iter().map(move |file| (node, file))).collect();
     if args.output == Output::Table {
@@ -164,14 +177,15 @@ fn report(args: &CommonArgs, responses: &Responses, view: &View) -> anyhow::Resu
             println!("node {} lacks {version} of {}: {}", node["node"], cell(&file["event"]), cell(&file["file"]));
         }
         failed.iter().for_each(|why| println!("no response from {why}"));
+        coverage::describe_missing(missing_groups).iter().for_each(|why| println!("not checked: {why}"));
     } else {
-        args.output.print_json(&json!({"object": "archive_report", "nodes": nodes, "failed": failed}));
+        args.output.print_json(&json!({"object": "archive_report", "nodes": nodes, "failed": failed, "missing_groups": missing_groups}));
     }
     if missing.iter().any(|(_, file)| file["needed"] == true) {
         eprintln!("{}", view.advice);
         return Ok(ExitCode::from(exit::VIOLATION));
     }
-    Ok(if failed.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::INCOMPLETE) })
+    Ok(if failed.is_empty() && missing_groups.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::INCOMPLETE) })
 }
 
 async fn move_event(args: &CommonArgs, event: EventId, action: &str) -> anyhow::Result<ExitCode> {

@@ -7,14 +7,17 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Finding, GroupCheck, NodeView};
-use boxoffice_api::client::{Client, ClientError};
+use anyhow::Context as _;
+use boxoffice_api::backend::{Finding, GroupCheck};
+use boxoffice_api::client::ClientError;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_raft::data_dir::{DataDir, Until};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::connection::Connection;
+use super::coverage::{self, Reached, Survey};
 use super::exit;
 use super::output::{Output, table};
 use boxoffice_node::inspect::check::{self, Cut};
@@ -29,7 +32,7 @@ const GROUP_MAX: Duration = Duration::from_secs(60);
 #[derive(Subcommand)]
 pub enum CheckCommand {
     /// Check the ledgers of all groups, on all nodes or in a stopped node's data directory. Exits with 8 if an invariant is broken, with 9
-    /// if a node could not be checked.
+    /// if a node or a group could not be checked.
     #[command(
         after_help = "Examples:\n  boxoffice check ledger --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480,http://10.0.0.3:7480\n  \
                       boxoffice check ledger --data-dir /var/lib/boxoffice --config /etc/boxoffice/node.toml -o json"
@@ -90,6 +93,10 @@ fn of_directory(dir: &std::path::Path, config: Option<&PathBuf>) -> anyhow::Resu
     let machines = Machines::replay(&dir, counts, Until::Committed, told)?;
     eprintln!("note: groups are not compared with each other, because one node's files lack the records in transit between them");
     let mut report = Report { cluster: dir.cluster().0.clone(), ..Report::default() };
+    let elsewhere: Vec<u32> = counts.all().filter(|group| !dir.shard().holds(*group)).map(|group| group.0).collect();
+    if !elsewhere.is_empty() {
+        report.unchecked.push(format!("{}: this directory has only shard {}", coverage::names(&elsewhere), dir.shard()));
+    }
     for found in check::all(&machines, counts, dir.node().0, Cut::Ragged) {
         report.take(found);
     }
@@ -97,39 +104,27 @@ fn of_directory(dir: &std::path::Path, config: Option<&PathBuf>) -> anyhow::Resu
 }
 
 async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
-    let mut report = Report::default();
-    let mut nodes: Vec<(Client, NodeView)> = Vec::new();
-    let mut last_error = None;
-    for (endpoint, client) in connection.each()? {
-        match client.status().await {
-            Ok(status) if nodes.iter().any(|(_, known)| known.node == status.node) => {}
-            Ok(status) => {
-                report.cluster.clone_from(&status.cluster);
-                nodes.push((client, status));
-            }
-            Err(error) => {
-                report.unchecked.push(format!("the node at {endpoint}: {error}"));
-                last_error = Some(error);
-            }
-        }
-    }
-    if let Some(error) = last_error.filter(|_| nodes.is_empty()) {
-        return Err(error.into());
-    }
-    if nodes.len() < 2 {
-        eprintln!("note: only one node was checked, so replicas were not compared; list all nodes with --endpoint");
-    }
-    let groups: Vec<u32> = nodes.first().map_or_else(Vec::new, |(_, node)| node.groups.iter().map(|group| group.group).collect());
-    for group in &groups {
-        match compare_replicas(&nodes, *group).await {
+    let survey = Survey::of(connection).await?;
+    let first = &survey.nodes.first().context("no node responds")?.status;
+    let (counts, mut report) = (coverage::counts(first), Report { cluster: first.cluster.clone(), ..Report::default() });
+    report.unchecked.extend(survey.failed.iter().map(|(endpoint, error)| format!("the node at {endpoint}: {error}")));
+    report.unchecked.extend(coverage::describe_missing(&survey.missing()));
+    let mut alone = Vec::new();
+    for GroupId(group) in counts.all() {
+        let holders: Vec<&Reached> = survey.nodes.iter().filter(|node| coverage::holds(&node.status, group)).collect();
+        alone.extend((holders.len() == 1).then_some(group));
+        match compare_replicas(&holders, group).await {
             Ok(looked) => report.add(looked),
             Err(why) => report.unchecked.push(format!("the replicas of group {group}: {why}")),
         }
     }
-    for (client, node) in &nodes {
-        for group in &groups {
-            eprintln!("node {}: group {group} of {}", node.node, groups.len());
-            match with_timeout(GROUP_MAX, client.check_group(*group)).await {
+    if !alone.is_empty() {
+        eprintln!("note: only one replica of {} is checked, so none is compared; list all nodes with --endpoint", coverage::names(&alone));
+    }
+    for Reached { client, status: node, .. } in &survey.nodes {
+        for group in node.groups.iter().map(|group| group.group) {
+            eprintln!("node {}: group {group} of {}", node.node, counts.all().count());
+            match with_timeout(GROUP_MAX, client.check_group(group)).await {
                 Ok(found) => report.take(found),
                 Err(ClientError::Unavailable(why)) => {
                     report.unchecked.push(format!("group {group} and later on node {}: {why}", node.node));
@@ -139,6 +134,7 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
             }
         }
     }
+    report.groups.sort_unstable();
     Ok(report)
 }
 
@@ -147,17 +143,17 @@ async fn with_timeout<T>(max: Duration, call: impl Future<Output = Result<T, Cli
     timeout(max, call).await.unwrap_or_else(|_| Err(ClientError::Unavailable(format!("no response within {} s", max.as_secs()))))
 }
 
-/// Compares the digests of a group on all nodes, at the last index that all have applied. Returns the reason when that is not possible.
-async fn compare_replicas(nodes: &[(Client, NodeView)], group: u32) -> Result<Finding, String> {
+/// Compares the digests of a group on its holders, at the last index that all have applied. Returns the reason when that is not possible.
+async fn compare_replicas(nodes: &[&Reached], group: u32) -> Result<Finding, String> {
     let mut looked = Finding::new("replicas", "all replicas of a group have the same digest at the same index");
     for number in 1..=TRIES {
         let mut index = u64::MAX;
-        for (client, _) in nodes {
+        for Reached { client, .. } in nodes {
             let status = client.status().await.map_err(|error| error.to_string())?;
             index = index.min(status.groups.iter().find(|line| line.group == group).map_or(0, |line| line.applied));
         }
         let mut digests = BTreeMap::new();
-        for (client, node) in nodes {
+        for Reached { client, status: node, .. } in nodes {
             match with_timeout(GROUP_MAX, client.digest(group, Some(index))).await {
                 Ok(digest) => drop(digests.insert(node.node, digest.digest)),
                 Err(ClientError::Refused { status: 404, .. }) if number < TRIES => {}

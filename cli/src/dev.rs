@@ -1,5 +1,5 @@
-//! `boxoffice dev`: a whole cluster on this machine. Three real node processes with their own ports and data directories, a sandbox
-//! provider for payments, and the events of the demo.
+//! `boxoffice dev`: a whole cluster on this machine. Three real node processes for each shard, with their own ports and data
+//! directories, a sandbox provider for payments, and the events of the demo.
 
 mod certificates;
 pub mod cluster;
@@ -31,8 +31,11 @@ pub struct DevArgs {
     /// Delete the data of earlier runs first.
     #[arg(long)]
     fresh: bool,
-    /// The first of seven ports: three for HTTP, three between nodes, one for the sandbox provider. If one is taken, the next free block is
-    /// used. 0 = any free ports.
+    /// Divide the events and accounts among this many shards, with three nodes each.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=4))]
+    shards: u16,
+    /// The first of a block of ports: one for each node's HTTP, one for each node's peers, one for the sandbox provider. If one is taken,
+    /// the next free block is used. 0 = any free ports.
     #[arg(long, default_value_t = 7480)]
     port: u16,
     /// Do not create the demo events.
@@ -61,7 +64,8 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         }
         std::fs::remove_dir_all(&args.data).with_context(|| format!("cannot remove {}", args.data.display()))?;
     }
-    let options = Options { insecure_peers: args.insecure_peers, single_organiser: args.single_organiser };
+    let options =
+        Options { shards: args.shards, insecure_peers: args.insecure_peers, single_organiser: args.single_organiser, is_compared: false };
     let mut cluster = LocalCluster::start(&args.data, args.port, options)?;
     let runtime = super::runtime(1)?;
     let outcome = runtime.block_on(async {
@@ -145,7 +149,11 @@ impl Ready<'_> {
 
     fn for_people(&self, took: Duration, verbose: bool) -> String {
         let (first, data) = (&self.urls[0], self.cluster.data.display());
-        let mut lines = vec![format!("boxoffice {}: three nodes and a sandbox for payments. No money moves.\n", env!("CARGO_PKG_VERSION"))];
+        let nodes = match self.cluster.configs[0].members[0].shard.count() {
+            1 => "three nodes".to_owned(),
+            shards => format!("{shards} shards of three nodes"),
+        };
+        let mut lines = vec![format!("boxoffice {}: {nodes} and a sandbox for payments. No money moves.\n", env!("CARGO_PKG_VERSION"))];
         lines.push(format!("  Shop   {first}/"));
         lines.extend(self.claim.map(|link| format!("  Admin  {link}")));
         lines.push(format!("  Mail   {data}/mail"));
@@ -163,7 +171,7 @@ impl Ready<'_> {
     fn details(&self) -> Vec<String> {
         let (data, provider) = (self.cluster.data.display(), self.cluster.provider.url());
         let mut lines: Vec<String> = self.urls.iter().map(|url| format!("  Node   {url}")).collect();
-        lines.push(format!("  Logs   {data}/n1.log, n2.log, n3.log, provider.log"));
+        lines.push(format!("  Logs   {data}/n1.log to n{}.log, provider.log", self.urls.len()));
         lines.extend(self.events.iter().map(|event| format!("  Event  {}  {}, {} seats", event.id, event.name, event.seats)));
         lines.push(format!("\n  The sandbox provider is at {provider}. Payment methods:"));
         let methods = METHODS.iter().filter(|method| method.token.starts_with("pm_test_"));

@@ -4,6 +4,7 @@ mod archive;
 mod cluster;
 mod deliveries;
 mod first_sale;
+mod groups;
 mod machine;
 mod payments;
 

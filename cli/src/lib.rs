@@ -8,6 +8,7 @@ mod completions;
 mod config;
 mod connection;
 mod context;
+mod coverage;
 mod demo;
 mod dev;
 mod doctor;
@@ -24,6 +25,7 @@ mod queue;
 mod replay;
 mod rush;
 mod sandbox;
+mod scale;
 mod serve;
 mod ticket;
 mod token;
@@ -80,7 +82,7 @@ enum Command {
     /// Create a cluster, show its status, add and remove nodes.
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
-    /// Benchmark a running cluster.
+    /// Benchmark a cluster.
     #[command(after_help = "Example:\n  boxoffice bench book --config node.toml --seats 50000 --clients 64,256")]
     Bench(boxoffice_bench::BenchArgs),
     /// Simulate an on-sale with millions of people, and check its result.
@@ -158,7 +160,7 @@ pub fn main() -> ExitCode {
         Command::Top(args) => top::run(&args),
         Command::Replay(args) => replay::run(&args),
         Command::Cluster(command) => cluster::run(command),
-        Command::Bench(args) => boxoffice_bench::run(&args),
+        Command::Bench(args) => boxoffice_bench::run(&args, scale::start),
         Command::Rush(args) => rush::run(&args),
         Command::Openapi => openapi(),
         Command::Backup(command) => backup::run(command),

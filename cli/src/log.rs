@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::connection::Connection;
 use super::output::Output;
 use boxoffice_node::inspect::describe;
-use boxoffice_node::inspect::machines::counts_of;
+use boxoffice_node::inspect::machines::kind_of;
 
 /// Entries per page.
 const PAGE: usize = 500;
@@ -74,8 +74,7 @@ fn of_directory(args: &ShowArgs, dir: &std::path::Path, lines: &mut Lines) -> an
     let config = args.config.as_ref().map(|path| boxoffice_node::settings::read(path)).transpose()?;
     let dir = DataDir::open(dir)?;
     let group = GroupId(args.group);
-    let kind = counts_of(&dir, config.map(|config| config.groups))?.kind(group);
-    let kind = kind.ok_or_else(|| anyhow::anyhow!("there is no group {}", args.group))?;
+    let kind = kind_of(&dir, config.map(|config| config.groups), group)?;
     let to = args.to.unwrap_or(u64::MAX);
     let mut next = args.from;
     loop {

@@ -51,6 +51,13 @@ pub fn table(head: &[&str], rows: &[Vec<String>]) -> String {
     std::iter::once(line(&head)).chain(rows).collect()
 }
 
+/// Like [`table`], but without the column that is named `hidden`.
+pub fn table_without(hidden: Option<&str>, head: &[&str], rows: &[Vec<String>]) -> String {
+    let shown: Vec<usize> = (0..head.len()).filter(|column| Some(head[*column]) != hidden).collect();
+    let rows: Vec<Vec<String>> = rows.iter().map(|row| shown.iter().filter_map(|column| row.get(*column).cloned()).collect()).collect();
+    table(&shown.iter().map(|column| head[*column]).collect::<Vec<_>>(), &rows)
+}
+
 /// Prints an object, one field per line. Fields of nested objects are named by their path.
 pub fn print_fields(value: &Value) {
     let mut fields = Vec::new();

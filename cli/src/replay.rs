@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{anyhow, ensure};
+use anyhow::ensure;
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::GroupId;
@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 
 use super::exit;
 use super::output::{Output, format_time, print_fields};
-use boxoffice_node::inspect::machines::{LedgerAt, counts_of, replay};
+use boxoffice_node::inspect::machines::{LedgerAt, kind_of, replay};
 
 /// Arguments.
 #[derive(Args)]
@@ -65,8 +65,7 @@ pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
     let config = args.config.as_ref().map(|path| boxoffice_node::settings::read(path)).transpose()?;
     let dir = DataDir::open(&args.data_dir)?;
     let group = GroupId(args.group);
-    let kind = counts_of(&dir, config.map(|config| config.groups))?.kind(group);
-    let kind = kind.ok_or_else(|| anyhow!("there is no group {}", args.group))?;
+    let kind = kind_of(&dir, config.map(|config| config.groups), group)?;
     let until = args.until.unwrap_or(Until::Committed);
     let mut result = match kind {
         GroupKind::Catalog => told(kind, group, &replay::<CatalogLedger>(&dir, group, until)?, CatalogLedger::at, of_catalog),

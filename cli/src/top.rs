@@ -19,6 +19,7 @@ use futures::future::join_all;
 
 use super::connection::Connection;
 use super::output::Output;
+use super::{coverage, exit};
 use frame::Frame;
 use sample::Sample;
 use screen::View;
@@ -39,18 +40,17 @@ pub struct TopArgs {
     output: Option<Output>,
 }
 
-/// Shows the live view, or prints one frame.
+/// Shows the live view, or prints one frame. A frame that lacks a group has the exit code of an incomplete check.
 ///
 /// # Errors
 /// When no node responds, or the terminal cannot be used.
 pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
-    let clients = args.connection.each()?;
     super::runtime(1)?.block_on(async {
         let every = Duration::from_secs(args.every);
+        let (clients, before, silent) = first_samples(&args.connection).await?;
         if args.output.is_none() && std::io::stdout().is_terminal() && std::io::stdin().is_terminal() {
-            return draw(&clients, every).await;
+            return draw(&clients, before, silent, every).await;
         }
-        let (before, _) = sample_nodes(&clients).await?;
         tokio::time::sleep(every).await;
         let (now, silent) = sample_nodes(&clients).await?;
         let frame = Frame::between(&before, &now).without(silent);
@@ -58,8 +58,25 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
             Some(Output::Table) => frame.lines("").iter().for_each(|line| println!("{line}")),
             output => output.unwrap_or(Output::Json).print_json(&frame.json()),
         }
-        Ok(ExitCode::SUCCESS)
+        let Some(missing) = coverage::describe_missing(&frame.missing_groups) else { return Ok(ExitCode::SUCCESS) };
+        eprintln!("the figures are incomplete: {missing}");
+        Ok(ExitCode::from(exit::INCOMPLETE))
     })
+}
+
+/// The nodes to watch, with the result of [`sample_nodes`]: the named nodes, or all members if those do not hold every group.
+async fn first_samples(connection: &Connection) -> anyhow::Result<(Vec<(String, Client)>, Vec<Sample>, Vec<String>)> {
+    let mut clients = connection.each()?;
+    let (samples, silent) = sample_nodes(&clients).await?;
+    let responding = clients.iter().filter(|(endpoint, _)| !silent.contains(endpoint));
+    let reached: Vec<_> = responding.zip(&samples).map(|((_, client), sample)| (client, &sample.node)).collect();
+    let others = coverage::other_members(connection, &clients, &reached).await?;
+    if others.is_empty() {
+        return Ok((clients, samples, silent));
+    }
+    clients.extend(others);
+    let (samples, silent) = sample_nodes(&clients).await?;
+    Ok((clients, samples, silent))
 }
 
 /// Samples of all nodes that respond, and the addresses of the others. An error when none responds.
@@ -83,8 +100,7 @@ async fn sample_nodes(clients: &[(String, Client)]) -> anyhow::Result<(Vec<Sampl
     }
 }
 
-async fn draw(clients: &[(String, Client)], every: Duration) -> anyhow::Result<ExitCode> {
-    let (mut before, silent) = sample_nodes(clients).await?;
+async fn draw(clients: &[(String, Client)], mut before: Vec<Sample>, silent: Vec<String>, every: Duration) -> anyhow::Result<ExitCode> {
     let mut terminal = Terminal::open()?;
     let mut view = View::default();
     let mut frame = Frame::between(&before, &before).without(silent);

@@ -10,7 +10,7 @@ use crate::archive::Archive;
 use crate::backup::Backup;
 use crate::beacon::Beacon;
 use crate::changes::{Changes, Webhooks};
-use crate::groups::GroupCounts;
+use crate::groups::{GroupCounts, Shard};
 use crate::ids::{ClusterName, NodeId};
 use crate::mail::{Mail, is_site};
 use crate::media::Media;
@@ -127,6 +127,9 @@ pub struct Member {
     pub peer: String,
     /// The node's address for clients, such as `http://host:port`.
     pub http: String,
+    /// The groups that the node holds, such as `1/2`. It never changes. Default: all.
+    #[serde(default, skip_serializing_if = "Shard::is_whole")]
+    pub shard: Shard,
 }
 
 /// Limits on callers. All are per node.
@@ -290,6 +293,23 @@ impl Config {
         self.members.iter().map(|member| (member.node, member.peer.clone())).collect()
     }
 
+    /// The founders' shards by node.
+    pub fn shards(&self) -> BTreeMap<NodeId, Shard> {
+        self.members.iter().map(|member| (member.node, member.shard)).collect()
+    }
+
+    /// The first event or user group that has no founder, or an even number of them.
+    fn founder_error(&self) -> Option<String> {
+        let founders = |group| self.members.iter().filter(|member| member.shard.holds(group)).count();
+        let group = self.groups.all().skip(1).take(128).find(|group| founders(*group) % 2 == 0)?;
+        Some(match founders(group) {
+            all if all == self.members.len() => {
+                format!("members: {all} nodes: use an odd number; one node more tolerates no more failures")
+            }
+            count => format!("members: {count} nodes hold group {group}: give each shard an odd number of nodes, such as three"),
+        })
+    }
+
     /// Whether this node is a founder of the cluster.
     pub fn is_founder(&self) -> bool {
         self.members.iter().any(|member| member.node == self.node)
@@ -328,7 +348,6 @@ impl Config {
             let url = member.http.strip_prefix("http://").or_else(|| member.http.strip_prefix("https://"));
             check(url.is_some(), format!("members: http = {:?} of node {}: write http://host:port", member.http, member.node.0));
         }
-        check(seen.len() % 2 == 1, format!("members: {} nodes: use an odd number; one node more tolerates no more failures", seen.len()));
         for (name, address) in [("http", Some(&self.http)), ("peer", Some(&self.peer)), ("probes", self.probes.as_ref())] {
             let Some(address) = address else { continue };
             check(has_port(address), format!("{name} = {address:?}: write host:port"));
@@ -357,6 +376,7 @@ impl Config {
             check(count <= 256, format!("threads.{name} = {count}: use at most 256, or 0 to derive it from the number of cores"));
         }
         check(raft.snapshot_entries >= 10, format!("raft.snapshot_entries = {}: use at least 10", raft.snapshot_entries));
+        found.extend(self.founder_error());
         found.extend(self.limits.errors());
         found.extend(self.site.errors());
         found.extend(self.mail.errors());

@@ -1,4 +1,7 @@
-//! The assignment of slots to groups. It is fixed when the cluster is created.
+//! The assignment of slots to groups, which is fixed when the cluster is created, and of groups to shards.
+
+use std::fmt;
+use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -33,6 +36,95 @@ pub struct GroupCounts {
     pub users: u32,
 }
 
+/// The groups that a node holds for its whole life: shard `i/n` has the catalog, and the groups `g` with `(g - 1) % n == i - 1`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Shard {
+    count: u32,
+    index: u32,
+}
+
+impl Shard {
+    /// Every group.
+    pub const WHOLE: Self = Self { index: 1, count: 1 };
+    /// The greatest `n`.
+    pub const COUNT_MAX: u32 = 64;
+
+    /// Shard `index/count`; `None` unless `1 <= index <= count <= 64`.
+    pub fn new(index: u32, count: u32) -> Option<Self> {
+        ((1..=count).contains(&index) && count <= Self::COUNT_MAX).then_some(Self { count, index })
+    }
+
+    /// The shard that was stored as this pair. Anything else, such as two zeros, stands for [`Shard::WHOLE`].
+    pub fn from_pair((index, count): (u32, u32)) -> Self {
+        Self::new(index, count).unwrap_or_default()
+    }
+
+    /// The shards `1/count` to `count/count`, which together have every group once.
+    pub fn all(count: u32) -> impl Iterator<Item = Self> + Clone {
+        (1..=count).filter_map(move |index| Self::new(index, count))
+    }
+
+    /// The `i` of `i/n`.
+    pub fn index(self) -> u32 {
+        self.index
+    }
+
+    /// The `n` of `i/n`.
+    pub fn count(self) -> u32 {
+        self.count
+    }
+
+    pub fn holds(self, group: GroupId) -> bool {
+        group.0.checked_sub(1).is_none_or(|place| place % self.count == self.index - 1)
+    }
+
+    pub(crate) fn is_whole(&self) -> bool {
+        *self == Self::WHOLE
+    }
+}
+
+impl Default for Shard {
+    fn default() -> Self {
+        Self::WHOLE
+    }
+}
+
+impl fmt::Display for Shard {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.index, self.count)
+    }
+}
+
+impl FromStr for Shard {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let shard = text.split_once('/').and_then(|(index, count)| Self::new(index.parse().ok()?, count.parse().ok()?));
+        shard.filter(|shard| shard.to_string() == text).ok_or("write a shard as i/n, such as 1/2, with i from 1 to n, and n at most 64")
+    }
+}
+
+impl TryFrom<String> for Shard {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        text.parse()
+    }
+}
+
+impl From<Shard> for String {
+    fn from(shard: Shard) -> Self {
+        shard.to_string()
+    }
+}
+
+impl From<Shard> for (u32, u32) {
+    fn from(shard: Shard) -> Self {
+        (shard.index, shard.count)
+    }
+}
+
 impl Default for GroupCounts {
     fn default() -> Self {
         Self { events: 8, users: 4 }
@@ -43,6 +135,11 @@ impl GroupCounts {
     /// Every group of the cluster, the catalog first.
     pub fn all(self) -> impl Iterator<Item = GroupId> {
         (0..=self.events + self.users).map(GroupId)
+    }
+
+    /// The groups of a shard, the catalog first.
+    pub fn of_shard(self, shard: Shard) -> impl Iterator<Item = GroupId> {
+        self.all().filter(move |group| shard.holds(*group))
     }
 
     /// The seat-ledger groups.
@@ -89,5 +186,16 @@ mod tests {
         }
         assert_eq!(counts.all().count(), 13);
         assert_eq!(counts.kind(GroupId(13)), None);
+    }
+
+    #[test]
+    fn a_shard_has_the_catalog_and_splits_into_two() {
+        let groups = |shard: &str| GroupCounts::default().of_shard(shard.parse().unwrap()).map(|group| group.0).collect::<Vec<_>>();
+        assert_eq!(groups("1/2"), [0, 1, 3, 5, 7, 9, 11]);
+        assert_eq!([groups("1/4"), groups("3/4")], [[0, 1, 5, 9], [0, 3, 7, 11]]);
+        assert_eq!((groups("1/1").len(), groups("13/13")), (13, vec![0]));
+        for wrong in ["", "1", "0/2", "3/2", "1/0", "1/65", "+1/2", "01/2", "1/2/3"] {
+            assert!(wrong.parse::<Shard>().is_err(), "{wrong}");
+        }
     }
 }

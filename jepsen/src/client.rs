@@ -80,6 +80,11 @@ impl Http {
         Ok(Self(builder().timeout(RESPONSE_MAX).connect_timeout(Duration::from_secs(2)).build()?))
     }
 
+    /// The body of a successful GET request, as text.
+    pub async fn text(&self, url: String) -> Option<String> {
+        self.0.get(url).send().await.ok()?.error_for_status().ok()?.text().await.ok()
+    }
+
     /// Sends a request once.
     pub async fn send(&self, request: &Request<'_>) -> CallResult {
         let is_read = request.method == Method::GET;

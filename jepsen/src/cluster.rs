@@ -2,6 +2,7 @@
 //! the command line. Each node has its own folder.
 
 mod members;
+mod shards;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -19,6 +20,7 @@ use crate::client::{CallResult, Http, Request};
 use crate::links::Links;
 use crate::namespaces::{self, Namespaces};
 use crate::net::{Net, Network};
+use crate::shard::{EVENT_GROUPS, Shard, USER_GROUPS};
 pub use members::is_test_build;
 
 /// The timeout until a node is ready.
@@ -35,8 +37,10 @@ pub struct Options {
     pub binary: PathBuf,
     /// The folder for all files.
     pub folder: PathBuf,
-    /// The number of founding nodes: 3 or 5.
+    /// The number of founding nodes of each shard: 3 or 5.
     pub nodes: u64,
+    /// The number of shards. The founders take turns: with two, the odd nodes have the first.
+    pub shards: u64,
     /// The number of nodes that can join later.
     pub spares: u64,
     /// The nodes' data directories, if they are not in their folders.
@@ -83,6 +87,8 @@ pub struct Cluster {
     admin: String,
     /// The current members.
     members: Mutex<Vec<u64>>,
+    /// The shard of each node that has founded or joined the cluster, in the order of their numbers.
+    shards: Mutex<Vec<Shard>>,
 }
 
 impl Cluster {
@@ -91,12 +97,13 @@ impl Cluster {
     /// # Errors
     /// When a command fails or a node does not get ready. The error contains the end of its log.
     pub async fn start(options: Options) -> anyhow::Result<Self> {
-        let slots = options.nodes + options.spares;
+        let founders = options.nodes * options.shards;
+        let slots = founders + options.spares;
         let (addresses, provider_at, namespaces) = allocate_addresses(&options, slots)?;
-        let peers: BTreeMap<u64, SocketAddr> = (1..=options.nodes).zip(addresses.iter().map(|[_, peer]| *peer)).collect();
+        let peers: BTreeMap<u64, SocketAddr> = (1..).zip(addresses.iter().map(|[_, peer]| *peer)).collect();
         let network = match namespaces {
             Some(namespaces) => Network::Namespaces(namespaces),
-            None => Network::Links(Links::open(&peers, options.seed).await?),
+            None => Network::Links(Links::open(&peers, founders, options.seed).await?),
         };
         let files = options.folder.join("cluster");
         fs::create_dir_all(&files)?;
@@ -117,11 +124,12 @@ impl Cluster {
             let [http, peer] = addresses[node as usize - 1];
             nodes.push(Node { folder, data, http, peer, child: Mutex::new(None) });
         }
-        let (provider, members) = (Mutex::new(None), Mutex::new((1..=options.nodes).collect()));
-        let (operator, admin) = (String::new(), String::new());
-        let mut cluster = Self { options, nodes, provider, provider_at, network, http: Http::new()?, operator, admin, members };
+        let (provider, members) = (Mutex::new(None), Mutex::new((1..=founders).collect()));
+        let shards = Mutex::new(Shard::all(options.shards).cycle().take(founders as usize).collect());
+        let (operator, admin, http) = (String::new(), String::new(), Http::new()?);
+        let mut cluster = Self { options, nodes, provider, provider_at, network, http, operator, admin, members, shards };
         for node in 1..=slots {
-            fs::write(cluster.config(node), cluster.configuration(node, &peers, &files))?;
+            fs::write(cluster.config(node), cluster.configuration(node, &files))?;
         }
         cluster.operator = cluster.token("operator", None)?;
         cluster.admin = cluster.token("admin", None)?;
@@ -134,7 +142,7 @@ impl Cluster {
         Ok(cluster)
     }
 
-    fn configuration(&self, node: u64, peers: &BTreeMap<u64, SocketAddr>, files: &Path) -> String {
+    fn configuration(&self, node: u64, files: &Path) -> String {
         let own = self.node(node);
         let file = |name: &str| files.join(name).display().to_string();
         let mut text = format!(
@@ -144,14 +152,9 @@ impl Cluster {
             own.peer,
             file("secret")
         );
-        for other in peers.keys() {
-            // Each node reaches the others through its own links.
-            let link = match &self.network {
-                Network::Links(links) => links.address(node, *other),
-                Network::Namespaces(_) => None,
-            };
-            let peer = link.unwrap_or(peers[other]);
-            let _ = write!(text, "[[members]]\nnode = {other}\npeer = \"{peer}\"\nhttp = \"http://{}\"\n\n", self.node(*other).http);
+        for other in 1..=self.size() {
+            let (peer, http, shard) = (self.peer_address(node, other), self.url(other), self.shard(other));
+            let _ = write!(text, "[[members]]\nnode = {other}\npeer = \"{peer}\"\nhttp = \"{http}\"\nshard = \"{shard}\"\n\n");
         }
         let certificates = files.join("certificates");
         let pem = |name: String| certificates.join(name).display().to_string();
@@ -162,7 +165,7 @@ impl Cluster {
             pem(format!("n{node}.pem")),
             pem(format!("n{node}.key"))
         );
-        text.push_str("[groups]\nevents = 2\nusers = 2\n\n");
+        let _ = write!(text, "[groups]\nevents = {EVENT_GROUPS}\nusers = {USER_GROUPS}\n\n");
         let networks = r#"["127.0.0.0/8", "10.77.0.0/16"]"#;
         text.push_str(&format!("[limits]\nexempt = {networks}\nmetrics_readers = {networks}\nuser_per_minute = 1000000\n\n"));
         let (entries, kept) = (self.options.snapshot_entries, self.options.snapshot_entries / 4);
@@ -182,12 +185,16 @@ impl Cluster {
 
     /// The number of founding nodes.
     pub fn size(&self) -> u64 {
-        self.options.nodes
+        self.options.nodes * self.options.shards
     }
 
-    /// The members that network faults can reach. Links exist only between founding nodes.
-    pub fn linked(&self) -> Vec<u64> {
-        self.nodes().into_iter().filter(|node| *node <= self.size() || self.network.reaches_everybody()).collect()
+    /// The address at which one node reaches another: that of their link, if they have one.
+    fn peer_address(&self, from: u64, to: u64) -> SocketAddr {
+        let link = match &self.network {
+            Network::Links(links) => links.address(from, to),
+            Network::Namespaces(_) => None,
+        };
+        link.unwrap_or(self.node(to).peer)
     }
 
     /// A node's base URL.
@@ -260,7 +267,11 @@ impl Cluster {
         if self.options.crashes {
             command.env("BOXOFFICE_CRASH", format!("@{}", self.crash_file(node).display()));
         }
-        *lock(&self.node(node).child) = Some(command.spawn().context("cannot start a node")?);
+        let child = command.spawn().context("cannot start a node")?;
+        if let Network::Links(links) = &self.network {
+            links.set_process(node, child.id());
+        }
+        *lock(&self.node(node).child) = Some(child);
         Ok(())
     }
 
@@ -343,6 +354,12 @@ impl Cluster {
         }
     }
 
+    /// The value of a node's counter without labels, if it reports one.
+    pub async fn counter(&self, node: u64, name: &str) -> Option<u64> {
+        let metrics = self.http.text(format!("{}/metrics", self.url(node))).await?;
+        metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok())
+    }
+
     /// An operator's access token.
     pub fn operator(&self) -> &str {
         &self.operator
@@ -352,7 +369,7 @@ impl Cluster {
     pub async fn leader(&self, group: u64) -> Option<u64> {
         // A partitioned node may still consider itself the leader. The newest term is right.
         let mut newest = None;
-        for node in self.nodes() {
+        for node in self.holders(group) {
             let Some(status) = self.get_as_operator(node, "/status").await else { continue };
             let leads = |line: &&Value| line["group"].as_u64() == Some(group) && line["role"] == "leader";
             let term = status["groups"].as_array().into_iter().flatten().find(leads).map(|line| line["term"].as_u64().unwrap_or(0));

@@ -58,6 +58,7 @@ impl Setting {
             binary: self.binary.clone(),
             folder: folder.canonicalize()?,
             nodes: self.nodes,
+            shards: 1,
             spares: 0,
             data: Vec::new(),
             seed: self.seed,

@@ -70,8 +70,8 @@ pub struct Record {
 pub const NEMESIS: u64 = u64::MAX;
 
 /// Operations that only read. The first is linearizable. The others return the state of any node.
-pub const LOOKS: [&str; 13] =
-    ["read", "search", "show", "frame", "final", "caught", "as_of", "owned", "members", "pass", "queue", "record", "order"];
+pub const LOOKS: [&str; 14] =
+    ["read", "search", "show", "frame", "final", "caught", "as_of", "owned", "members", "pass", "queue", "record", "order", "outage"];
 
 impl Record {
     /// Whether it belongs to an operation that changes the cluster's state.

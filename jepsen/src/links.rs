@@ -1,16 +1,23 @@
 //! The network between the nodes, without root. For each directed pair of nodes there is a TCP proxy, which can cut, delay or reset
 //! connections. TCP preserves the order within a connection, so packet loss is simulated by resets.
+//!
+//! A node's configuration can give each founder its own address, but a node that joins has one address for all. Its proxy finds out which
+//! process has connected.
+
+mod owner;
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::draw::Draw;
@@ -28,34 +35,45 @@ pub struct Link {
     pub reset_permille: u64,
 }
 
-/// All directed links between the nodes.
-#[derive(Clone)]
+/// All directed links between the nodes. Dropping them closes their ports.
 pub struct Links {
-    states: Arc<BTreeMap<(u64, u64), watch::Sender<Link>>>,
-    addresses: Arc<BTreeMap<(u64, u64), SocketAddr>>,
+    routes: Arc<Routes>,
+    addresses: BTreeMap<(u64, u64), SocketAddr>,
+    _proxies: JoinSet<()>,
     /// Chunks that were affected by a fault. They prove that faults took effect.
     touched: Arc<AtomicU64>,
 }
 
+struct Routes {
+    ways: BTreeMap<(u64, u64), Way>,
+    /// The newest process of each node.
+    processes: Mutex<BTreeMap<u64, u32>>,
+}
+
 impl Links {
-    /// Opens a link from each node to each other one. `peers` are the real addresses.
+    /// Opens a link from each node to each other one. `peers` are the real addresses, and the first `founders` nodes found the cluster.
     ///
     /// # Errors
     /// When no port is available.
-    pub async fn open(peers: &BTreeMap<u64, SocketAddr>, seed: u64) -> anyhow::Result<Self> {
-        let (mut states, mut addresses) = (BTreeMap::new(), BTreeMap::new());
+    pub async fn open(peers: &BTreeMap<u64, SocketAddr>, founders: u64, seed: u64) -> anyhow::Result<Self> {
+        let (mut ways, mut addresses, mut listeners) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         let touched = Arc::new(AtomicU64::new(0));
-        for from in peers.keys() {
-            for (to, target) in peers.iter().filter(|(to, _)| *to != from) {
-                let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
-                addresses.insert((*from, *to), listener.local_addr()?);
-                let state = watch::Sender::new(Link::default());
-                let draw = Arc::new(Mutex::new(Draw::of(seed, "link", from * 100 + to)));
-                tokio::spawn(serve(listener, *target, Way { state: state.clone(), touched: touched.clone(), draw }));
-                states.insert((*from, *to), state);
+        for &from in peers.keys() {
+            for &to in peers.keys().filter(|to| **to != from) {
+                let listener = match listeners.entry(((to <= founders).then_some(from), to)) {
+                    Entry::Occupied(shared) => shared.into_mut(),
+                    Entry::Vacant(free) => free.insert(TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?),
+                };
+                addresses.insert((from, to), listener.local_addr()?);
+                let draw = Mutex::new(Draw::of(seed, "link", from * 100 + to));
+                ways.insert((from, to), Way { state: watch::Sender::new(Link::default()), touched: touched.clone(), draw });
             }
         }
-        Ok(Self { states: Arc::new(states), addresses: Arc::new(addresses), touched })
+        let (routes, mut proxies) = (Arc::new(Routes { ways, processes: Mutex::default() }), JoinSet::new());
+        for ((from, to), listener) in listeners {
+            proxies.spawn(routes.clone().serve(listener, from, (to, peers[&to])));
+        }
+        Ok(Self { routes, addresses, _proxies: proxies, touched })
     }
 
     /// The address at which `from` reaches `to`.
@@ -63,17 +81,22 @@ impl Links {
         self.addresses.get(&(from, to)).copied()
     }
 
+    /// Tells the proxies which process a node has now.
+    pub fn set_process(&self, node: u64, pid: u32) {
+        self.routes.processes.lock().unwrap_or_else(PoisonError::into_inner).insert(node, pid);
+    }
+
     /// Sets the faults of a link.
     pub fn set(&self, from: u64, to: u64, link: Link) {
-        if let Some(state) = self.states.get(&(from, to)) {
-            state.send_replace(link);
+        if let Some(way) = self.routes.ways.get(&(from, to)) {
+            way.state.send_replace(link);
         }
     }
 
     /// Removes the faults of all links.
     pub fn heal(&self) {
-        self.states.values().for_each(|state| {
-            state.send_replace(Link::default());
+        self.routes.ways.values().for_each(|way| {
+            way.state.send_replace(Link::default());
         });
     }
 
@@ -83,16 +106,37 @@ impl Links {
     }
 }
 
-#[derive(Clone)]
+impl Routes {
+    /// Accepts the connections to a node: those of `from`, or of all nodes.
+    async fn serve(self: Arc<Self>, listener: TcpListener, from: Option<u64>, (to, target): (u64, SocketAddr)) {
+        while let Ok((near, _)) = listener.accept().await {
+            let routes = self.clone();
+            tokio::spawn(async move {
+                let from = if from.is_some() { from } else { routes.caller(&near).await };
+                if let Some(way) = from.and_then(|from| routes.ways.get(&(from, to))) {
+                    forward(near, target, way).await;
+                }
+            });
+        }
+    }
+
+    /// The node that has opened a connection.
+    async fn caller(&self, near: &TcpStream) -> Option<u64> {
+        let (from, to) = (near.peer_addr().ok()?.port(), near.local_addr().ok()?.port());
+        let processes = Vec::from_iter(self.processes.lock().unwrap_or_else(PoisonError::into_inner).clone());
+        tokio::task::spawn_blocking(move || owner::owner(&processes, from, to)).await.ok()?
+    }
+}
+
 struct Way {
     state: watch::Sender<Link>,
     touched: Arc<AtomicU64>,
-    draw: Arc<Mutex<Draw>>,
+    draw: Mutex<Draw>,
 }
 
 impl Way {
     fn below(&self, end: u64) -> u64 {
-        self.draw.lock().unwrap_or_else(std::sync::PoisonError::into_inner).below(end)
+        self.draw.lock().unwrap_or_else(PoisonError::into_inner).below(end)
     }
 
     /// Waits while the link is cut.
@@ -106,18 +150,13 @@ impl Way {
     }
 }
 
-async fn serve(listener: TcpListener, target: SocketAddr, way: Way) {
-    while let Ok((near, _)) = listener.accept().await {
-        let way = way.clone();
-        tokio::spawn(async move {
-            way.wait_while_cut().await;
-            let Ok(far) = TcpStream::connect(target).await else { return };
-            let _ = (near.set_nodelay(true), far.set_nodelay(true));
-            let ((near_read, near_write), (far_read, far_write)) = (near.into_split(), far.into_split());
-            // Both directions belong to calls of one node: a cut link blocks its requests and the responses to them.
-            tokio::join!(pump(near_read, far_write, &way), pump(far_read, near_write, &way));
-        });
-    }
+async fn forward(near: TcpStream, target: SocketAddr, way: &Way) {
+    way.wait_while_cut().await;
+    let Ok(far) = TcpStream::connect(target).await else { return };
+    let _ = (near.set_nodelay(true), far.set_nodelay(true));
+    let ((near_read, near_write), (far_read, far_write)) = (near.into_split(), far.into_split());
+    // Both directions belong to calls of one node: a cut link blocks its requests and the responses to them.
+    tokio::join!(pump(near_read, far_write, way), pump(far_read, near_write, way));
 }
 
 /// Forwards chunks in order, each at its scheduled time.
@@ -180,15 +219,23 @@ mod tests {
 
     #[tokio::test]
     async fn a_cut_link_passes_nothing_until_it_is_healed() {
-        let peers = BTreeMap::from([(1, echo().await), (2, echo().await)]);
-        let links = Links::open(&peers, 1).await.unwrap();
-        let mut stream = TcpStream::connect(links.address(1, 2).unwrap()).await.unwrap();
+        let peers = BTreeMap::from([(1, echo().await), (2, echo().await), (3, echo().await)]);
+        let links = Links::open(&peers, 2, 1).await.unwrap();
+        links.set_process(1, std::process::id());
+        assert_cut_and_healed(&links, 2).await;
+        // Node 3 is no founder, so its proxy has to recognize the caller.
+        assert_cut_and_healed(&links, 3).await;
+    }
+
+    async fn assert_cut_and_healed(links: &Links, to: u64) {
+        let before = links.affected_count();
+        let mut stream = TcpStream::connect(links.address(1, to).unwrap()).await.unwrap();
         let mut byte = [0; 1];
         stream.write_all(b"a").await.unwrap();
         stream.read_exact(&mut byte).await.unwrap();
-        links.set(1, 2, Link { is_cut: true, ..Link::default() });
+        links.set(1, to, Link { is_cut: true, ..Link::default() });
         stream.write_all(b"b").await.unwrap();
-        while links.affected_count() == 0 {
+        while links.affected_count() == before {
             tokio::task::yield_now().await;
         }
         assert!(tokio::time::timeout(Duration::from_millis(50), stream.read_exact(&mut byte)).await.is_err());

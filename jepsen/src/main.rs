@@ -43,6 +43,8 @@ enum Command {
                             jepsen run --workload live --faults kill,rolling-restart\n  \
                             jepsen run --workload queue --faults kill-leader,isolate-leader,power-cut\n  \
                             jepsen run --workload membership --faults grow-and-shrink,replace-killed,replace-wiped --time 120\n  \
+                            jepsen run --workload sale --shards 2 --faults kill-shard,isolate-shard,kill-leader\n  \
+                            jepsen run --workload sale --faults grow,kill-leader,halves --time 180\n  \
                             jepsen run --workload seat --net namespaces --faults halves,one-way,client-cut,lossy-links")]
     Run(RunArgs),
     /// Run a suite of workloads and faults, a minute each, and a long run with mixed faults. Continues an interrupted suite.
@@ -77,9 +79,12 @@ struct RunArgs {
     /// Seed of all random choices.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Number of nodes.
+    /// Number of nodes of each shard.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u64).range(3..=5))]
     nodes: u64,
+    /// Number of shards.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=2))]
+    shards: u64,
     /// Number of clients.
     #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u64).range(1..=1000))]
     clients: u64,
@@ -208,6 +213,7 @@ fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
         time: Duration::from_secs(args.time),
         seed: args.seed,
         nodes: args.nodes,
+        shards: args.shards,
         clients: args.clients,
         rate: args.rate.unwrap_or(args.workload.rate()),
         fault_lasts: Duration::from_secs_f64(args.fault_lasts),

@@ -48,8 +48,8 @@ impl Network {
         }
     }
 
-    /// Whether faults also reach clients and nodes that joined later.
-    pub fn reaches_everybody(&self) -> bool {
+    /// Whether faults also reach clients.
+    pub fn reaches_clients(&self) -> bool {
         matches!(self, Self::Namespaces(_))
     }
 }

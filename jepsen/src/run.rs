@@ -18,10 +18,12 @@ use crate::draw::Draw;
 use crate::history::{Kind, NEMESIS, Record};
 use crate::nemesis::archive::Archiver;
 use crate::nemesis::money::MoneyFaults;
-use crate::nemesis::{Fault, InjectedFault, Nemesis};
+use crate::nemesis::{Fault, InjectedFault, Nemesis, grow};
 use crate::net::Net;
+use crate::probes::Probes;
 use crate::recorder::Recorder;
 use crate::workload::buyer::Shared;
+use crate::workload::membership::record_registry;
 use crate::workload::seat::Behaviour;
 use crate::workload::setup::position_of;
 use crate::workload::{Work, Workload};
@@ -47,7 +49,10 @@ pub struct Plan {
     pub time: Duration,
     /// The seed of all random choices.
     pub seed: u64,
+    /// The number of nodes of each shard.
     pub nodes: u64,
+    /// The number of shards at the start.
+    pub shards: u64,
     pub clients: u64,
     /// Expected operations per second without faults. A much slower run is void.
     pub rate: f64,
@@ -59,6 +64,24 @@ pub struct Plan {
     pub environment: Vec<(String, String)>,
     /// The kind of network between the nodes.
     pub net: Net,
+}
+
+impl Plan {
+    /// Whether the fault `grow` is injected.
+    pub fn grows(&self) -> bool {
+        self.faults.contains(&Fault::Grow) && self.shards == 1
+    }
+
+    /// The number of nodes that can join.
+    fn spares(&self) -> u64 {
+        if self.grows() {
+            self.nodes * (grow::SHARDS + 1)
+        } else if self.faults.iter().any(|fault| fault.changes_members()) {
+            (2 + self.time.as_secs() / 10).min(SPARES_MAX)
+        } else {
+            0
+        }
+    }
 }
 
 /// The result of a run.
@@ -100,28 +123,36 @@ pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
         processes: AtomicU64::new(0),
     });
     let work = plan.workload.open(plan, &shared).await.context("cannot prepare the workload")?;
-    let missing = |fault: &Fault| fault.why_unavailable(&cluster, disks.len());
+    let missing = |fault: &Fault| fault.why_unavailable(&cluster, disks.len(), plan.grows());
     let skipped = plan.faults.iter().filter_map(|fault| Some(format!("{}: {}", fault.name(), missing(fault)?))).collect();
     let faults: Vec<Fault> = plan.faults.iter().copied().filter(|fault| missing(fault).is_none()).collect();
     let nemesis = Nemesis {
         cluster: &cluster,
         recorder: &recorder,
+        shared: &shared,
         draw: Draw::of(plan.seed, "nemesis", 0),
+        event: work.event(),
+        grows: plan.grows(),
         group: position_of(&cluster, work.event()).await.map_or(1, |position| u64::from(position.group)),
         lasts: plan.fault_lasts,
         lost: Vec::new(),
         disks,
         provider_settings: json!({}),
     };
+    let probes = if plan.grows() { Some(Probes::open(&shared).await.context("cannot prepare the probes")?) } else { None };
     let stop = Arc::new(AtomicBool::new(false));
     let begun = recorder.now();
     let clients = clients(plan, &work, &shared, &stop);
-    let (struck, lost, disks) = inject_faults(plan, nemesis, &faults, Archiver::new(&shared, plan, work.past_events())).await?;
+    let injected = inject_faults(plan, nemesis, &faults, Archiver::new(&shared, plan, work.past_events()), probes).await;
     stop.store(true, Relaxed);
+    let (struck, lost, disks) = injected?;
     for client in clients {
         client.await.context("a client panicked")?;
     }
     let mut verdict = recover_and_read(&shared, work.as_ref(), &lost).await?;
+    if plan.grows() && plan.workload != Workload::Membership {
+        record_registry(&shared).await;
+    }
     let records = recorder.records();
     verdict.add(plan.workload.check_history(&records));
     let members: Vec<u64> = cluster.nodes().into_iter().filter(|node| !lost.contains(node)).collect();
@@ -140,18 +171,18 @@ fn disks(plan: &Plan) -> anyhow::Result<Vec<Disk>> {
     if !plan.faults.iter().any(needs) || Disk::why_unavailable().is_some() {
         return Ok(Vec::new());
     }
-    (1..=plan.nodes).map(|node| Disk::create(&plan.store, &format!("d{node}"), DISK_MIB)).collect()
+    (1..=plan.nodes * plan.shards + plan.spares()).map(|node| Disk::create(&plan.store, &format!("d{node}"), DISK_MIB)).collect()
 }
 
 fn options(plan: &Plan, disks: &[Disk]) -> Options {
     let wants = |wanted: fn(&Fault) -> bool| plan.faults.iter().any(wanted);
     let lies = wants(|fault| matches!(fault, Fault::ClockJump | Fault::ClockDrift | Fault::WrongClocks));
-    let joins = wants(|fault| fault.changes_members());
     Options {
         binary: plan.binary.clone(),
         folder: plan.store.clone(),
         nodes: plan.nodes,
-        spares: if joins { (2 + plan.time.as_secs() / 10).min(SPARES_MAX) } else { 0 },
+        shards: plan.shards,
+        spares: plan.spares(),
         data: disks.iter().map(Disk::data).collect(),
         seed: plan.seed,
         environment: plan.environment.clone(),
@@ -203,32 +234,42 @@ async fn inject_faults(
     mut nemesis: Nemesis<'_>,
     faults: &[Fault],
     mut archiver: Archiver,
+    probes: Option<Probes>,
 ) -> anyhow::Result<(Vec<InjectedFault>, Vec<u64>, Vec<Disk>)> {
     let end = tokio::time::Instant::now() + plan.time;
     tokio::time::sleep(CALM.min(plan.time)).await;
     let (of_money, mut others): (Vec<Fault>, Vec<Fault>) = faults.iter().partition(|fault| fault.is_of_money());
-    others.retain(|fault| *fault != Fault::ArchiveNow);
+    others.retain(|fault| !matches!(fault, Fault::ArchiveNow | Fault::Grow));
     let mut money = MoneyFaults::start(nemesis.cluster, nemesis.recorder, of_money, Draw::of(plan.seed, "money", 0)).await?;
     nemesis.provider_settings = money.settings.clone();
-    let in_turn = tokio::select! {
-        struck = inject_in_turn(plan, &mut nemesis, &others, end) => struck?,
+    let is_growing = AtomicBool::new(probes.is_some());
+    let growth = async {
+        let Some(probes) = &probes else { return Ok(Vec::new()) };
+        let grown = grow::grow(probes, end).await.context("cannot inject the fault grow")?;
+        is_growing.store(false, Relaxed);
+        Ok(vec![grown])
+    };
+    let (grown, in_turn) = tokio::select! {
+        struck = futures::future::try_join(growth, inject_in_turn(plan, &mut nemesis, &others, end, &is_growing)) => struck?,
         never = money.act() => match never {},
         never = archiver.act() => match never {},
     };
     let archived = Vec::from_iter(faults.contains(&Fault::ArchiveNow).then(|| archiver.report()));
-    Ok(([money.stop().await?, archived, in_turn].concat(), nemesis.lost, nemesis.disks))
+    Ok(([money.stop().await?, archived, grown, in_turn].concat(), nemesis.lost, nemesis.disks))
 }
 
-/// Injects one fault after the other until `end`.
+/// Injects one fault after the other until `end`, and for as long as the cluster grows.
 async fn inject_in_turn(
     plan: &Plan,
     nemesis: &mut Nemesis<'_>,
     faults: &[Fault],
     end: tokio::time::Instant,
+    is_growing: &AtomicBool,
 ) -> anyhow::Result<Vec<InjectedFault>> {
     let mut struck = Vec::new();
     let mut turn: Vec<Fault> = Vec::new();
-    while faults.iter().any(|fault| nemesis.can_inject(*fault)) && tokio::time::Instant::now() + plan.fault_lasts < end {
+    let has_time = || is_growing.load(Relaxed) || tokio::time::Instant::now() + plan.fault_lasts < end;
+    while faults.iter().any(|fault| nemesis.can_inject(*fault)) && has_time() {
         if turn.is_empty() {
             turn = faults.to_vec();
             nemesis.draw.shuffle(&mut turn);
@@ -263,7 +304,7 @@ fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, st
     }
     let valid = if verdict.anomalies.is_empty() && !void.is_empty() { "void" } else { verdict.word() };
     let faults = struck.iter().map(|struck| {
-        let back = crate::store::recovery_seconds(records, struck);
+        let back = struck.without_writes.map(|gap| gap.as_secs_f64()).or_else(|| crate::store::recovery_seconds(records, struck));
         json!({"fault": struck.fault.name(), "from_s": struck.from as f64 / 1e9, "to_s": struck.to as f64 / 1e9, "note": struck.note,
                "without_service_s": back, "looks": check::read_availability::within(records, struck.from, struck.to).json()})
     });

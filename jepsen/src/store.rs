@@ -33,7 +33,7 @@ fn test(plan: &Plan) -> Value {
     let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
     json!({
         "workload": plan.workload.name(), "faults": faults, "time_s": plan.time.as_secs(), "seed": plan.seed, "nodes": plan.nodes,
-        "clients": plan.clients, "rate": plan.rate, "environment": plan.environment, "again": repeat_command(plan),
+        "shards": plan.shards, "clients": plan.clients, "rate": plan.rate, "environment": plan.environment, "again": repeat_command(plan),
     })
 }
 
@@ -42,8 +42,9 @@ pub fn repeat_command(plan: &Plan) -> String {
     let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
     let net = if plan.net == Net::Namespaces { " --net namespaces" } else { "" };
     let faults = if faults.is_empty() { String::new() } else { format!(" --faults {}", faults.join(",")) };
+    let shards = if plan.shards == 1 { String::new() } else { format!(" --shards {}", plan.shards) };
     format!(
-        "jepsen run --workload {}{faults}{net} --time {} --seed {} --nodes {}",
+        "jepsen run --workload {}{faults}{net}{shards} --time {} --seed {} --nodes {}",
         plan.workload.name(),
         plan.time.as_secs(),
         plan.seed,

@@ -42,12 +42,14 @@ struct Cell {
     faults: Vec<Fault>,
     time: Duration,
     net: Net,
+    shards: u64,
 }
 
 impl Suite {
     fn cells(&self) -> Vec<Cell> {
         let all = || Fault::value_variants().iter().copied().filter(|fault| *fault != Fault::Bridge || self.nodes >= 5);
-        let still = || all().filter(|fault| !fault.changes_members() && !fault.is_of_money() && !fault.is_of_archive());
+        let is_special = |fault: &Fault| fault.changes_members() || fault.is_of_money() || fault.is_of_archive() || fault.is_of_shards();
+        let still = || all().filter(|fault| !is_special(fault));
         let single = |workload: Workload| {
             still().map(move |fault| Cell {
                 name: format!("{}-{}", workload.name(), fault.name()),
@@ -55,32 +57,65 @@ impl Suite {
                 faults: vec![fault],
                 time: self.cell,
                 net: Net::Links,
+                shards: 1,
             })
         };
         let lasting: Vec<Fault> = still().filter(|fault| !fault.loses_a_node() && !fault.needs_a_restore()).collect();
-        let net = Net::Links;
-        let mixed =
-            |name: &str, workload: Workload, time: Duration| Cell { name: name.into(), workload, faults: lasting.clone(), time, net };
+        let (net, shards) = (Net::Links, 1);
+        let mixed = |name: &str, workload: Workload, time: Duration| Cell {
+            name: name.into(),
+            workload,
+            faults: lasting.clone(),
+            time,
+            net,
+            shards,
+        };
         let mut cells: Vec<Cell> = [Workload::Seat, Workload::Sale, Workload::Queue].into_iter().flat_map(single).collect();
         for workload in [Workload::Idempotency, Workload::Ticket, Workload::Search, Workload::Live] {
             cells.push(mixed(&format!("{}-mixed", workload.name()), workload, self.cell * 2));
         }
         let faults = all().filter(|fault| fault.is_of_money() || matches!(fault, Fault::KillLeader | Fault::Halves)).collect();
-        cells.push(Cell { name: "sale-money".into(), workload: Workload::Sale, faults, time: self.cell * 2, net });
+        cells.push(Cell { name: "sale-money".into(), workload: Workload::Sale, faults, time: self.cell * 2, net, shards });
         for other in [None, Some(Fault::KillLeader), Some(Fault::Halves), Some(Fault::PowerCut), Some(Fault::ReplaceKilled)] {
             let name = other.map_or("sale-archive".to_owned(), |other| format!("sale-archive-{}", other.name()));
             let faults = all().filter(|fault| fault.is_of_archive()).chain(other).collect();
-            cells.push(Cell { name, workload: Workload::Sale, faults, time: self.cell, net });
+            cells.push(Cell { name, workload: Workload::Sale, faults, time: self.cell, net, shards });
         }
-        // Nodes that join have no links and no disks, and after a while no founding node is left. So only these faults are combined.
+        // Few faults are combined with these, so that the members change often.
         let moving = [Fault::Kill, Fault::KillLeader, Fault::Pause, Fault::PauseLeader];
         let faults = all().filter(|fault| fault.changes_members() || moving.contains(fault)).collect();
         let (workload, time) = (Workload::Membership, self.cell * 3);
-        cells.push(Cell { name: "membership-mixed".into(), workload, faults, time, net });
+        cells.push(Cell { name: "membership-mixed".into(), workload, faults, time, net, shards });
         if namespaces::why_unavailable().is_none() {
             cells.push(Cell { net: Net::Namespaces, ..mixed("seat-namespaces", Workload::Seat, self.cell * 2) });
         }
+        cells.extend(self.sharded_cells());
         cells.push(mixed("seat-everything", Workload::Seat, self.long));
+        cells
+    }
+
+    /// Every workload on two shards, the faults that work on files there, and growth.
+    fn sharded_cells(&self) -> Vec<Cell> {
+        let cell = |name: &str, workload: Workload, faults: &[Fault], shards: u64, time: Duration| {
+            let name = format!("{}-{name}", workload.name());
+            Cell { name, workload, faults: faults.to_vec(), time, net: Net::Links, shards }
+        };
+        let outages = [Fault::KillShard, Fault::IsolateShard, Fault::KillLeader, Fault::Halves, Fault::PowerCut, Fault::LossyLinks];
+        let replacements = [Fault::GrowAndShrink, Fault::ReplaceKilled, Fault::ReplaceWiped, Fault::KillShard];
+        let with_faults = |workload: &Workload| {
+            let faults = if *workload == Workload::Membership { replacements.as_slice() } else { outages.as_slice() };
+            cell("shards", *workload, faults, 2, self.cell)
+        };
+        let mut cells: Vec<Cell> = Workload::value_variants().iter().map(with_faults).collect();
+        let archive = [Fault::ArchiveNow, Fault::LoseArchive, Fault::FlipArchive, Fault::KillShard];
+        let growth = [Fault::Grow, Fault::KillLeader, Fault::Halves, Fault::PowerCut];
+        cells.extend([
+            cell("shards-archive", Workload::Sale, &archive, 2, self.cell),
+            cell("shards-old-data", Workload::Seat, &[Fault::OldData], 2, self.cell),
+            cell("shards-flip-all-logs", Workload::Seat, &[Fault::FlipAllLogs], 2, self.cell),
+            cell("shards-grow", Workload::Seat, &growth, 1, self.cell * 4),
+            cell("shards-grow", Workload::Sale, &[Fault::Grow, Fault::ArchiveNow], 1, self.cell * 2),
+        ]);
         cells
     }
 
@@ -150,6 +185,7 @@ impl Suite {
             time: cell.time,
             seed: self.seed,
             nodes: self.nodes,
+            shards: cell.shards,
             clients: 12,
             rate: cell.workload.rate(),
             fault_lasts: Duration::from_secs(4),

@@ -39,7 +39,7 @@ use crate::time::{Now, Steady, Timestamp};
 
 pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Session};
 pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_CHARS_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
-pub use cluster::{ClusterIdentity, KEY_EPOCHS_MAX, KeyEpoch};
+pub use cluster::ClusterIdentity;
 pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
 pub use erasure::Erasure;
 pub use guests::{GUEST_LINK_TTL, GUEST_TTL};

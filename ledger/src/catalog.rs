@@ -7,6 +7,7 @@ mod check;
 mod members;
 mod popularity;
 mod put;
+mod signing_keys;
 mod webhooks;
 
 use alloc::format;
@@ -22,7 +23,7 @@ use crate::codec::{self, CodecError};
 use crate::command::{CatalogCommand, Event, Performer, SaleSummary, Venue};
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
-use crate::ids::{EventId, PerformerId, PlanHash, Request, VenueId};
+use crate::ids::{EventId, PerformerId, PlanHash, Request, Slot, VenueId};
 use crate::level::Level;
 use crate::limits::PAYMENT_URL_BYTES_MAX;
 use crate::machine::Machine;
@@ -36,6 +37,7 @@ use crate::webhooks::Webhooks;
 use popularity::{DailyVisitors, Popularity};
 
 pub use check::{SUMMARIES_MAX, VIEWED_MAX};
+pub use signing_keys::KeyEpoch;
 
 const MACHINE: &str = "catalog";
 
@@ -53,6 +55,7 @@ const WEBHOOK_CURSOR: u8 = 51;
 const MEMBER: u8 = 54;
 const BACKUPS: u8 = 60;
 const PAYMENT_CURSOR: u8 = 65;
+const KEY_EPOCHS: u8 = 66;
 const CLOCK: u32 = 15;
 
 /// The state of the catalog group.
@@ -77,6 +80,8 @@ pub struct CatalogLedger {
     /// Backups, and the restore that this state started from.
     backup_status: BackupStatus,
     payment_cursor: String,
+    /// Ascending by epoch. Empty = only the key of epoch 0.
+    key_epochs: Vec<KeyEpoch>,
     /// Covers venues, performers, events, summaries and demand. The other fields have their own digests.
     digest: Accumulator,
     // Indexes, derived from the maps above.
@@ -228,7 +233,12 @@ impl CatalogLedger {
                 let known = ledger.event(*event).ok_or_else(|| put::not_found("event"))?;
                 Ok(CatalogOutcome::Stored { id: event.0, version: known.version })
             }),
-            CatalogCommand::Provisioned { event, terms } => reply_of(self.set_provisioned(*event, *terms, changes)),
+            CatalogCommand::Provisioned { event, terms, summary } => {
+                reply_of(self.set_provisioned(*event, *terms, summary.as_ref(), changes))
+            }
+            CatalogCommand::RotateKey { request, overlap } => {
+                self.run_once(request.creates(Slot::new(0)), Ok(()), |ledger| ledger.rotate_key(*overlap))
+            }
             CatalogCommand::Told { event, news } => reply_of(self.mark_announced(*event, *news)),
             CatalogCommand::Summaries(lines) => reply_of(check::summaries(lines).and_then(|()| self.set_summaries(lines, changes))),
             CatalogCommand::Views(lines) => reply_of(check::views(lines).map(|()| self.count_views(lines, changes))),
@@ -290,6 +300,7 @@ impl CatalogLedger {
             MEMBER => self.members.read_record(bytes)?,
             BACKUPS => self.backup_status = BackupStatus::read_record(bytes)?,
             PAYMENT_CURSOR => self.payment_cursor = codec::read_record(bytes)?,
+            KEY_EPOCHS => self.key_epochs = codec::read_record(bytes)?,
             VENUE => {
                 let venue: Venue = codec::read_record(bytes)?;
                 self.digest.add(hash_venue(&venue));
@@ -351,6 +362,7 @@ impl Machine for CatalogLedger {
         digest.merge(self.members.accumulator());
         digest.add(self.backup_status.hash(BACKUPS));
         digest.add(hash_record(PAYMENT_CURSOR, &self.payment_cursor));
+        digest.add(hash_record(KEY_EPOCHS, &self.key_epochs));
         digest.add(self.level.hash());
         digest.add(RecordHasher::new(CLOCK).now(self.now).u64(self.requests.limit()).finish());
         digest.digest()
@@ -379,6 +391,7 @@ impl Machine for CatalogLedger {
         self.members.write_snapshot(&mut writer, MEMBER);
         self.backup_status.write_snapshot(&mut writer, BACKUPS);
         writer.record(PAYMENT_CURSOR, &self.payment_cursor);
+        writer.record(KEY_EPOCHS, &self.key_epochs);
         self.audit.write_snapshot(&mut writer, AUDIT_ROOT, AUDIT_ENTRY);
         self.requests.write_snapshot(&mut writer);
         writer.finish(self.digest());

@@ -85,6 +85,20 @@ pub struct Member {
     /// level.
     #[n(7)]
     pub level: Level,
+    /// The groups that the node holds, as `(i, n)`; see [`Member::holds`]. It never changes.
+    #[n(8)]
+    pub shard: (u32, u32),
+    /// Whether a removed node has left all of its groups. Until then it may still vote, so the others must not refuse it.
+    #[n(9)]
+    pub is_gone: bool,
+}
+
+impl Member {
+    /// Whether the node's shard has a group. Every shard has the catalog, which is group 0.
+    pub fn holds(&self, group: u32) -> bool {
+        let (index, count) = self.shard;
+        group.checked_sub(1).is_none_or(|place| place.checked_rem(count) == index.checked_sub(1))
+    }
 }
 
 /// A node of the first configuration.
@@ -98,6 +112,9 @@ pub struct Founder {
     /// As in [`Member`].
     #[n(2)]
     pub http: String,
+    /// As in [`Member`].
+    #[n(3)]
+    pub shard: (u32, u32),
 }
 
 /// Commands for the members of the cluster.
@@ -124,6 +141,9 @@ pub enum MemberCommand {
         /// How long the token is valid.
         #[n(4)]
         ttl: Millis,
+        /// As in [`Member`].
+        #[n(5)]
+        shard: (u32, u32),
     },
     /// The node with this token has joined. The token cannot be used again.
     #[n(2)]
@@ -157,6 +177,9 @@ pub enum MemberCommand {
         request: Request,
         #[n(1)]
         node: u64,
+        /// The number of event and user groups. Each must keep an active holder.
+        #[n(2)]
+        groups: u8,
     },
     /// Let a drained node vote and lead again.
     #[n(6)]
@@ -172,6 +195,15 @@ pub enum MemberCommand {
         #[n(0)]
         request: Request,
         #[n(1)]
+        node: u64,
+        /// The number of event and user groups. Each must keep an active holder.
+        #[n(2)]
+        groups: u8,
+    },
+    /// A removed node has left all of its groups. Has no effect on a node in another state.
+    #[n(8)]
+    Gone {
+        #[n(0)]
         node: u64,
     },
 }

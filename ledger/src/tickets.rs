@@ -360,22 +360,30 @@ pub struct TicketOffer {
     pub is_silent: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString, Encode, Decode)]
+#[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum TicketState {
     /// Valid for entry.
+    #[n(0)]
     Issued,
     /// Offered to another person. Not valid for entry.
+    #[n(1)]
     Offered,
     /// The holder is inside.
+    #[n(2)]
     CheckedIn,
     /// The holder has left.
+    #[n(3)]
     CheckedOut,
     /// Refunded or cancelled. Final.
+    #[n(4)]
     Void,
     /// It belongs to another account now.
+    #[n(5)]
     Transferred,
     /// Its event is archived. Only lists show this state: the ticket itself still says whether it was used.
+    #[n(6)]
     Past,
 }
 

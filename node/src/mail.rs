@@ -81,15 +81,20 @@ pub enum SendError {
 }
 
 /// What a refusal says about the chances of an e-mail.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, minicbor::Encode, minicbor::Decode)]
+#[cbor(index_only)]
 pub enum Refusal {
     /// The recipient does not exist, or the address cannot be used.
+    #[n(0)]
     Undeliverable,
     /// The server calls it permanent, but does not say whose fault it is.
+    #[n(1)]
     Permanent,
     /// The server asks for another try.
+    #[n(2)]
     Temporary,
     /// The server names a reason that an operator can remove, such as a quota, or that we may not relay.
+    #[n(3)]
     Policy,
 }
 

@@ -80,8 +80,8 @@ impl Node {
         crate::blocking::begin_simulation();
         let journal = Journal::open(&config.data_dir.join("changes"), std::iter::empty(), 0)?;
         let lists = Arc::new(JoinLists::new(&config.data_dir));
-        let feed = Arc::new(Feed::new(Hub::new(), journal, lists, config.groups.all()));
-        let replicas = Replicas::new(config.groups);
+        let feed = Arc::new(Feed::new(Hub::new(), journal, lists, config.groups.of_shard(options.shard)));
+        let replicas = Replicas::new(config.groups, options.shard);
         let machines = replicas.machines(&feed);
         #[cfg(feature = "crash-points")]
         let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
@@ -136,6 +136,11 @@ impl Node {
         let seats = service.events.iter().filter_map(|(group, replica)| broken(*group, replica));
         let users = service.users.iter().filter_map(|(group, replica)| broken(*group, replica));
         seats.chain(users).chain(broken(GroupId(0), &service.catalog)).collect()
+    }
+
+    /// How often a call or a worker has expected a group that this node does not have.
+    pub fn misrouted(&self) -> u64 {
+        self.service.misrouted_count()
     }
 
     /// Makes this node shed the holds of an event group for an hour. Its limiter sees a backlog that never ends.

@@ -10,7 +10,7 @@ use boxoffice_api::cache::Cache;
 use boxoffice_api::live::Hub;
 use boxoffice_api::server::WAITING_MAX;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind};
+use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind, Shard};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::vital;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -21,6 +21,8 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Millis;
 use boxoffice_raft::address_book::is_prepared;
 use boxoffice_raft::blobs::Blobs;
+use boxoffice_raft::bootstrap::shard_of;
+use boxoffice_raft::calls::Holder;
 use boxoffice_raft::data_dir::check_format;
 use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::env::Env;
@@ -48,7 +50,7 @@ use crate::passwords::Passwords;
 use crate::replica::Replica;
 use crate::search_index::SearchIndex;
 use crate::service::identity::AddressLocks;
-use crate::service::{Archiving, BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service};
+use crate::service::{Archiving, BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service, Sharding};
 use crate::tickets::keys::Keyring;
 use crate::webhooks::{Secrets, WebhookSender};
 use crate::{api_config, payment, secret, shared_settings, workers};
@@ -77,15 +79,15 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     let (provider, pacer) = payment::open(&config)?;
     let keyring = Keyring::new(&secret, &config.tickets)?;
     let mut api = api_config::config(&config, secret, certificates.clients.clone());
-    let hub = Hub::new();
+    let (hub, shard) = (Hub::new(), own_shard(&config));
     let lists = Arc::new(JoinLists::new(&config.data_dir));
-    let feed = Arc::new(Feed::new(Arc::clone(&hub), journal(&config)?, lists, config.groups.all()));
+    let feed = Arc::new(Feed::new(Arc::clone(&hub), journal(&config, shard)?, lists, config.groups.of_shard(shard)));
 
-    let replicas = Replicas::new(config.groups);
+    let replicas = Replicas::new(config.groups, shard);
     let machines = replicas.machines(&feed);
     #[cfg(feature = "crash-points")]
     let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
-    let raft = start_raft(raft_options(&config, &certificates)?, machines).await?;
+    let raft = start_raft(raft_options(&config, shard, &certificates)?, machines).await?;
     let outside = Dependencies {
         provider,
         pacer,
@@ -102,14 +104,15 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
 
     let clock = Arc::clone(&service);
     api.clock = Arc::new(move || clock.clock().0);
-    let api = Api::new(service as Arc<dyn Backend>, api, hub).context("cannot set up the HTTP API")?;
+    let api = Api::new(Arc::clone(&service) as Arc<dyn Backend>, api, hub).context("cannot set up the HTTP API")?;
+    service.sharding.api.get_or_init(|| api.clone());
     if let Some(address) = &config.probes {
         let listener = tokio::net::TcpListener::bind(address).await.with_context(|| format!("cannot listen for probes on {address}"))?;
         tokio::spawn(vital::task(boxoffice_api::server::serve_probes(listener, api.clone())));
     }
     let listener = door.listen(WAITING_MAX).with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     tracing::info!(node = %config.node, http = %config.http, peer = %config.peer, "serving");
-    serve(listener, api, raft, stop).await
+    serve(listener, api, &service, stop).await
 }
 
 /// Binds an address without listening yet. While the node loads its ledgers, clients are refused at once and try another node, instead of
@@ -141,19 +144,20 @@ pub(crate) struct Dependencies {
     pub order_cache: OrderCache,
 }
 
-/// This node's replicas of all ledgers.
+/// This node's replicas of the ledgers of its shard.
 pub(crate) struct Replicas {
     counts: GroupCounts,
+    shard: Shard,
     catalog: Replica<CatalogLedger>,
     pub events: BTreeMap<GroupId, Replica<SeatLedger>>,
     pub users: BTreeMap<GroupId, Replica<AccountLedger>>,
 }
 
 impl Replicas {
-    pub fn new(counts: GroupCounts) -> Self {
-        let events = counts.event_groups().map(|group| (group, Replica::new(group))).collect();
-        let users = counts.user_groups().map(|group| (group, Replica::new(group))).collect();
-        Self { counts, catalog: Replica::new(CATALOG), events, users }
+    pub fn new(counts: GroupCounts, shard: Shard) -> Self {
+        let events = counts.event_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
+        let users = counts.user_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
+        Self { counts, shard, catalog: Replica::new(CATALOG), events, users }
     }
 
     /// Creates the state machine of each group, which applies its log to the replica.
@@ -185,10 +189,13 @@ pub(crate) fn assemble(
     let shared_files = Arc::new(SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) });
     raft.announce_settings(shared_settings::fingerprints(config, secret));
     let (links_asked, asked) = tokio::sync::mpsc::channel(workers::links::WAITING_MAX);
+    let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
     let service = Service {
         node: config.node,
         cluster: config.cluster.clone(),
         counts: config.groups,
+        shard: replicas.shard,
+        sharding: Sharding::default(),
         single_organiser: config.single_organiser,
         groups: config.groups.all().filter_map(|group| raft.group(group).map(|handle| (group, handle))).collect(),
         catalog: replicas.catalog,
@@ -202,14 +209,14 @@ pub(crate) fn assemble(
         shared_files,
         archive,
         archiving: Archiving::new(config.archive.after_days),
-        joins: config.groups.event_groups().map(|group| (group, Joins::default())).collect(),
+        joins: event_groups.iter().map(|&group| (group, Joins::default())).collect(),
         beacon: Beacon::new(&config.beacon)?,
         provider: outside.provider,
         pacer: outside.pacer,
         payment_events: payment::health::EventStats::default(),
-        hold_limiters: config.groups.event_groups().map(|group| (group, HoldLimiter::default())).collect(),
+        hold_limiters: event_groups.iter().map(|&group| (group, HoldLimiter::default())).collect(),
         sale_scans: Arc::new(Semaphore::new(crate::service::SCANS_MAX)),
-        sold_out_holds: config.groups.event_groups().map(|group| (group, Semaphore::new(SOLD_OUT_HOLDS_MAX))).collect(),
+        sold_out_holds: event_groups.iter().map(|&group| (group, Semaphore::new(SOLD_OUT_HOLDS_MAX))).collect(),
         bank_time_ms: config.payment.bank_time_ms(),
         keyring: outside.keyring,
         passwords: outside.passwords,
@@ -232,27 +239,34 @@ pub(crate) fn assemble(
     };
     let service = Arc::new(service);
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
+    raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);
     Ok((service, asked))
 }
 
 /// Serves until `stop` completes, then shuts down in order: leaderships are handed over before the first connection is closed, so that
 /// groups are without a leader as briefly as possible.
-async fn serve(listener: tokio::net::TcpListener, api: Api, raft: Arc<RaftNode>, stop: BoxFuture<'static, ()>) -> anyhow::Result<()> {
+async fn serve(listener: tokio::net::TcpListener, api: Api, service: &Service, stop: BoxFuture<'static, ()>) -> anyhow::Result<()> {
     let leaving = {
-        let raft = Arc::clone(&raft);
+        let raft = Arc::clone(&service.raft);
         async move {
             stop.await;
             raft.hand_over().await;
         }
     };
     boxoffice_api::server::serve(listener, api, Box::pin(leaving)).await.context("cannot serve HTTP")?;
-    raft.shutdown().await;
+    service.finish_answers().await;
+    service.raft.shutdown().await;
     tracing::info!("stopped");
     Ok(())
 }
 
-fn journal(config: &Config) -> anyhow::Result<Journal> {
-    Journal::open(&config.data_dir.join("changes"), config.groups.all(), config.changes.keep_bytes)
+/// A founder's shard is in the configuration. A node that joined later got it with its invitation.
+fn own_shard(config: &Config) -> Shard {
+    config.shards().get(&config.node).copied().or_else(|| shard_of(&RealDisk, &config.data_dir)).unwrap_or_default()
+}
+
+fn journal(config: &Config, shard: Shard) -> anyhow::Result<Journal> {
+    Journal::open(&config.data_dir.join("changes"), config.groups.of_shard(shard), config.changes.keep_bytes)
         .context("cannot open the change journal")
 }
 
@@ -273,7 +287,7 @@ fn founders(config: &Config) -> Vec<Founder> {
         .members
         .iter()
         .filter(|_| own)
-        .map(|member| Founder { node: member.node.0, peer: member.peer.clone(), http: member.http.clone() })
+        .map(|member| Founder { node: member.node.0, peer: member.peer.clone(), http: member.http.clone(), shard: member.shard.into() })
         .collect();
     founders.sort_by_key(|founder| founder.node);
     founders
@@ -301,7 +315,7 @@ pub fn check_may_start(config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn raft_options(config: &Config, certificates: &Certificates) -> anyhow::Result<RaftOptions> {
+fn raft_options(config: &Config, shard: Shard, certificates: &Certificates) -> anyhow::Result<RaftOptions> {
     let listen = config.peer.parse().with_context(|| format!("peer = {:?}: write address:port", config.peer))?;
     let tuning = Tuning {
         heartbeat_ms: config.raft.heartbeat_ms,
@@ -322,7 +336,9 @@ fn raft_options(config: &Config, certificates: &Certificates) -> anyhow::Result<
         members: config.peers(),
         listen: Listen::Address(listen),
         tls: certificates.peers.clone(),
-        groups: config.groups.all().collect(),
+        shards: config.shards(),
+        shard,
+        groups: config.groups.of_shard(shard).collect(),
         level: Level::newest().0,
         tuning,
     })

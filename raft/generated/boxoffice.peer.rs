@@ -38,7 +38,7 @@ pub struct Request {
     pub remembered: ::core::option::Option<Synced>,
     #[prost(
         oneof = "request::Body",
-        tags = "10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 30, 31"
+        tags = "10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 30, 31"
     )]
     pub body: ::core::option::Option<request::Body>,
 }
@@ -74,6 +74,8 @@ pub mod request {
         ChangeMembers(super::ChangeMembers),
         #[prost(message, tag = "23")]
         HandOver(super::HandOver),
+        #[prost(message, tag = "24")]
+        Call(super::Call),
         #[prost(message, tag = "30")]
         Discover(super::Discover),
         #[prost(message, tag = "31")]
@@ -98,7 +100,7 @@ pub struct Reply {
     pub remembered: ::core::option::Option<Synced>,
     #[prost(
         oneof = "reply::Body",
-        tags = "9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 30"
+        tags = "9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 30"
     )]
     pub body: ::core::option::Option<reply::Body>,
 }
@@ -134,6 +136,8 @@ pub mod reply {
         MembersChanged(super::MembersChanged),
         #[prost(message, tag = "22")]
         HandedOver(super::HandedOver),
+        #[prost(message, tag = "23")]
+        CallPiece(super::CallPiece),
         #[prost(message, tag = "30")]
         Discovered(super::Discovered),
     }
@@ -502,6 +506,9 @@ pub struct Pong {
     /// The receiver's digests at the entries of the ping, as far as it remembers them.
     #[prost(message, repeated, tag = "21")]
     pub digests: ::prost::alloc::vec::Vec<GroupDigest>,
+    /// Whether the sender has lately used what all nodes share a rate for.
+    #[prost(bool, tag = "22")]
+    pub is_busy: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Setting {
@@ -559,6 +566,9 @@ pub struct ChangeMembers {
     /// With the voters.
     #[prost(uint64, repeated, tag = "2")]
     pub members: ::prost::alloc::vec::Vec<u64>,
+    /// The entry of the membership that the step starts from.
+    #[prost(message, optional, tag = "3")]
+    pub from: ::core::option::Option<LogId>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MembersChanged {
@@ -624,6 +634,37 @@ pub struct HandOver {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandedOver {}
+/// A request to a holder of a group, from a node of another shard. Only the application knows its content.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Call {
+    #[prost(uint32, tag = "1")]
+    pub group: u32,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub request: ::prost::bytes::Bytes,
+    /// The latest time of any entry that the sender has seen.
+    #[prost(fixed64, tag = "3")]
+    pub observed_us: u64,
+    /// Whether a holder without a leader should answer too.
+    #[prost(bool, tag = "4")]
+    pub insists: bool,
+    /// Instead of a request: asks for the next piece of this answer.
+    #[prost(uint64, tag = "5")]
+    pub continues: u64,
+}
+/// An answer is a sequence of messages, and a long message has several pieces.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallPiece {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub data: ::prost::bytes::Bytes,
+    #[prost(bool, tag = "2")]
+    pub ends_message: bool,
+    /// The number by which the next piece is requested; 0 = the answer is complete.
+    #[prost(uint64, tag = "3")]
+    pub rest: u64,
+    /// As in the call.
+    #[prost(fixed64, tag = "4")]
+    pub observed_us: u64,
+}
 /// Asks which cluster the receiver belongs to. Neither node needs to belong to one.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Discover {}
@@ -812,6 +853,16 @@ pub struct Identity {
     /// The data directories that the cluster was bootstrapped with. Empty on a node that was restored or joined later.
     #[prost(fixed64, repeated, tag = "9")]
     pub founders: ::prost::alloc::vec::Vec<u64>,
+    #[prost(message, optional, tag = "10")]
+    pub shard: ::core::option::Option<ShardId>,
+}
+/// Shard index/count.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ShardId {
+    #[prost(uint32, tag = "1")]
+    pub index: u32,
+    #[prost(uint32, tag = "2")]
+    pub count: u32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PeerAddress {
@@ -819,6 +870,8 @@ pub struct PeerAddress {
     pub node: u64,
     #[prost(string, tag = "2")]
     pub address: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub shard: ::core::option::Option<ShardId>,
 }
 /// The address book of a data directory.
 #[derive(Clone, PartialEq, ::prost::Message)]

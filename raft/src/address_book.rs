@@ -7,7 +7,8 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use boxoffice_cluster_config::ids::{ClusterName, NodeId};
+use boxoffice_cluster_config::groups::Shard;
+use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use parking_lot::RwLock;
 use prost::Message;
 
@@ -24,10 +25,35 @@ pub struct AddressBook {
     pub revision: u64,
     /// `host:port` of each member's peer service.
     pub members: BTreeMap<NodeId, String>,
+    /// The shards of the members. One that is not listed holds every group.
+    pub shards: BTreeMap<NodeId, Shard>,
     /// Removed nodes. Their calls are refused forever.
     pub removed: BTreeSet<NodeId>,
     /// The feature level that every node's build must support.
     pub level: u32,
+}
+
+impl AddressBook {
+    pub fn shard_of(&self, node: NodeId) -> Shard {
+        self.shards.get(&node).copied().unwrap_or_default()
+    }
+
+    /// The members whose shard has a group, ascending. Those that are joining or leaving may lack its data.
+    pub fn holders(&self, group: GroupId) -> Vec<NodeId> {
+        self.members.keys().copied().filter(|node| self.shard_of(*node).holds(group)).collect()
+    }
+}
+
+impl From<Shard> for proto::ShardId {
+    fn from(shard: Shard) -> Self {
+        Self { index: shard.index(), count: shard.count() }
+    }
+}
+
+impl From<proto::ShardId> for Shard {
+    fn from(shard: proto::ShardId) -> Self {
+        Self::from_pair((shard.index, shard.count))
+    }
 }
 
 /// Writes the first book into an unused data directory, so that its node finds its peers.
@@ -54,7 +80,11 @@ pub fn is_prepared(disk: &dyn Disk, dir: &Path) -> bool {
 
 impl From<&AddressBook> for proto::PeerBook {
     fn from(book: &AddressBook) -> Self {
-        let line = |(node, address): (&NodeId, &String)| proto::PeerAddress { node: node.0, address: address.clone() };
+        let line = |(node, address): (&NodeId, &String)| proto::PeerAddress {
+            node: node.0,
+            address: address.clone(),
+            shard: book.shards.get(node).copied().map(Into::into),
+        };
         let members = book.members.iter().map(line).collect();
         let removed = book.removed.iter().map(|node| node.0).collect();
         Self { cluster: String::new(), members, removed, revision: book.revision, level: book.level }
@@ -65,6 +95,7 @@ impl From<proto::PeerBook> for AddressBook {
     fn from(book: proto::PeerBook) -> Self {
         Self {
             revision: book.revision,
+            shards: book.members.iter().filter_map(|line| Some((NodeId(line.node), line.shard?.into()))).collect(),
             members: book.members.into_iter().map(|line| (NodeId(line.node), line.address)).collect(),
             removed: book.removed.into_iter().map(NodeId).collect(),
             level: book.level,
@@ -106,11 +137,10 @@ impl StoredAddressBook {
     ///
     /// # Errors
     /// Any I/O error. A damaged file is an error too.
-    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, given: &BTreeMap<NodeId, String>) -> io::Result<Self> {
-        let stored = read(disk.as_ref(), dir, cluster)?;
-        let book = stored.unwrap_or_else(|| AddressBook { members: given.clone(), ..AddressBook::default() });
-        let book = RwLock::new(Arc::new(corrected(book, given)));
-        Ok(Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), given: given.clone(), book })
+    pub fn open(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, configured: AddressBook) -> io::Result<Self> {
+        let given = configured.members.clone();
+        let book = RwLock::new(Arc::new(corrected(read(disk.as_ref(), dir, cluster)?.unwrap_or(configured), &given)));
+        Ok(Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), given, book })
     }
 
     /// The current book.
@@ -149,7 +179,7 @@ mod tests {
 
     fn book(revision: u64, members: &[(u64, &str)], removed: &[u64]) -> AddressBook {
         let members = members.iter().map(|(node, address)| (NodeId(*node), (*address).to_owned())).collect();
-        AddressBook { revision, members, removed: removed.iter().copied().map(NodeId).collect(), level: 0 }
+        AddressBook { revision, members, removed: removed.iter().copied().map(NodeId).collect(), ..AddressBook::default() }
     }
 
     #[test]
@@ -157,14 +187,15 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let cluster = ClusterName("a".to_owned());
         let given = book(0, &[(1, "one:1"), (2, "two:1")], &[]).members;
-        let open = || StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &cluster, &given).unwrap();
+        let configured = || AddressBook { members: given.clone(), ..AddressBook::default() };
+        let open = || StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &cluster, configured()).unwrap();
         let first = open();
         assert_eq!(*first.current(), book(0, &[(1, "one:1"), (2, "two:1")], &[]));
         assert!(first.replace(book(2, &[(1, "old:1"), (4, "four:1")], &[2])));
         assert!(!first.replace(book(2, &[(1, "older:1"), (4, "four:1")], &[2])));
         assert!(!first.replace(book(1, &[(1, "one:1")], &[])), "an old one");
         assert_eq!(*open().current(), book(2, &[(1, "one:1"), (4, "four:1")], &[2]));
-        let foreign = StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &ClusterName("b".to_owned()), &given);
+        let foreign = StoredAddressBook::open(Arc::new(RealDisk), dir.path(), &ClusterName("b".to_owned()), configured());
         assert!(foreign.is_err(), "the book of another cluster");
     }
 

@@ -18,6 +18,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
 use futures::future::join_all;
 use parking_lot::Mutex;
@@ -60,13 +61,18 @@ pub fn prepare(
     book: &AddressBook,
 ) -> io::Result<()> {
     address_book::prepare(disk.as_ref(), dir, cluster, book)?;
-    let identity = Identity::claim(disk, dir, cluster, node, &SystemRandom).map_err(io::Error::other)?;
+    let identity = Identity::claim(disk, dir, cluster, node, book.shard_of(node), &SystemRandom).map_err(io::Error::other)?;
     identity.enter(Founding { cluster_id, directories: Vec::new() }).map(drop)
 }
 
 /// Whether a data directory belongs to this node, and the node to a cluster of this name.
 pub fn is_of_member(disk: &dyn Disk, dir: &Path, cluster: &ClusterName, node: NodeId) -> bool {
     crate::identity::owner(disk, dir).is_ok_and(|owner| owner.cluster == *cluster && owner.node == node && owner.cluster_id.is_some())
+}
+
+/// The shard of the node that a data directory belongs to; `None` if it belongs to none, or cannot be read.
+pub fn shard_of(disk: &dyn Disk, dir: &Path) -> Option<Shard> {
+    crate::identity::owner(disk, dir).ok().map(|owner| owner.shard)
 }
 
 /// This node's part in the bootstrap.

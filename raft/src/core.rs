@@ -371,7 +371,10 @@ impl GroupCore {
     /// The voter that leads this group when all nodes are healthy, so that leaders are spread evenly. `None` without voters.
     pub fn preferred_leader(&self) -> Option<u64> {
         let voters = self.voters();
-        voters.get(self.id.0 as usize % voters.len().max(1)).copied()
+        // The groups of shard `i/n` are `n` apart.
+        let book = self.peers.book().current();
+        let apart = voters.iter().map(|voter| book.shard_of(NodeId(*voter)).count()).max().unwrap_or(1);
+        voters.get((self.id.0 / apart) as usize % voters.len().max(1)).copied()
     }
 }
 

@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use bytes::Bytes;
 
@@ -26,6 +27,7 @@ pub struct DataDir {
     dir: PathBuf,
     cluster: ClusterName,
     node: NodeId,
+    shard: Shard,
     log: LogView,
 }
 
@@ -76,9 +78,10 @@ impl DataDir {
         if !disk.exists(&log_dir(dir)) {
             return Err(DataDirError::NotOne(dir.to_owned()));
         }
-        let identity::Owner { cluster, node, .. } = identity::owner(disk.as_ref(), dir).map_err(io_error("read the node's identity"))?;
+        let identity::Owner { cluster, node, shard, .. } =
+            identity::owner(disk.as_ref(), dir).map_err(io_error("read the node's identity"))?;
         let log = LogView::open(Arc::clone(&disk), &log_dir(dir))?;
-        Ok(Self { disk, dir: dir.to_owned(), cluster, node, log })
+        Ok(Self { disk, dir: dir.to_owned(), cluster, node, shard, log })
     }
 
     /// The cluster that the directory belongs to.
@@ -89,6 +92,11 @@ impl DataDir {
     /// The node that the directory belongs to.
     pub fn node(&self) -> NodeId {
         self.node
+    }
+
+    /// The shard of that node. The directory has no other event and user groups.
+    pub fn shard(&self) -> Shard {
+        self.shard
     }
 
     /// The groups in the log, in ascending order.

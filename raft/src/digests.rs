@@ -10,6 +10,7 @@ use std::sync::Arc;
 use boxoffice_cluster_config::ids::GroupId;
 use bytes::Bytes;
 
+use crate::address_book::AddressBook;
 use crate::core::GroupCore;
 use crate::proto::GroupDigest;
 
@@ -40,8 +41,8 @@ impl Comparison {
         round
     }
 
-    /// Completes a round: compares this node's digests with those of its peers. Each group has `replicas` replicas, this node's included.
-    pub fn end(&mut self, round: &[GroupDigest], responses: &[PeerDigests], replicas: usize) {
+    /// Completes a round: compares this node's digests with those of its peers. The book says how many replicas each group has.
+    pub fn end(&mut self, round: &[GroupDigest], responses: &[PeerDigests], book: &AddressBook) {
         for own in round {
             let same_entry = |other: &&GroupDigest| (other.group, other.index) == (own.group, own.index);
             let of_peers = responses.iter().filter_map(|(peer, digests)| Some((*peer, digests.iter().find(same_entry)?)));
@@ -52,7 +53,7 @@ impl Comparison {
                 for (peer, _) in others.iter().filter(|(peer, _)| self.told.insert((core.id, *peer))) {
                     tracing::error!(group = %core.id, index = own.index, peer, "replica differs from a peer's");
                 }
-                if is_outvoted(&others, replicas) {
+                if is_outvoted(&others, book.holders(core.id).len()) {
                     core.halt(format!("at index {}: this replica's digest differs from that of a majority", own.index));
                 }
             }

@@ -89,6 +89,8 @@ pub enum Lane {
     Heartbeat,
     /// Snapshots.
     Snapshot,
+    /// Requests between shards.
+    Calls,
 }
 
 /// A call to a peer. Opaque to transports.

@@ -145,7 +145,10 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
         request: Some(proto::Request { from: 1, to: 2, group: 3, body: Some(body), ..asked() }),
         reply: None,
     };
-    let book = proto::PeerBook { members: vec![proto::PeerAddress { node: 1, address: "10.0.0.1:7400".into() }], ..Default::default() };
+    let book = proto::PeerBook {
+        members: vec![proto::PeerAddress { node: 1, address: "10.0.0.1:7400".into(), shard: None }],
+        ..Default::default()
+    };
     let pong = reply::Body::Pong(proto::Pong { wall_us: 1, writable: true, book: Some(book), ..Default::default() });
     let response =
         |body| proto::Frame { call: 5, request: None, reply: Some(proto::Reply { from: 2, body: Some(body), ..Default::default() }) };

@@ -16,6 +16,7 @@ use tracing::{Span, debug_span};
 use crate::batcher::to_wire;
 use crate::blobs::BlobServer;
 use crate::bootstrap::Bootstrap;
+use crate::calls::Calls;
 use crate::codec;
 use crate::core::GroupCore;
 use crate::digests;
@@ -41,6 +42,7 @@ pub struct Handler {
     pub time: Arc<ClusterTime>,
     pub log: Log,
     pub blobs: BlobServer,
+    pub calls: Arc<Calls>,
     pub(crate) bootstrap: Bootstrap,
 }
 
@@ -69,6 +71,7 @@ impl Handler {
                 wall_us: self.time.wall_us(),
                 cluster_us: self.time.agreed_us(),
                 writable: self.log.writable(),
+                is_busy: self.peers.is_busy(),
                 book,
                 introduction: Some(self.peers.introduction()),
                 settings: self.peers.settings().announced(),
@@ -79,6 +82,7 @@ impl Handler {
         match body {
             request::Body::Discover(_) => return Ok(reply::Body::Discovered(self.bootstrap.describe())),
             request::Body::Bootstrap(_) => return self.bootstrap.handle().await,
+            request::Body::Call(call) => return self.calls.handle(call).await,
             _ => {}
         }
         if let Some(response) = self.blobs.handle(request.from, &body).await {
@@ -100,6 +104,7 @@ impl Handler {
             request::Body::ChangeMembers(asked) => membership::handle_change(core, asked).await,
             request::Body::HandOver(asked) => membership::handle_hand_over(core, asked).await,
             request::Body::Ping(_)
+            | request::Body::Call(_)
             | request::Body::ReadBlob(_)
             | request::Body::KeepBlob(_)
             | request::Body::Discover(_)

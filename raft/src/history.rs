@@ -170,7 +170,7 @@ impl StoppedNode {
     /// If the directory is in use, damaged, or does not belong to a node.
     pub fn open(data_dir: &Path, groups: impl Iterator<Item = GroupId>) -> Result<Self, StartError> {
         let disk: Arc<dyn Disk> = Arc::new(RealDisk);
-        let identity::Owner { cluster, cluster_id, node } =
+        let identity::Owner { cluster, cluster_id, node, .. } =
             identity::owner(disk.as_ref(), data_dir).map_err(StartError::io("read the node's identity"))?;
         let log = Log::open(disk.clone(), LogOptions::new(log_dir(data_dir))).map_err(StartError::Log)?;
         let snapshot_dir = snapshot_dir(data_dir);

@@ -69,9 +69,9 @@ pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Ar
             }
             responses.extend(response.ok().map(|digests| (peer, digests)));
         }
-        let members = peers.book().current().members.len();
-        comparison.end(&own, &responses, members);
-        time.set_members(members);
+        let book = peers.book().current();
+        comparison.end(&own, &responses, &book);
+        time.set_members(book.members.len());
         time.correct();
     }
 }
@@ -89,7 +89,7 @@ async fn ping_one(
     let response = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await?;
     let reply::Body::Pong(pong) = response else { return Ok(Vec::new()) };
     let is_known = peers.check_start(peer, &pong).await;
-    if let Some(book) = pong.book {
+    if let Some(book) = pong.book.clone() {
         peers.replace_book(book.into());
     }
     if !is_known {
@@ -100,8 +100,8 @@ async fn ping_one(
         // A leader waits until time is agreed. It must not wait for a peer that does not respond as well.
         time.correct();
     }
+    peers.record_pong(peer, &pong);
     peers.settings().record_peer(peer, pong.settings);
-    peers.record_pong(peer, pong.writable);
     Ok(pong.digests)
 }
 

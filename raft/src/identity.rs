@@ -7,6 +7,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
 use parking_lot::Mutex;
 use prost::Message;
@@ -19,7 +20,7 @@ use crate::proto;
 
 /// The format of the whole data directory. Raise it, and the format of backups, when a change makes existing data unreadable. After the
 /// first tagged release, feature levels take its place.
-const FORMAT: u32 = 6;
+const FORMAT: u32 = 7;
 
 /// One start of one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -44,12 +45,14 @@ pub struct Owner {
     /// `None`: the node still waits for the bootstrap.
     pub cluster_id: Option<ClusterId>,
     pub node: NodeId,
+    pub shard: Shard,
 }
 
 /// A data directory that this process has claimed.
 pub struct Identity {
     pub cluster: ClusterName,
     pub node: NodeId,
+    pub shard: Shard,
     /// A random id, created when the directory was first claimed.
     pub directory: u64,
     pub boot: Boot,
@@ -64,9 +67,16 @@ impl Identity {
     /// Claims the data directory for this node and counts the start. Durable when this returns.
     ///
     /// # Errors
-    /// `ForeignData` if the directory belongs to another node or cluster, `Format` if it has another format,
+    /// `ForeignData` if the directory belongs to another node, cluster or shard, `Format` if it has another format,
     /// `DamagedIdentity` if its identity cannot be read.
-    pub fn claim(disk: &Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, node: NodeId, random: &dyn Random) -> Result<Self, StartError> {
+    pub fn claim(
+        disk: &Arc<dyn Disk>,
+        dir: &Path,
+        cluster: &ClusterName,
+        node: NodeId,
+        shard: Shard,
+        random: &dyn Random,
+    ) -> Result<Self, StartError> {
         let previous = match read_checked(disk.as_ref(), &dir.join(IDENTITY_FILE)) {
             Ok(bytes) => Some(proto::Identity::decode(bytes.as_slice()).map_err(|error| StartError::DamagedIdentity(error.to_string()))?),
             Err(error) if error.kind() == ErrorKind::NotFound && !disk.exists(&dir.join("log")) => None,
@@ -84,6 +94,12 @@ impl Identity {
                 expected: format!("node {} of cluster {cluster}", node.0),
             });
         }
+        if let Some(found) =
+            previous.as_ref().map(|previous| Shard::from(previous.shard.unwrap_or_default())).filter(|found| *found != shard)
+        {
+            let expected = format!("shard {shard}: a node keeps its shard, so correct [[members]], or replace the node");
+            return Err(StartError::ForeignData { found: format!("shard {found}"), expected });
+        }
         let founding = previous.as_ref().and_then(|previous| {
             Some(Founding { cluster_id: ClusterId::from_wire(previous.cluster_id)?, directories: previous.founders.clone() })
         });
@@ -95,6 +111,7 @@ impl Identity {
         let identity = Self {
             cluster: cluster.clone(),
             node,
+            shard,
             directory,
             boot: Boot { number, nonce },
             founding: founding.map_or_else(OnceLock::new, OnceLock::from),
@@ -148,6 +165,7 @@ impl Identity {
             directory: self.directory,
             refused: refused.unwrap_or_default().to_owned(),
             format: FORMAT,
+            shard: Some(self.shard.into()),
             cluster_id: founding.map_or(0, |founding| founding.cluster_id.to_wire()),
             founders: founding.map(|founding| founding.directories.clone()).unwrap_or_default(),
         };
@@ -163,7 +181,12 @@ pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<Owner> {
     let bytes = read_checked(disk, &dir.join(IDENTITY_FILE))?;
     let identity = proto::Identity::decode(bytes.as_slice()).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
     check_identity(&identity).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))?;
-    Ok(Owner { cluster: ClusterName(identity.cluster), cluster_id: ClusterId::from_wire(identity.cluster_id), node: NodeId(identity.node) })
+    Ok(Owner {
+        cluster: ClusterName(identity.cluster),
+        cluster_id: ClusterId::from_wire(identity.cluster_id),
+        node: NodeId(identity.node),
+        shard: identity.shard.unwrap_or_default().into(),
+    })
 }
 
 /// Refuses a data directory in another format. It only reads, so call it before anything else opens the directory.
@@ -187,7 +210,7 @@ mod tests {
 
     fn claim(dir: &Path, cluster: &str, node: u64) -> Result<Identity, StartError> {
         let disk: Arc<dyn Disk> = Arc::new(RealDisk);
-        Identity::claim(&disk, dir, &ClusterName(cluster.to_owned()), NodeId(node), &SystemRandom)
+        Identity::claim(&disk, dir, &ClusterName(cluster.to_owned()), NodeId(node), Shard::WHOLE, &SystemRandom)
     }
 
     #[test]

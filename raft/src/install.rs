@@ -117,7 +117,7 @@ pub async fn offer_newest(core: &Arc<GroupCore>, latest: &proto::LatestSnapshot)
 /// Asks every peer until one has a snapshot that reaches `index_min`. Without it, this node cannot start the group.
 pub async fn fetch_from_any(core: &Arc<GroupCore>, index_min: u64) {
     loop {
-        for peer in core.peers.others() {
+        for peer in core.peers.book().current().holders(core.id).into_iter().filter(|peer| *peer != core.node).map(|peer| peer.0) {
             let body = request::Body::LatestSnapshot(proto::LatestSnapshot { index_min });
             let fetched = match core.peers.call(peer, core.id.0, Lane::Snapshot, body, CHUNK_MAX).await {
                 Ok(reply::Body::Offer(offer)) => fetch(core, peer, &offer).await,

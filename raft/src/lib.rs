@@ -27,6 +27,7 @@ pub mod state_machine;
 pub mod address_book;
 pub mod blobs;
 pub mod bootstrap;
+pub mod calls;
 pub mod data_dir;
 pub mod entries;
 pub mod error;

@@ -17,9 +17,10 @@ use crate::adapter::Raft;
 use crate::core::GroupCore;
 use crate::env::Lane;
 use crate::group::Group;
+use crate::log::EntryId;
 use crate::peers::{CallError, refusal};
 use crate::proto::{self, refused::Reason, reply, request};
-use crate::types::{Config, LogId};
+use crate::types::{Config, LogId, entry_id};
 
 /// A node that responded within this time is reachable.
 const ALIVE: Duration = Duration::from_secs(3);
@@ -27,12 +28,17 @@ const ALIVE: Duration = Duration::from_secs(3);
 const BEHIND_MAX: u64 = 1_000;
 /// Timeout for the commit of one change. It may still be committed later, which the next step checks.
 const CHANGE_MAX: Duration = Duration::from_secs(5);
+/// How long a leader may take to confirm that it leads.
+const CONFIRM_MAX: Duration = Duration::from_secs(2);
 /// Timeout of a step on a leader elsewhere.
 const STEP_MAX: Duration = Duration::from_secs(8);
 
 /// The target members of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TargetMembers {
+    /// The membership that a step starts from: [`GroupStatus::membership`](crate::status::GroupStatus::membership). Read it *before* the
+    /// data that the target follows from. The leader refuses a step from another one, so an outdated target cannot undo a newer one.
+    pub from: EntryId,
     /// The voters. Must not be empty.
     pub voters: BTreeSet<NodeId>,
     /// All nodes with a replica: the voters and the learners.
@@ -42,7 +48,7 @@ pub struct TargetMembers {
 /// The result of one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MembershipStep {
-    /// The group has the target members.
+    /// The group has the target members, and a quorum has confirmed that.
     Done {
         /// Members that do not respond, or lack entries.
         behind: BTreeSet<NodeId>,
@@ -75,7 +81,11 @@ impl Group {
             return step(core, shape).await.map_err(MembershipError::Failed);
         }
         let ids = |nodes: &BTreeSet<NodeId>| nodes.iter().map(|node| node.0).collect();
-        let body = request::Body::ChangeMembers(proto::ChangeMembers { voters: ids(&shape.voters), members: ids(&shape.members) });
+        let body = request::Body::ChangeMembers(proto::ChangeMembers {
+            voters: ids(&shape.voters),
+            members: ids(&shape.members),
+            from: Some(shape.from.into()),
+        });
         match ask(core, leader.leader, body).await? {
             reply::Body::MembersChanged(members_changed) => Ok(match members_changed.result() {
                 proto::members_changed::Result::Done => {
@@ -131,7 +141,7 @@ async fn ask(core: &Arc<GroupCore>, leader: Option<NodeId>, body: request::Body)
 pub async fn handle_change(core: &Arc<GroupCore>, asked: proto::ChangeMembers) -> Result<reply::Body, proto::Refused> {
     check_leader(core)?;
     let ids = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
-    let shape = TargetMembers { voters: ids(asked.voters), members: ids(asked.members) };
+    let shape = TargetMembers { from: asked.from.unwrap_or_default().into(), voters: ids(asked.voters), members: ids(asked.members) };
     let step = step(core, &shape).await.map_err(|error| refusal(Reason::Failed, &error))?;
     let (result, detail, behind) = match step {
         MembershipStep::Done { behind } => (proto::members_changed::Result::Done, String::new(), behind),
@@ -192,7 +202,13 @@ async fn step(core: &Arc<GroupCore>, shape: &TargetMembers) -> Result<Membership
         return Err("a group needs at least one voter, and every voter must be a member".to_owned());
     }
     let raft = core.raft().ok_or("the group is not running on this node")?;
+    // A leader that was deposed must not report its outdated members as done.
+    let group = Group { core: core.clone() };
+    group.read_barrier(tokio::time::Instant::now() + CONFIRM_MAX).await.map_err(|error| error.to_string())?;
     let view = View::of(core, &raft);
+    if view.at.as_ref().map(entry_id).unwrap_or_default() != shape.from {
+        return Ok(MembershipStep::Waiting("the members have changed meanwhile".to_owned()));
+    }
     if !view.is_committed {
         return Ok(MembershipStep::Waiting("a membership change is not committed yet".to_owned()));
     }

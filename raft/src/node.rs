@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use boxoffice_cluster_config::vital;
 use futures::future::join_all;
@@ -20,6 +21,7 @@ use crate::adapter::GroupContext;
 use crate::address_book::{AddressBook, StoredAddressBook, is_prepared};
 use crate::blobs::{BlobPeers, BlobServer, Blobs};
 use crate::bootstrap::{Bootstrap, BootstrapError};
+use crate::calls::Calls;
 use crate::core::{GroupCore, Parts};
 use crate::env::{Env, PeerService, Peers};
 use crate::error::{ProposeError, StartError};
@@ -158,6 +160,11 @@ impl RaftNode {
         self.inner.handler.blobs.open(blobs);
     }
 
+    /// Calls to the holders of groups that this node does not have, and the answers to theirs.
+    pub fn calls(&self) -> &Arc<Calls> {
+        &self.inner.handler.calls
+    }
+
     /// Announces this node's settings to its peers. They must be the same on all nodes, see [`NodeStatus::settings`].
     pub fn announce_settings(&self, settings: Fingerprints) {
         self.inner.peers.settings().set_own(settings);
@@ -252,7 +259,7 @@ impl Inner {
         let (env, transport) = crate::planted::plant(env, transport);
         let config = supervise::raft_config(&options.tuning, &options.cluster.0, &env).map_err(StartError::Options)?;
         env.disk.create_dir_all(&options.data_dir).map_err(StartError::io("create the data directory"))?;
-        let identity = Identity::claim(&env.disk, &options.data_dir, &options.cluster, options.node, env.random.as_ref())?;
+        let identity = Identity::claim(&env.disk, &options.data_dir, &options.cluster, options.node, options.shard, env.random.as_ref())?;
         let book = open_book(&options, &env)?;
         builds::check(options.level, book.current().level).map_err(StartError::OldBuild)?;
         let log = open_log(&options, &env).await?;
@@ -260,14 +267,14 @@ impl Inner {
         let incarnation = Arc::new(Incarnation::default());
         let peers = open_peers(&options, &env, identity, book, transport, &acceptor, synced_at_start(&log, &snapshots))?;
         let peers = Arc::new(peers.with_incarnation(incarnation.clone()).with_level(options.level));
-        let founders = options.founders();
+        let founders: BTreeMap<GroupId, _> = options.groups.iter().map(|group| (*group, options.founders(*group))).collect();
         let (listener, address) = bind(options.listen).await?;
         peers.apply_book();
         let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
         let (building, housekeeping) = (Arc::new(Semaphore::new(1)), Arc::new(Notify::new()));
+        let every = SnapshotEvery { entries: options.tuning.snapshot_every_entries, bytes: options.tuning.snapshot_every_bytes };
         let mut groups = BTreeMap::new();
         for (id, snapshots) in snapshots {
-            let every = SnapshotEvery { entries: options.tuning.snapshot_every_entries, bytes: options.tuning.snapshot_every_bytes };
             let context = GroupContext {
                 cluster: options.cluster.clone(),
                 group: id,
@@ -279,20 +286,15 @@ impl Inner {
                 building: building.clone(),
                 inline: env.inline_blocking,
             };
-            let parts = Parts {
-                id,
-                node: options.node,
-                tuning: options.tuning.clone(),
-                founders: founders.clone(),
-                context,
-                peers: peers.clone(),
-                runtime: Handle::current(),
-            };
+            let (tuning, founders) = (options.tuning.clone(), founders[&id].clone());
+            let parts = Parts { id, node: options.node, tuning, founders, context, peers: peers.clone(), runtime: Handle::current() };
             groups.insert(id, Arc::new(GroupCore::new(parts)));
         }
         learn_incarnation(&incarnation, &groups);
-        let (blobs, bootstrap) = (BlobServer::default(), Bootstrap::new(peers.clone(), founders, env.random.clone()));
-        let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time, log: log.clone(), blobs, bootstrap });
+        let (blobs, bootstrap) =
+            (BlobServer::default(), Bootstrap::new(peers.clone(), founders.get(&CATALOG).cloned().unwrap_or_default(), env.random.clone()));
+        let calls = Arc::new(Calls::new(peers.clone(), time.clone()));
+        let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time, log: log.clone(), blobs, calls, bootstrap });
         let inner = Arc::new(Self { node: options.node, groups, peers, log, handler, address, running: Running::default() });
         if let Some(listener) = listener {
             let served = serve(listener, acceptor, inner.handler.clone(), std::future::pending());
@@ -464,7 +466,8 @@ fn acceptor(options: &RaftOptions) -> PeerAcceptor {
 }
 
 fn open_book(options: &RaftOptions, env: &Env) -> Result<Arc<StoredAddressBook>, StartError> {
-    let book = StoredAddressBook::open(env.disk.clone(), &options.data_dir, &options.cluster, &options.members);
+    let configured = AddressBook { members: options.members.clone(), shards: options.shards.clone(), ..AddressBook::default() };
+    let book = StoredAddressBook::open(env.disk.clone(), &options.data_dir, &options.cluster, configured);
     book.map(Arc::new).map_err(StartError::io("read the address book"))
 }
 

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use boxoffice_cluster_config::limits;
 use boxoffice_tls::peers::Peers as TlsPeers;
@@ -36,7 +37,11 @@ pub struct RaftOptions {
     pub listen: Listen,
     /// Mutual TLS between nodes. `None`: unencrypted, for isolated networks only.
     pub tls: Option<Arc<TlsPeers>>,
-    /// The groups, the same on all nodes.
+    /// The shards of the founders. One that is not listed holds every group.
+    pub shards: BTreeMap<NodeId, Shard>,
+    /// The shard of this node. A data directory with another one is refused.
+    pub shard: Shard,
+    /// The groups of this node's shard.
     pub groups: Vec<GroupId>,
     /// The newest feature level that this build supports. A node below the cluster's level cannot take part.
     pub level: u32,
@@ -44,12 +49,13 @@ pub struct RaftOptions {
 }
 
 impl RaftOptions {
-    /// The voters that found the groups, in ascending order. Empty on a node that joined later.
-    pub(crate) fn founders(&self) -> Vec<u64> {
+    /// The voters that found a group, in ascending order. Empty on a node that joined later.
+    pub(crate) fn founders(&self, group: GroupId) -> Vec<u64> {
         if !self.members.contains_key(&self.node) {
             return Vec::new();
         }
-        self.members.keys().map(|member| member.0).collect()
+        let holds = |member: &&NodeId| self.shards.get(*member).is_none_or(|shard| shard.holds(group));
+        self.members.keys().filter(holds).map(|member| member.0).collect()
     }
 
     /// Checks that the options do not contradict each other. `is_prepared`: whether the data directory has an address book.

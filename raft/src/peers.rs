@@ -1,6 +1,7 @@
 //! Calls to peers: adds the identity of this node to every call, checks which node responds, and classifies failures.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -41,6 +42,8 @@ pub struct Health {
     pub heard: Instant,
     /// Whether its disk has room.
     pub writable: bool,
+    /// See [`PeerClient::set_busy`].
+    pub is_busy: bool,
 }
 
 /// Calls the peers of this node, and admits their calls.
@@ -58,6 +61,7 @@ pub struct PeerClient {
     refusals: Arc<Refusals>,
     settings: Settings,
     builds: Builds,
+    is_busy: AtomicBool,
 }
 
 impl PeerClient {
@@ -72,9 +76,23 @@ impl PeerClient {
         let (cluster, node) = (Bytes::copy_from_slice(identity.cluster.0.as_bytes()), identity.node.0);
         let (health, expelled) = (Mutex::new(BTreeMap::new()), OnceLock::new());
         let (incarnation, settings) = (Arc::default(), Settings::default());
-        let builds = Builds::default();
-        let peers =
-            Self { transport, cluster, node, identity, book, incarnation, records, synced, health, expelled, refusals, settings, builds };
+        let (builds, is_busy) = (Builds::default(), AtomicBool::new(false));
+        let peers = Self {
+            transport,
+            cluster,
+            node,
+            identity,
+            book,
+            incarnation,
+            records,
+            synced,
+            health,
+            expelled,
+            refusals,
+            settings,
+            builds,
+            is_busy,
+        };
         if let Some(reason) = peers.identity.refusal() {
             peers.expel(reason);
         }
@@ -348,13 +366,23 @@ impl PeerClient {
     }
 
     /// Records that a peer responded to a ping.
-    pub fn record_pong(&self, node: u64, writable: bool) {
-        self.health.lock().insert(node, Health { heard: Instant::now(), writable });
+    pub fn record_pong(&self, node: u64, pong: &proto::Pong) {
+        self.health.lock().insert(node, Health { heard: Instant::now(), writable: pong.writable, is_busy: pong.is_busy });
     }
 
     /// The health of a peer, if it responded within `age_max`.
     pub fn health(&self, node: u64, age_max: Duration) -> Option<Health> {
         self.health.lock().get(&node).copied().filter(|health| health.heard.elapsed() <= age_max)
+    }
+
+    /// Sets what pongs say about this node: whether it uses something whose rate all nodes share.
+    pub fn set_busy(&self, is_busy: bool) {
+        self.is_busy.store(is_busy, Relaxed);
+    }
+
+    /// See [`Self::set_busy`].
+    pub fn is_busy(&self) -> bool {
+        self.is_busy.load(Relaxed)
     }
 
     /// Whether any peer last reported a full disk.

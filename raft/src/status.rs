@@ -11,7 +11,10 @@ use strum::IntoStaticStr;
 
 use crate::core::GroupCore;
 use crate::histogram::Durations;
+use crate::log::EntryId;
 use crate::log::LogStats;
+use crate::types::entry_id;
+
 pub use crate::refusals::RefusalCounts;
 use crate::settings::Comparison;
 
@@ -45,6 +48,8 @@ pub struct GroupStatus {
     pub leader_responds: bool,
     /// The current term of this node.
     pub term: u64,
+    /// The entry that has set the members below.
+    pub membership: EntryId,
     /// The voters, according to this node's log.
     pub voters: Vec<NodeId>,
     /// Members without a vote.
@@ -126,6 +131,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         leader,
         leader_responds: leader.is_some_and(|leader| core.peers.is_alive(leader.0, SILENT_AFTER)),
         term: core.leadership().term,
+        membership: EntryId::default(),
         voters: Vec::new(),
         learners: Vec::new(),
         is_joint: false,
@@ -162,6 +168,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
     let membership = metrics.membership_config.membership();
     status.voters = membership.voter_ids().collect::<BTreeSet<_>>().into_iter().map(NodeId).collect();
     status.learners = membership.learner_ids().map(NodeId).collect();
+    status.membership = metrics.membership_config.log_id().as_ref().map(entry_id).unwrap_or_default();
     status.is_joint = membership.get_joint_config().len() > 1;
     status.committed_index = metrics.local_committed.map_or(0, |id| id.index);
     for (node, matched) in metrics.replication.iter().flatten().filter(|(node, _)| **node != core.node.0) {

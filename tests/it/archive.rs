@@ -21,13 +21,13 @@ use crate::gate::at_second;
 
 const PRICE: u64 = 2_500;
 
-async fn put_on_sale(staff: &Client) -> String {
+pub async fn put_on_sale(staff: &Client) -> String {
     let more = json!({"refunds": {"who": "buyer"}, "entry": {"doors_after_s": 0}});
     shop::put_on_sale(staff, &Terms { more, ..Terms::free(8).priced(PRICE) }).await
 }
 
 /// Changes the start of an event. Its doors close and its sale ends at that time.
-async fn move_start(staff: &Client, event: &str, in_seconds: i64) {
+pub async fn move_start(staff: &Client, event: &str, in_seconds: i64) {
     let path = format!("/event/{event}");
     eventually("the new start", TIMEOUT, async || {
         let version = staff.get(&format!("{path}?consistency=linearizable")).await.expect(200)["version"].clone();
@@ -39,7 +39,7 @@ async fn move_start(staff: &Client, event: &str, in_seconds: i64) {
 }
 
 /// Archives an event as soon as it is over and settled, and waits until all running nodes know. Returns the name of its file.
-async fn archive(cluster: &Cluster, event: &str) -> String {
+pub async fn archive(cluster: &Cluster, event: &str) -> String {
     let operator = cluster.client(1, Role::Operator);
     let path = format!("/event/{event}/archive");
     let file = eventually("the archiving", TIMEOUT, async || operator.post(&path, &json!({})).await.body["file"].as_str().map(Into::into));
@@ -54,7 +54,7 @@ async fn archive(cluster: &Cluster, event: &str) -> String {
     file
 }
 
-fn path_of(cluster: &Cluster, node: u64, file: &str) -> PathBuf {
+pub fn path_of(cluster: &Cluster, node: u64, file: &str) -> PathBuf {
     let slot = file.parse::<ArchiveId>().expect("the name of a file").slot().number();
     cluster.data_dir(node).join(format!("archive/{slot}/{file}"))
 }

@@ -3,6 +3,7 @@
 
 mod bucket;
 mod clusters;
+mod shards;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -71,8 +72,12 @@ fn jiff_now() -> String {
 
 /// A cluster that is prepared but not started, with the secret and the payment provider of another cluster.
 pub fn other(nodes: u64, first: &Cluster) -> Cluster {
+    other_with_shards(nodes, 1, first)
+}
+
+fn other_with_shards(nodes: u64, shards: u32, first: &Cluster) -> Cluster {
     let secret = Some(config_of(first, 1).secret_file);
-    let cluster = Cluster::prepare(Options { nodes, secret, ..Options::default() }).expect("configurations are written");
+    let cluster = Cluster::prepare(Options { nodes, shards, secret, ..Options::default() }).expect("configurations are written");
     for node in 1..=nodes {
         write_config(&cluster.config(node), &Config { payment: first.provider().payment(), ..config_of(&cluster, node) });
     }

@@ -1,5 +1,5 @@
 //! The commands of `boxoffice bench`: `book` sells all seats of an event, checks the result and prints machine-readable figures.
-//! `overload`, `live`, `mix` and `read` measure other loads.
+//! `overload`, `live`, `mix` and `read` measure other loads. `scale` counts the work of each node.
 
 use std::process::Command;
 
@@ -116,4 +116,17 @@ fn the_costs_of_past_events_are_measured() {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let figures: Value = serde_json::from_slice(&output.stdout).expect("one JSON object");
     assert!(figures["file_loads"] == 1.0 && figures["file_megabytes"].as_f64() > Some(0.0), "{figures}");
+}
+
+#[test]
+#[ignore = "campaign"]
+fn the_busiest_of_six_nodes_applies_about_half_of_the_bookings() {
+    let _permit = boxoffice_tests::budget::permit();
+    let mut command = Command::new(binary::boxoffice());
+    let output = command.args(["bench", "scale", "--nodes", "6", "--orders", "240"]).env("TMPDIR", binary::scratch()).output();
+    let output = output.expect("the command runs");
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
+    let share: f64 = text.split_whitespace().last().and_then(|word| word.parse().ok()).expect("the share is the last word");
+    assert!((0.5..=0.65).contains(&share) && text.contains("6 nodes: 960 tickets"), "{text}");
 }

@@ -4,10 +4,8 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use boxoffice_tests::binary::{boxoffice, source_tree};
-use boxoffice_tests::cluster::{has_program, skip};
+use boxoffice_tests::cluster::{Cluster, Options, has_program, skip};
 use boxoffice_tests::people::{PASSWORD, organiser};
-
-use crate::shared::own_cluster;
 
 #[test]
 fn the_pages_modules_pass_their_tests() {
@@ -42,11 +40,12 @@ fn browser_tests() -> Option<PathBuf> {
     None
 }
 
-/// One test with one cluster, so that only one browser runs at a time. `tests/browser/README.md` explains the variables.
+/// One test with one cluster, so that only one browser runs at a time. Its node holds only the catalog, so it needs the others for nearly
+/// everything. `tests/browser/README.md` explains the variables.
 #[tokio::test]
 async fn the_shop_works_in_a_browser() {
     let Some(folder) = browser_tests() else { return };
-    let cluster = own_cluster();
+    let cluster = Cluster::start(Options::with_catalog_apart()).expect("the cluster starts");
     let (_, staff) = organiser(&cluster, 1).await;
     let others = [2, 3].map(|node| cluster.pid(node).expect("the node runs").to_string());
     let output = Command::new("npm")

@@ -23,6 +23,7 @@ fn plan(workload: Workload, faults: &[Fault], bug: Option<&str>) -> (tempfile::T
         time: Duration::from_secs(10),
         seed: 7,
         nodes: 3,
+        shards: 1,
         clients: 12,
         // A busy machine completes fewer operations, which does not affect the checks.
         rate: 40.0,
@@ -36,9 +37,15 @@ fn plan(workload: Workload, faults: &[Fault], bug: Option<&str>) -> (tempfile::T
 
 /// Plants a bug, and expects one of these anomalies. On a busy machine, a run can miss the bug, so up to two longer ones follow.
 async fn assert_found(workload: Workload, faults: &[Fault], bug: &str, expected: &[&str]) {
+    assert_found_in(|plan| plan, workload, faults, bug, expected).await;
+}
+
+/// Like [`assert_found`], with a change of the plan.
+async fn assert_found_in(change: fn(Plan) -> Plan, workload: Workload, faults: &[Fault], bug: &str, expected: &[&str]) {
     let mut others = BTreeSet::new();
     for attempt in 1..=3_u32 {
         let (_folder, plan) = plan(workload, faults, Some(bug));
+        let plan = change(plan);
         let (seed, time, fault_lasts) = (plan.seed + u64::from(attempt - 1), plan.time * attempt, plan.fault_lasts * attempt);
         let plan = Plan { time, seed, fault_lasts, ..plan };
         let anomalies = run(&plan).await.expect("the run comes to its end").verdict.anomalies;
@@ -157,6 +164,21 @@ async fn archived_orders_survive_a_replaced_node() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
+async fn a_cluster_grows_to_two_shards_during_a_sale_while_leaders_are_killed() {
+    let _permit = permit();
+    let (_folder, plan) = plan(Workload::Sale, &[Fault::Grow, Fault::KillLeader], None);
+    // The sale and the kills go on until the cluster has grown, and no time remains to go back.
+    let plan = Plan { time: Duration::from_secs(3), clients: 6, rate: 15.0, fault_pause: Duration::from_secs(4), ..plan };
+    let outcome = run(&plan).await.expect("the run comes to its end");
+    assert_good(&outcome, &plan);
+    let count = |name: &str| outcome.verdict.counts[name];
+    assert_eq!((count("shards in the registry"), count("nodes in the registry")), (2, 6), "{outcome:#?}");
+    assert!(outcome.faults.iter().any(|fault| fault["fault"] == "kill-leader"), "{outcome:#?}");
+    assert!(count("orders compared with the provider's ledger") > 10 && count("valid tickets") > 0, "{outcome:#?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
 async fn tickets_have_one_owner_and_admit_once_during_failovers() {
     let _permit = permit();
     let (_folder, plan) = plan(Workload::Ticket, &[Fault::KillLeader, Fault::CrashPoint], None);
@@ -220,6 +242,15 @@ async fn stale_linearizable_reads_are_found() {
         &["stale_read", "not_linearizable"],
     )
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
+async fn a_lost_write_that_is_reported_as_not_executed_is_found() {
+    let _permit = permit();
+    // The links keep the forwarded holds until their senders have given up, and deliver them after the partition.
+    let on_shards = |plan| Plan { shards: 2, fault_lasts: Duration::from_secs(4), ..plan };
+    assert_found_in(on_shards, Workload::Seat, &[Fault::IsolateShard], "lost-write-is-503", &["not_linearizable"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -56,6 +56,7 @@ mod sale_times;
 mod search;
 mod seat_map;
 mod sessions;
+mod shards;
 mod simulate;
 mod sold_out;
 mod takeover;

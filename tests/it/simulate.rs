@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use boxoffice_tests::budget::permit;
-use boxoffice_tests::sim::options::Options;
+use boxoffice_tests::sim::options::{Layout, Options};
 
 /// Runs the simulator. Returns its output.
 fn simulate(arguments: &[&str]) -> String {
@@ -23,6 +23,15 @@ fn assert_seeds_pass(from: &str, seeds: &str) {
 #[test]
 fn ten_seeds_keep_every_promise() {
     assert_seeds_pass("11", "10");
+}
+
+#[test]
+fn runs_with_shards_keep_every_promise_and_repeat() {
+    for layout in [Layout::TwoShards, Layout::Growing] {
+        let seed = (1..).find(|seed| Options::draw(*seed, 3).layout == layout).expect("a seed with that layout");
+        let text = simulate(&["--from", &seed.to_string(), "--seeds", "1", "--secs", "3", "--twice"]);
+        assert!(text.contains("1 seeds, 0 broken"), "{text}");
+    }
 }
 
 #[test]

@@ -4,10 +4,11 @@ mod bootstrap;
 mod crash;
 mod emails;
 mod growth;
+mod options;
 
 use std::fs::{self, File};
 use std::io::Read;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -15,15 +16,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_bench::{load::Buyer, setup};
-use boxoffice_cluster_config::accounts::Accounts;
-use boxoffice_cluster_config::archive::Archive;
-use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
-use boxoffice_cluster_config::changes::{Changes, Webhooks};
-use boxoffice_cluster_config::file::{Config, Limits, Member, RaftTuning, Threads, TicketKeys};
-use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_cluster_config::changes::Webhooks;
+use boxoffice_cluster_config::file::{Config, Member, Threads, TicketKeys};
+use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
-use boxoffice_cluster_config::media::Media;
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
@@ -37,88 +34,10 @@ use crate::process::{self, Signal};
 use crate::provider::Provider;
 pub use crate::requirements::{has_program, skip};
 use crate::{binary, drand, faketime, readiness, shop};
+pub use options::Options;
 
 /// The timeout until a node is ready, on a busy machine with an unoptimised build.
 const READY_TIMEOUT: Duration = Duration::from_secs(120);
-
-/// The options of a cluster.
-#[derive(Clone, Debug)]
-pub struct Options {
-    pub nodes: u64,
-    pub groups: GroupCounts,
-    pub accounts: Accounts,
-    pub single_organiser: bool,
-    /// Rate limits.
-    pub limits: Limits,
-    /// The timers and sizes of Raft.
-    pub raft: RaftTuning,
-    /// When past events leave memory.
-    pub archive: Archive,
-    /// The size of the change journal on each node.
-    pub changes: Changes,
-    /// Whether the nodes use the sandbox provider. It runs in any case.
-    pub takes_payments: bool,
-    /// How long buyers may take at their bank, in seconds; `None` = the default.
-    pub bank_time_s: Option<u64>,
-    /// The mail server. Without one, e-mails are stored in the cluster's folder.
-    pub smtp: Option<String>,
-    /// Where images are stored and served.
-    pub media: Media,
-    /// The backups. By default there is no schedule.
-    pub backup: Backup,
-    /// Whether clients use HTTPS.
-    pub https: bool,
-    /// Whether [`Cluster::arm`] works: the nodes then check for an armed crash point.
-    pub can_be_armed: bool,
-    /// The offset of each node's clock, such as `+1h`. Needs [`crate::faketime`]. Other nodes, and those with an empty text, have the right
-    /// time.
-    pub clocks: Vec<String>,
-    /// Environment variables of the nodes, such as `BOXOFFICE_LOG`.
-    pub environment: Vec<(&'static str, String)>,
-    /// Planted bugs, as in `BOXOFFICE_PLANTED`; empty = none.
-    pub planted: &'static str,
-    /// A folder that is kept. If it has the data of an earlier cluster, that one is continued. `None` = a temporary folder.
-    pub folder: Option<PathBuf>,
-    /// A file with the secret of another cluster, for a restore. `None` = a new secret.
-    pub secret: Option<PathBuf>,
-    /// Whether several tests share the cluster until the test run ends. It needs no permit then.
-    pub is_shared: bool,
-}
-
-impl Default for Options {
-    /// Three nodes with TLS between them, few groups, small segments, and no rate limits for this machine's addresses.
-    fn default() -> Self {
-        Self {
-            nodes: 3,
-            groups: GroupCounts { events: 2, users: 2 },
-            limits: Limits {
-                exempt: vec!["127.0.0.0/8".into()],
-                metrics_readers: vec!["127.0.0.0/8".into()],
-                user_per_minute: 1_000_000,
-                ..Limits::default()
-            },
-            // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
-            raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
-            archive: Archive::default(),
-            accounts: Accounts::default(),
-            single_organiser: false,
-            changes: Changes::default(),
-            takes_payments: true,
-            bank_time_s: None,
-            smtp: None,
-            media: Media::default(),
-            backup: Backup { enabled: false, ..Backup::default() },
-            https: false,
-            can_be_armed: false,
-            clocks: Vec::new(),
-            environment: Vec::new(),
-            planted: "",
-            folder: None,
-            secret: None,
-            is_shared: false,
-        }
-    }
-}
 
 /// The name of every test cluster.
 const NAME: &str = "test";
@@ -179,14 +98,16 @@ impl Cluster {
         }
         let secret_file = options.secret.clone().unwrap_or_else(|| folder.join("secret"));
         let ports = ports_of(&folder, 2 * options.nodes as usize + 1)?;
-        if !secret_file.exists() {
-            let mut entropy = [0_u8; 32];
-            File::open("/dev/urandom")?.read_exact(&mut entropy)?;
-            fs::write(&secret_file, entropy.iter().map(|byte| format!("{byte:02x}")).collect::<String>())?;
-        }
+        create_secret(&secret_file)?;
         let address = |place: u64| format!("127.0.0.1:{}", ports[place as usize]);
         let members: Vec<Member> = (1..=options.nodes)
-            .map(|node| Member { node: NodeId(node), peer: address(2 * node - 1), http: url(options.https, &address(2 * node - 2)) })
+            .zip(Shard::all(options.shards).cycle().skip(options.first_shard as usize - 1))
+            .map(|(node, shard)| Member {
+                node: NodeId(node),
+                peer: address(2 * node - 1),
+                http: url(options.https, &address(2 * node - 2)),
+                shard,
+            })
             .collect();
         let hooks = members.iter().map(|member| format!("{}/payment/webhook", member.http)).collect();
         let provider = Provider::prepare(&folder.join("provider"), &address(2 * options.nodes), hooks)?;
@@ -470,17 +391,28 @@ impl Drop for Cluster {
             self.kill(node);
         }
         self.provider.kill();
-        let panicked = (1..=self.options.nodes).filter(|&node| self.log(node).contains("panicked at")).collect::<Vec<_>>();
+        let has_bug = |log: String| ["panicked at", "a group of another shard was expected"].iter().any(|sign| log.contains(sign));
+        let panicked = (1..=self.options.nodes).filter(|&node| has_bug(self.log(node))).collect::<Vec<_>>();
         if std::thread::panicking() {
             eprintln!("the nodes' files are kept in {}", self.folder.display());
             (1..=self.options.nodes).for_each(|node| eprintln!("the end of node {node}'s log:\n{}", tail(&self.log(node))));
         } else {
-            assert!(panicked.is_empty(), "nodes {panicked:?} panicked: see their logs in {}", self.folder.display());
+            assert!(panicked.is_empty(), "nodes {panicked:?} reported a bug: see their logs in {}", self.folder.display());
             if self.options.folder.is_none() {
                 let _ = fs::remove_dir_all(&self.folder);
             }
         }
     }
+}
+
+/// Writes a random secret, unless the file exists.
+fn create_secret(file: &Path) -> std::io::Result<()> {
+    if file.exists() {
+        return Ok(());
+    }
+    let mut entropy = [0_u8; 32];
+    File::open("/dev/urandom")?.read_exact(&mut entropy)?;
+    fs::write(file, entropy.iter().map(|byte| format!("{byte:02x}")).collect::<String>())
 }
 
 /// The last lines of a log.

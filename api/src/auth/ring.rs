@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
-use boxoffice_ledger::accounts::KeyEpoch;
+use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::time::Timestamp;
 use jsonwebtoken::{DecodingKey, EncodingKey};
 use serde_json::{Value, json};

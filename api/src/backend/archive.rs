@@ -73,7 +73,8 @@ pub struct ArchiveCheck {
 
 #[async_trait]
 pub trait ArchiveAdmin: Send + Sync + 'static {
-    fn archive_status(&self) -> ArchiveStatus;
+    /// The events of all groups, and the files that this node lacks.
+    async fn archive_status(&self, cx: Context) -> BackendResult<ArchiveStatus>;
     /// Archives an event that is over and settled, without waiting for `archive.after_days`.
     async fn archive_now(&self, cx: Context, event: EventId) -> BackendResult<Written<ArchivedEvent>>;
     /// Brings an event back into memory.

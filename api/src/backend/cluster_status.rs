@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::members::MemberState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -45,6 +47,8 @@ pub enum Verdict {
 pub struct NodeHealth {
     pub node: u64,
     pub http: String,
+    /// The groups that it holds, as `i/n`.
+    pub shard: String,
     pub state: Named<MemberState>,
     /// Whether it responded to the answering node in time.
     pub reachable: bool,
@@ -64,7 +68,7 @@ pub struct GroupHealth {
     pub leader: Option<u64>,
     /// Whether a node knows a leader that a quorum follows. Nodes notice the loss of a quorum within 2 s.
     pub has_quorum: bool,
-    /// One for each reachable node.
+    /// One for each reachable node that holds the group.
     pub replicas: Vec<ReplicaHealth>,
 }
 
@@ -87,16 +91,16 @@ pub struct NodeReport {
 }
 
 impl GroupHealth {
-    /// Every group, in ascending order, from the groups that each of these nodes reports.
-    pub fn of_nodes<'a>(nodes: impl IntoIterator<Item = (u64, &'a [GroupView])>) -> Vec<Self> {
-        let mut groups: BTreeMap<u32, Vec<(u64, &GroupView)>> = BTreeMap::new();
+    /// Every group, in ascending order, from the groups that each of these nodes reports. A group that none reports has no quorum.
+    pub fn of_nodes<'a>(counts: GroupCounts, nodes: impl IntoIterator<Item = (u64, &'a [GroupView])>) -> Vec<Self> {
+        let mut groups: BTreeMap<u32, Vec<(u64, &GroupView)>> = counts.all().map(|group| (group.0, Vec::new())).collect();
         for (node, views) in nodes {
             views.iter().for_each(|view| groups.entry(view.group).or_default().push((node, view)));
         }
-        groups.into_iter().map(|(group, views)| Self::of_replicas(group, &views)).collect()
+        groups.into_iter().map(|(group, views)| Self::of_replicas(counts, group, &views)).collect()
     }
 
-    fn of_replicas(group: u32, views: &[(u64, &GroupView)]) -> Self {
+    fn of_replicas(counts: GroupCounts, group: u32, views: &[(u64, &GroupView)]) -> Self {
         let newest = views.iter().map(|(_, view)| view.last).max().unwrap_or(0);
         // Right after an election, some nodes still name the previous leader.
         let leader = views.iter().filter_map(|(_, view)| Some((view.term, view.leader?))).max().map(|(_, leader)| leader);
@@ -105,7 +109,7 @@ impl GroupHealth {
             role: view.role.clone(),
             lag: newest.saturating_sub(view.applied),
         });
-        let kind = views.first().map(|(_, view)| view.kind.clone()).unwrap_or_default();
+        let kind = counts.kind(GroupId(group)).map_or("unknown", |kind| kind.into_str()).to_owned();
         Self { group, kind, leader, has_quorum: leader.is_some(), replicas: replicas.collect() }
     }
 }

@@ -1,8 +1,8 @@
 //! Accounts, sessions, passwords, API keys, and the cluster's signing keys.
 
 use async_trait::async_trait;
-use boxoffice_ledger::accounts::KeyEpoch;
 use boxoffice_ledger::audit::AuditEntry;
+use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -22,6 +22,8 @@ pub struct Grant {
     pub session: Option<SessionId>,
     /// Limits the token like an API key with these scopes; `None` = no limit.
     pub scopes: Option<Scopes>,
+    /// Not in the token: whether the account's address is confirmed, once the token's status was checked.
+    pub email_confirmed: Option<bool>,
 }
 
 /// Whether an access token may still be used.
@@ -155,8 +157,13 @@ pub trait Identity: Send + Sync + 'static {
     /// Ends all sessions of the caller and revokes their access tokens. `device` is the credential of the caller's device. If the account
     /// had logged in there, returns a new one, because the present one is no longer valid.
     async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>>;
-    /// Whether a token may still be used, by what this node has applied. Cheap enough for every request.
-    fn token_status(&self, grant: &Grant) -> TokenStatus;
+    /// Whether a token may still be used, by what one replica has applied, and whether the account's address is confirmed, if the replica
+    /// knows the account. Cheap enough for every request.
+    ///
+    /// # Errors
+    /// `NoQuorum` if the account is in another shard, and no holder responds.
+    async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<(TokenStatus, Option<bool>)>;
+
     /// Like [`Identity::token_status`], but confirmed by a quorum.
     async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus>;
 

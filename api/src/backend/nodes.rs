@@ -1,6 +1,7 @@
 //! The nodes of the cluster: state, membership and leadership.
 
 use async_trait::async_trait;
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::members::MemberState;
@@ -20,6 +21,13 @@ pub struct NodeView {
     pub cluster: String,
     /// The random id of the cluster. Null while this node belongs to no cluster.
     pub cluster_id: Option<String>,
+    /// The groups that it holds, as `i/n`.
+    pub shard: String,
+    /// The number of event groups in the whole cluster.
+    pub event_groups: u32,
+    /// The number of user groups in the whole cluster.
+    pub user_groups: u32,
+    /// The groups of this node.
     pub groups: Vec<GroupView>,
     // The next three count from the start of the process.
     pub log_fsyncs: u64,
@@ -75,7 +83,11 @@ pub struct MemberView {
     pub node: u64,
     pub peer: String,
     pub http: String,
+    /// The groups that it holds, as `i/n`.
+    pub shard: String,
     pub state: Named<MemberState>,
+    /// Whether a removed node has left all of its groups, and can be turned off.
+    pub gone: bool,
     pub since: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<Rfc3339>,
@@ -137,6 +149,8 @@ pub struct Joined {
 pub struct Address {
     pub node: u64,
     pub peer: String,
+    /// The groups that it holds, as `i/n`.
+    pub shard: String,
 }
 
 /// Membership of the cluster.
@@ -149,7 +163,14 @@ pub trait Membership: Send + Sync + 'static {
     /// Asks every member for its status. Needs no quorum, and does not wait long for a member.
     async fn cluster_status(&self) -> BackendResult<ClusterStatus>;
     /// Assigns a number to a new node and creates its token.
-    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>>;
+    async fn invite_member(
+        &self,
+        write: WriteContext,
+        peer: String,
+        http: String,
+        shard: Shard,
+        ttl: Millis,
+    ) -> BackendResult<Written<Invited>>;
     /// Lets a node join with its token. `level` is the newest feature level that its build knows. A wrong node number does not use up the
     /// token.
     async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>>;

@@ -32,6 +32,7 @@ pub struct EventAvailability {
 #[async_trait]
 pub trait Reads: Send + Sync + 'static {
     /// The state that this node has reached, without waiting. Later reads contain everything that was published to the live hub up to it.
+    /// For an event in another shard, the index of the sale is 0, and only the catalog counts.
     fn read_position(&self, event: EventId) -> ReadPosition;
     /// Like [`Reads::read_position`], but waits until this node is as fresh as the context requires.
     async fn fresh_read_position(&self, cx: Context, event: EventId) -> BackendResult<ReadPosition>;
@@ -40,6 +41,9 @@ pub trait Reads: Send + Sync + 'static {
     /// # Errors
     /// [`Failure::ChangesGone`](super::Failure) if this node no longer has that state.
     async fn seat_map_as_of(&self, cx: Context, event: EventId, revision: Revision) -> BackendResult<Read<SeatMap>>;
+    /// The seats of an event, unless the replica that is asked has applied nothing after this index.
+    async fn newer_seat_map(&self, cx: Context, event: EventId, after: u64) -> BackendResult<Option<Read<SeatMap>>>;
+
     /// The availability of these events, as this node knows it. Unknown events and those that are not public are left out.
     async fn availability(&self, cx: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>>;
 }

@@ -88,12 +88,12 @@ impl fmt::Display for SaleRound {
 /// The state of an event's sale.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SaleView {
-    /// The index of this state in the log of the event's group.
+    /// The index of this state in the log of the event's group; 0 if it is the catalog's copy.
     pub index: u64,
     pub stage: SaleStage,
     /// When time changes the stage next.
     pub until: Option<Timestamp>,
-    /// The round for new holds; `None` until all nodes support sale rounds.
+    /// The round for new holds; `None` in lists, and while no replica of the sale responds.
     pub round: Option<SaleRound>,
     /// Whether only people who entered from a queue can hold seats.
     pub has_queue: bool,

@@ -194,6 +194,8 @@ pub enum Failure {
     Gone,
     /// This node no longer has some of the requested changes. Contains the positions before the oldest ones that it has.
     ChangesGone(Vec<boxoffice_ledger::change::ChangeId>),
+    /// A bug: the call needs a group that this node does not have.
+    Misrouted,
     /// The call may or may not have taken effect. Retry with the same key.
     Unknown,
 }

@@ -120,6 +120,8 @@ struct State {
     group: Option<u32>,
     history: u64,
     rev: u64,
+    /// The revision of the last loaded map. It is later than `rev` if the map had not changed.
+    loaded: u64,
     /// When `rev` was sent.
     sent: Option<Instant>,
     map: Option<Map>,
@@ -248,6 +250,12 @@ impl Feed {
         waiting && state.waits_past(state.rev)
     }
 
+    /// The revision up to which a loaded map has no news. A reader that waits for a later revision than `rev` needs one in any case.
+    pub fn known(&self) -> u64 {
+        let state = self.state.lock();
+        if state.waits_past(state.rev) { state.rev } else { state.loaded.max(state.rev) }
+    }
+
     /// Whether the caller should load the map again. `false` if that is already in progress.
     pub fn begin_refresh(&self) -> bool {
         let first = !self.refreshing.swap(true, Ordering::SeqCst);
@@ -259,9 +267,10 @@ impl Feed {
     }
 
     /// Replaces the map with a loaded one and sends the difference. If loading failed, requests another refresh.
-    pub fn end_refresh(&self, loaded: BackendResult<Loaded>) {
+    pub fn end_refresh(&self, loaded: BackendResult<Option<Loaded>>) {
         match loaded {
-            Ok((revision, map)) => self.refresh(revision, &map),
+            Ok(Some((revision, map))) => self.refresh(revision, &map),
+            Ok(None) => {}
             Err(_) => self.queue.lock().stale = true,
         }
         self.refreshing.store(false, Ordering::SeqCst);
@@ -271,6 +280,7 @@ impl Feed {
         let mut state = self.state.lock();
         let Some(known) = &mut state.map else { return };
         let difference = known.replace(map);
+        state.loaded = revision.index;
         if revision.index >= state.rev {
             return self.send(&mut state, revision.index, difference);
         }

@@ -48,8 +48,8 @@ pub fn routes(routes: &mut Routes) {
         .written();
 }
 
-async fn status(State(app): State<App>) -> JsonResult<ArchiveStatus> {
-    Ok(JsonResponse::new(app.backend.archive_status()))
+async fn status(State(app): State<App>, cx: Context) -> JsonResult<ArchiveStatus> {
+    Ok(JsonResponse::new(app.backend.archive_status(cx).await?))
 }
 
 #[derive(Deserialize, JsonSchema)]

@@ -17,7 +17,7 @@ use serde_json::json;
 use tokio::sync::watch;
 
 use crate::authenticate::is_still_valid;
-use crate::backend::{After, Caller, ChangeFilter, ChangePage, Context, Freshness};
+use crate::backend::{After, Caller, ChangeFilter, ChangePage, Context, Freshness, Owner};
 use crate::change_message::{ChangeOut, message};
 use crate::changes::{KINDS, kind};
 use crate::endpoint::schemas::{self, SchemaOf};
@@ -38,6 +38,8 @@ const CHANGES_MAX: usize = 1_000;
 const PLACES_MAX: usize = 256;
 /// Interval of keep-alives while there are no changes, so that a dead connection is noticed.
 const HEARTBEAT: Duration = Duration::from_secs(15);
+/// How often a stream looks for changes if some are in other shards, which do not announce them.
+const POLL_EVERY: Duration = Duration::from_millis(200);
 /// Longest duration of a stream. The client then reconnects and resumes where it was.
 const STAY_MAX: Duration = Duration::from_secs(15 * 60);
 /// Deadline of one read of the journal.
@@ -208,6 +210,7 @@ struct Reader {
 impl Reader {
     /// The next chunk of the body, or `None` when the client has to reconnect.
     async fn next(mut self) -> Option<(Result<Bytes, std::io::Error>, Self)> {
+        let heartbeat = Instant::now() + HEARTBEAT;
         while Instant::now() < self.until && !self.drained.is_set() {
             let page = match self.page.take() {
                 Some(page) => page,
@@ -220,14 +223,15 @@ impl Reader {
             if !page.is_end {
                 continue;
             }
-            let more = tokio::select! {
-                more = tokio::time::timeout(HEARTBEAT, self.news.changed()) => more,
+            if Instant::now() >= heartbeat {
+                return Some((Ok(Bytes::from_static(self.form.pause())), self));
+            }
+            let are_here = page.next.iter().all(|place| self.app.backend.holds(Owner::Group(place.group)));
+            let next_look = if are_here { heartbeat } else { Instant::now() + POLL_EVERY };
+            tokio::select! {
+                news = self.news.changed(), if are_here => news.ok()?,
+                () = tokio::time::sleep_until(next_look.into()) => {}
                 () = self.drained.wait() => return None,
-            };
-            match more {
-                Ok(Ok(())) => {}
-                Ok(Err(_)) => return None,
-                Err(_) => return Some((Ok(Bytes::from_static(self.form.pause())), self)),
             }
         }
         None

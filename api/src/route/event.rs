@@ -20,7 +20,7 @@ use super::event_terms::{EntryOut, PolicyOut, TicketTypeOut};
 use super::linked_data;
 use super::performer::PerformerOut;
 use super::venue::VenueOut;
-use crate::backend::{Caller, Context, EventView, Freshness, Read, Revision, SaleRound, SaleStage, SaleView};
+use crate::backend::{Caller, Context, EventView, Read, Revision, SaleRound, SaleStage, SaleView};
 use crate::compression::Coding;
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{EVENTS, OPTIONAL, Routes};
@@ -91,8 +91,8 @@ async fn show(
         (None, Some("text/calendar")) => PageKind::Calendar,
         (None, _) => PageKind::Event(expand),
     };
-    let render = async || {
-        let found = app.backend.event(Context { freshness: Freshness::Local, ..cx }, caller, event).await?;
+    let render = async |cx| {
+        let found = app.backend.event(cx, caller, event).await?;
         let view = &found.value;
         let body = match kind {
             PageKind::Calendar => calendar::entry(view).into_bytes(),
@@ -109,7 +109,7 @@ pub fn rendered(found: &Read<EventView>, body: Vec<u8>) -> Rendered {
     let EventView { event, sale, .. } = &found.value;
     let until = sale.as_ref().and_then(|sale| sale.until);
     let shows = [found.revision.index, sale.as_ref().map_or(0, |sale| sale.index)];
-    Rendered { body, version: Some(event.version), public: event.status != EventStatus::Draft, until, shows }
+    Rendered { body, version: Some(event.version), public: event.status != EventStatus::Draft, until, shows, age_ms: found.age_ms }
 }
 
 /// The first media type in the `Accept` header.

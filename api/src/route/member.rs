@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
@@ -170,8 +171,12 @@ async fn invite(State(app): State<App>, write: WriteContext, Json(body): Json<In
     if !(1..=TTL_MAX_S).contains(&ttl_s) {
         check.add_problem("/ttl_s", "out_of_range", format!("must be from 1 to {TTL_MAX_S}"));
     }
+    let shard = body.shard.map_or(Ok(Shard::WHOLE), |text| text.parse()).unwrap_or_else(|why| {
+        check.add_problem("/shard", "invalid", why);
+        Shard::WHOLE
+    });
     check.done()?;
-    let done = app.backend.invite_member(write, peer, http, Millis::from_secs(ttl_s)).await?;
+    let done = app.backend.invite_member(write, peer, http, shard, Millis::from_secs(ttl_s)).await?;
     Ok(JsonResponse::from(done).status(StatusCode::CREATED))
 }
 
@@ -227,6 +232,9 @@ struct InviteBody {
     http: String,
     #[schemars(range(min = 1, max = TTL_MAX_S))]
     ttl_s: Option<u64>,
+    /// The groups that the node holds for its whole life, as `i/n`. The default is `1/1`: all.
+    #[schemars(extend("examples" = ["1/2"]))]
+    shard: Option<String>,
 }
 
 /// Body of `POST /cluster/join`.

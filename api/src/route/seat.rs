@@ -70,11 +70,18 @@ async fn map(
     if paging.is_requested || !matches!(query, SeatQuery { section: None, state: None, max_price: None, as_of: None }) {
         return Ok(map_with_list(&app, cx, event, &query, &paging).await?.into_response());
     }
-    let render = async || {
-        let found = app.backend.seat_map(Context { freshness: Freshness::Local, ..cx }, event).await?;
+    let render = async |cx| {
+        let found = app.backend.seat_map(cx, event).await?;
         let layout = app.offers.layout_of(found.value.layout, &found.value.plan);
         let body = serde_json::to_vec(&out(&found.value, &layout, None)).unwrap_or_default();
-        Ok(Rendered { body, version: None, public: true, until: found.value.stage.1, shows: [0, found.revision.index] })
+        Ok(Rendered {
+            body,
+            version: None,
+            public: true,
+            until: found.value.stage.1,
+            shows: [0, found.revision.index],
+            age_ms: found.age_ms,
+        })
     };
     page_response::cached(&app, cx, coding, event, PageKind::Map, render).await
 }

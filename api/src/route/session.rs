@@ -169,7 +169,11 @@ pub fn token_response(
     let caller = Caller { user: account.user, role: account.role };
     let ttl = app.config.token_ttl;
     app.follow_keys();
-    let token = app.tokens.grant(&Grant { caller, version: Some(account.version), session, scopes: None }, ttl, app.config.now_us());
+    let token = app.tokens.grant(
+        &Grant { caller, version: Some(account.version), session, scopes: None, email_confirmed: None },
+        ttl,
+        app.config.now_us(),
+    );
     let token = token.map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
     let mut out = SessionOut::new(&token, ttl.as_secs(), account, session);
     if let Some(opened) = refresh {

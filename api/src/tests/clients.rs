@@ -153,7 +153,7 @@ async fn the_record_of_a_queue_is_downloaded() {
 
 #[tokio::test]
 async fn only_the_exact_text_about_this_queue_is_evidence() {
-    use boxoffice_ledger::accounts::KeyEpoch;
+    use boxoffice_ledger::catalog::KeyEpoch;
 
     use crate::client::{Saved, SignatureError};
 

@@ -70,7 +70,7 @@ pub struct Inner {
     /// Whether an entry is applied with each read.
     pub busy: bool,
     /// Valid signing keys; none = the first one.
-    pub epochs: Vec<boxoffice_ledger::accounts::KeyEpoch>,
+    pub epochs: Vec<boxoffice_ledger::catalog::KeyEpoch>,
     /// The standing of every token; `None` = good.
     pub standing: Option<TokenStatus>,
     /// Freshness of the last read.
@@ -340,6 +340,9 @@ fn node_view() -> NodeView {
     let group = GroupView { group: GROUP, kind, role, leader: Some(1), term: 2, applied: 100, last: 100, ahead_ms: 0 };
     let (log_fsyncs, log_bytes, cpu_us, memory_bytes) = (5, 6, 7, 9);
     NodeView {
+        shard: "1/1".into(),
+        event_groups: 8,
+        user_groups: 4,
         node: 1,
         cluster: "test".into(),
         cluster_id: Some("5f0c1e7a9b3d2468".into()),

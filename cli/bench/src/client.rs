@@ -30,6 +30,11 @@ impl Client {
         Self { connection: Connection::new(address.clone()), address, token, run, calls: 0 }
     }
 
+    /// Sends this token from now on; none if it is empty.
+    pub fn set_token(&mut self, token: &str) {
+        token.clone_into(&mut self.token);
+    }
+
     /// Sends a GET request.
     pub async fn get(&mut self, path: &str) -> anyhow::Result<Value> {
         self.call("GET", path, "", None).await
@@ -63,11 +68,11 @@ impl Client {
     async fn exchange(&mut self, method: &str, path: &str, headers: &str, body: Option<&Value>) -> anyhow::Result<Vec<u8>> {
         let body = body.map(ToString::to_string).unwrap_or_default();
         self.calls += 1;
+        let authorization = if self.token.is_empty() { String::new() } else { format!("Authorization: Bearer {}\r\n", self.token) };
         let request = format!(
-            "{method} {path} HTTP/1.1\r\nHost: {}\r\nAuthorization: Bearer {}\r\nContent-Type: application/json\r\n\
+            "{method} {path} HTTP/1.1\r\nHost: {}\r\n{authorization}Content-Type: application/json\r\n\
              {headers}Idempotency-Key: setup-{:x}-{}-{}\r\nContent-Length: {}\r\n\r\n{body}",
             self.address,
-            self.token,
             self.run,
             self.address,
             self.calls,

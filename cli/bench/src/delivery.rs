@@ -60,6 +60,7 @@ async fn wait_until_listed(client: &mut Client, path: &str, paid: Instant) -> an
 }
 
 /// Waits until the outbox of a group is empty. Deliveries belong to the cost of a sale, even if they take place after it.
+/// `operator` is a client of a holder of the group.
 ///
 /// # Errors
 /// When a call fails, or deliveries take too long.

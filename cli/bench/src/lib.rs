@@ -29,6 +29,7 @@ pub mod records;
 pub mod report;
 pub mod rng;
 pub mod rush;
+pub mod scale;
 mod schedule;
 pub mod search;
 pub mod seating_plan;
@@ -49,7 +50,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::EventId;
 use clap::{Args, Subcommand, ValueEnum};
 
 use load::{Arrivals, Progress, Workload};
@@ -94,6 +94,10 @@ enum Benchmark {
     /// Measure what staff wait for in a large event, and what an export costs a running sale.
     #[command(after_help = "Example:\n  boxoffice bench records --config node.toml")]
     Records(records::RecordsArgs),
+    /// Start clusters of several sizes on this machine, book the same orders on each, and count the work of each node. Exits with 1 if the
+    /// busiest of six nodes applies more than 0.65 of the booking entries, with 2 if the run is invalid.
+    #[command(after_help = "Example:\n  boxoffice bench scale --nodes 3,6,12 --orders 2400")]
+    Scale(scale::ScaleArgs),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -166,11 +170,12 @@ struct BookArgs {
     output: Output,
 }
 
-/// Runs a benchmark. Exit code 8 when the cluster's state differs from the acknowledged results.
+/// Runs a benchmark. Exit code 8 when the cluster's state differs from the acknowledged results. `start` is for the benchmark that starts
+/// its own clusters.
 ///
 /// # Errors
 /// When the cluster cannot be reached or prepared.
-pub fn run(args: &BenchArgs) -> anyhow::Result<ExitCode> {
+pub fn run(args: &BenchArgs, start: scale::Start) -> anyhow::Result<ExitCode> {
     match &args.what {
         Benchmark::Book(args) => book(args),
         Benchmark::Overload(args) => overload::run(args).map(|()| ExitCode::SUCCESS),
@@ -180,6 +185,7 @@ pub fn run(args: &BenchArgs) -> anyhow::Result<ExitCode> {
         Benchmark::Mix(args) => mix::run(args),
         Benchmark::Archive(args) => archive::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Records(args) => records::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Scale(args) => Ok(scale::run(args, start)),
     }
 }
 
@@ -222,6 +228,7 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
         threads: args.threads,
         run,
     };
+    let (group, mut holder) = runtime.block_on(cluster.holder_of(&event))?;
     let before = runtime.block_on(Cost::read(&mut nodes))?;
     let own_before = report::own_cpu_us()?;
     let backups = args.backups.then(|| backups::Backups::start(cluster)).transpose()?;
@@ -234,8 +241,7 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     });
     let (mut tally, (delays, sales)) = (tally?, measured.map_err(|_| anyhow::anyhow!("a buyer panicked"))??);
     tally.sales.extend(sales);
-    let group = cluster.config.groups.of_event_slot(EventId::parse(&event)?.slot().number());
-    runtime.block_on(delivery::finish(&mut nodes[0], group))?;
+    runtime.block_on(delivery::finish(&mut holder, group))?;
     let own_cpu_us = report::own_cpu_us()?.saturating_sub(own_before);
     let cost = runtime.block_on(Cost::read(&mut nodes))?.since(before);
     let backups = backups.map(backups::Backups::end).transpose()?;

@@ -76,6 +76,9 @@ pub struct RushArgs {
     /// Start three nodes and a sandbox payment provider for this run, with their files in this new directory.
     #[arg(long, value_name = "DIR")]
     pub own: Option<PathBuf>,
+    /// With --own: start this many shards, with three nodes each.
+    #[arg(long, value_name = "N", default_value_t = 1, requires = "own", value_parser = clap::value_parser!(u16).range(1..=4))]
+    pub shards: u16,
     /// Number of people who want seats.
     #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
     people: u32,

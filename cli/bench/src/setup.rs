@@ -4,13 +4,14 @@
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::Context;
+use anyhow::{Context, bail};
 use boxoffice_api::auth::Tokens;
 use boxoffice_api::backend::Caller;
 use boxoffice_api::pass::Passes;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::ids::{EventId, UserId};
 use serde_json::json;
 
 use super::client::Client;
@@ -63,6 +64,20 @@ impl Cluster {
         Ok(self.endpoints.iter().map(|node| Client::new(node.clone(), token.clone(), new_id::entropy() as u64)).collect())
     }
 
+    /// The group of an event, and an operator's client of a node that holds it. Only such a node has metrics about the event.
+    ///
+    /// # Errors
+    /// When no endpoint holds the group, or a node does not respond.
+    pub async fn holder_of(&self, event: &str) -> anyhow::Result<(GroupId, Client)> {
+        let group = self.config.groups.of_event_slot(EventId::parse(event)?.slot().number());
+        for mut node in self.clients(Role::Operator)? {
+            if node.get("/status").await?["groups"].as_array().into_iter().flatten().any(|known| known["group"] == group.0) {
+                return Ok((group, node));
+            }
+        }
+        bail!("none of the nodes holds the event's group {group}: name a node of every shard with --endpoint")
+    }
+
     /// A token for an account id.
     pub fn token(&self, user: UserId, role: Role) -> anyhow::Result<String> {
         Ok(self.tokens.issue(Caller { user, role }, TOKEN_TTL, new_id::now_ms() * 1000)?)
@@ -76,10 +91,21 @@ pub async fn put_on_sale(client: &mut Client, seats: u32, price: u64) -> anyhow:
 
 /// Like [`put_on_sale`], with further fields of the event.
 pub async fn put_on_sale_with(client: &mut Client, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
+    let venue = build_venue(client, seats).await?;
+    create_event(client, &venue, seats, price, more).await
+}
+
+/// Creates a venue with a plan of this number of seats. Returns its id.
+pub async fn build_venue(client: &mut Client, seats: u32) -> anyhow::Result<String> {
     let venue = json!({"name": "Bench hall", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
     let venue = client.post("/venue", &venue).await?;
     let venue = venue["id"].as_str().context("the venue has no id")?;
     client.post(&format!("/venue/{venue}/plan"), &seating_plan::plan(seats)).await?;
+    Ok(venue.to_owned())
+}
+
+/// Creates an event that is on sale, in a venue from [`build_venue`]. `more` has further fields. Returns the event's id.
+pub async fn create_event(client: &mut Client, venue: &str, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
     let mut event = json!({
         "name": format!("Bench, {seats} seats"),
         "category": "bench",

@@ -9,12 +9,16 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::{BackupId, MediaHash};
+use boxoffice_ledger::members::Members;
 use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_node::archive::files::Files;
 use boxoffice_node::backup::archive::StoredFiles;
+use boxoffice_raft::bootstrap::shard_of;
+use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::history::{History, StoppedNode};
 use boxoffice_raft::rescue::Rescue;
 use bytes::Bytes;
@@ -24,6 +28,7 @@ use serde_json::{Value, json};
 
 use super::{Output, print_progress};
 use crate::connection::Connection;
+use crate::coverage;
 use boxoffice_node::backup::chain::{self, ClusterInfo, Cut, GroupHistory, Reading};
 use boxoffice_node::backup::lists::{self, Queue};
 use boxoffice_node::backup::location::{Location, open_own};
@@ -54,8 +59,8 @@ pub struct CreateArgs {
     /// Read the data of stopped nodes: for when a majority of nodes is lost permanently, or the logs of a majority are damaged.
     #[arg(long, requires = "config")]
     offline: bool,
-    /// With --offline: the configuration of that node. If there are several, comma separated, the backup combines their data, even if the
-    /// logs are damaged.
+    /// With --offline: the configuration of that node, or of at least one node of each shard. If there are several, comma separated, the
+    /// backup combines their data, even if the logs are damaged.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE", value_delimiter = ',')]
     config: Vec<PathBuf>,
     /// With --offline: the directory to write to, instead of the configured one.
@@ -117,23 +122,45 @@ async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
     }
 }
 
-/// The cluster's name and id, and the history of each group: from one node, as it would start, or combined from several.
+/// The cluster's name and id, and the history of each group: from one node, as it would start, or combined from several. A directory has
+/// only the groups of its shard, so together they must cover all groups.
 fn read_histories(config: &Config, others: &[Config]) -> anyhow::Result<(ClusterName, Option<ClusterId>, BTreeMap<GroupId, History>)> {
-    if others.is_empty() {
-        let node = StoppedNode::open(&config.data_dir, config.groups.all())
+    let (cluster, cluster_id, mut groups) = if others.is_empty() {
+        let shard = shard_of(&RealDisk, &config.data_dir).unwrap_or_default();
+        let node = StoppedNode::open(&config.data_dir, config.groups.of_shard(shard))
             .with_context(|| format!("cannot open the data of node {} in {}", config.node.0, config.data_dir.display()))?;
-        return Ok((node.cluster, node.cluster_id, node.groups));
+        (node.cluster, node.cluster_id, node.groups)
+    } else {
+        let dirs: Vec<PathBuf> = std::iter::once(config).chain(others).map(|config| config.data_dir.clone()).collect();
+        let found = Rescue::open(&dirs, config.groups.all())?;
+        for (node, bad_frames) in &found.nodes {
+            print_progress(format!("node {node}: {bad_frames} damaged frames in its log"));
+        }
+        (found.cluster, found.cluster_id, found.groups)
+    };
+    // Every group gets an entry from its first leader. Without one, it is in another shard, or a new node has not copied it yet.
+    groups.retain(|_, history| history.last() > 0 || history.base().is_some());
+    let missing: Vec<u32> = config.groups.all().filter(|group| !groups.contains_key(group)).map(|group| group.0).collect();
+    ensure!(
+        missing.is_empty() || cluster_id.is_none(),
+        "none of the data directories has {}: name a node of every shard with --config",
+        coverage::names(&missing)
+    );
+    Ok((cluster, cluster_id, groups))
+}
+
+/// Warns of groups for which the directories are no majority of the active holders.
+fn warn_of_minorities(configs: &[Config], counts: GroupCounts, members: &Members) {
+    let is_minority = |group: &GroupId| {
+        let holders: Vec<u64> = members.active().filter(|one| Shard::from_pair(one.shard).holds(*group)).map(|one| one.node).collect();
+        let read = configs.iter().filter(|config| holders.contains(&config.node.0)).count();
+        !holders.is_empty() && read * 2 <= holders.len()
+    };
+    let groups: Vec<u32> = counts.all().filter(is_minority).map(|group| group.0).collect();
+    if !groups.is_empty() {
+        let groups = coverage::names(&groups);
+        print_progress(format!("warning: these nodes are not a majority of {groups}; the most recent writes may be missing"));
     }
-    let dirs: Vec<PathBuf> = std::iter::once(config).chain(others).map(|config| config.data_dir.clone()).collect();
-    let found = Rescue::open(&dirs, config.groups.all())?;
-    for (node, bad_frames) in &found.nodes {
-        print_progress(format!("node {node}: {bad_frames} damaged frames in its log"));
-    }
-    let members = config.members.len();
-    if dirs.len() * 2 <= members {
-        print_progress(format!("warning: {} of {members} nodes are not a majority; the most recent writes may be missing", dirs.len()));
-    }
-    Ok((found.cluster, found.cluster_id, found.groups))
 }
 
 /// Reads an image from the first node that has it.
@@ -185,7 +212,7 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
         last_us = last_us.max(history.last_stamp_us().with_context(|| format!("cannot read the log of group {group}"))?);
         let end = history.last();
         print_progress(format!("group {group}: entries up to {end}"));
-        groups.insert(group, GroupHistory { history, end, digest: None });
+        groups.insert(group, GroupHistory { history: Arc::new(history), end, digest: None });
     }
     let until_us = last_us + AFTER_LAST_US;
     let cut = Cut { until_us, read_us: until_us, groups };
@@ -195,14 +222,14 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
     // Replays the backup as a restore would, so that damage is found now.
     let stored = Stored::open(&target, chain.backup).await?;
     let state = Replayed::build(&target, &stored, u64::MAX, &mut print_progress).await?;
-    state.check()?;
+    warn_of_minorities(configs, config.groups, state.catalog.machine.members());
     let images: Vec<MediaHash> = state.images().into_iter().collect();
     let get = |image| async move { read_image(configs, image).await }.boxed();
     let missing = media::add(&target, images, &mut HashSet::new(), &get).await?;
     if missing > 0 {
         print_progress(format!("warning: {missing} images of events were not found and are not in the backup"));
     }
-    add_archive_files(&target, configs, state.archive_files()).await?;
+    add_archive_files(&target, configs, state.archive_files.clone()).await?;
     add_lists(&target, chain.backup, configs, &state.queues(Timestamp(until_us))).await;
     Ok(json!({
         "object": "backup", "id": chain.backup.to_string(), "state": "done", "bytes": chain.bytes(),

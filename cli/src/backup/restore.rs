@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use anyhow::ensure;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::BackupId;
 use clap::Args;
 use serde_json::{Value, json};
@@ -15,7 +16,7 @@ use crate::output::table;
 use crate::serve::secret_files;
 use boxoffice_node::backup::archive;
 use boxoffice_node::backup::reading::Stored;
-use boxoffice_node::backup::replay::Replayed;
+use boxoffice_node::backup::replay::{Replayed, Summary};
 use boxoffice_node::backup::restore::{Plan, format_time};
 use boxoffice_node::secret;
 use boxoffice_node::settings;
@@ -31,8 +32,8 @@ pub struct RestoreArgs {
     /// Restore the state at this time (RFC 3339). Default: the latest in the backup.
     #[arg(long, value_name = "TIME", value_parser = super::parse_time)]
     until: Option<u64>,
-    /// The configurations of all nodes of the new cluster, comma separated, or one file that they share. Their number can differ from
-    /// the old cluster's.
+    /// The configurations of all nodes of the new cluster, comma separated, or one file that they share. Their number and their shards
+    /// can differ from the old cluster's.
     #[arg(long, value_name = "FILE", value_delimiter = ',', required = true)]
     into: Vec<PathBuf>,
     /// Write the data directories to DIR/n1, DIR/n2 and so on, instead of each `data_dir`. Copy them to the nodes afterwards.
@@ -69,10 +70,9 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
     let plan = Plan::new(&stored, configs, args.until)?;
     let begun = Instant::now();
     let mut state = Replayed::build(&target, &stored, plan.cut_us, &mut print_progress).await?;
-    state.check()?;
     plan.founders(state.catalog.machine.members())?;
     if !args.without_archive {
-        let checked = archive::check(&target, &state.archive_files(), &mut print_progress).await;
+        let checked = archive::check(&target, &state.archive_files, &mut print_progress).await;
         checked.map_err(|error| anyhow::anyhow!("{error:#}; to restore everything else, add --without-archive"))?;
     }
     let speed = Speed::of(&state, &stored, begun);
@@ -149,8 +149,8 @@ pub struct Speed {
 
 impl Speed {
     /// Measures from `begun` until now.
-    pub fn of(state: &Replayed, stored: &Stored, begun: Instant) -> Self {
-        let commands = state.groups().values().map(|replay| replay.progress().commands).sum();
+    pub fn of(state: &Replayed<'_>, stored: &Stored, begun: Instant) -> Self {
+        let commands = state.groups.values().map(|summary| summary.progress.commands).sum();
         Self { commands, bytes: stored.head.bytes, seconds: begun.elapsed().as_secs_f64() }
     }
 
@@ -162,30 +162,21 @@ impl Speed {
 }
 
 /// The state of each group at the cut, as JSON.
-pub fn value_of_groups(state: &Replayed) -> Value {
-    let groups = state.groups();
-    let line = |(group, replay): (&boxoffice_cluster_config::ids::GroupId, &&dyn boxoffice_node::backup::replay::Replay)| {
-        let at = replay.progress();
+pub fn value_of_groups(state: &Replayed<'_>) -> Value {
+    let line = |(group, Summary { progress: at, digest }): (&GroupId, &Summary)| {
         json!({
             "group": group.0, "index": at.index, "at": format_time(at.stamp.at_us), "entries": at.entries, "commands": at.commands,
-            "digest": format!("{:032x}", replay.digest()),
+            "digest": format!("{digest:032x}"),
         })
     };
-    groups.iter().map(line).collect::<Vec<_>>().into()
+    state.groups.iter().map(line).collect::<Vec<_>>().into()
 }
 
 /// Prints the state of each group at the cut as a table.
-pub fn print_groups(state: &Replayed) {
-    let line = |(group, replay): (boxoffice_cluster_config::ids::GroupId, &dyn boxoffice_node::backup::replay::Replay)| {
-        let at = replay.progress();
-        vec![
-            group.0.to_string(),
-            at.index.to_string(),
-            format_time(at.stamp.at_us),
-            at.entries.to_string(),
-            format!("{:032x}", replay.digest()),
-        ]
+pub fn print_groups(state: &Replayed<'_>) {
+    let line = |(group, Summary { progress: at, digest }): (&GroupId, &Summary)| {
+        vec![group.0.to_string(), at.index.to_string(), format_time(at.stamp.at_us), at.entries.to_string(), format!("{digest:032x}")]
     };
-    let rows: Vec<Vec<String>> = state.groups().into_iter().map(line).collect();
+    let rows: Vec<Vec<String>> = state.groups.iter().map(line).collect();
     print!("{}", table(&["group", "index", "time", "entries", "digest"], &rows));
 }

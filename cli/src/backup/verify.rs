@@ -61,10 +61,9 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn check(target: &Target, stored: &Stored) -> anyhow::Result<Replayed> {
+async fn check<'a>(target: &'a Target, stored: &'a Stored) -> anyhow::Result<Replayed<'a>> {
     let state = Replayed::build(target, stored, stored.head.until_us, &mut print_progress).await?;
-    state.check()?;
-    boxoffice_node::backup::archive::check(target, &state.archive_files(), &mut print_progress).await?;
+    boxoffice_node::backup::archive::check(target, &state.archive_files, &mut print_progress).await?;
     for image in state.images() {
         if media::read(target, image).await?.is_none() {
             print_progress(format!("image {image} is not in the backup"));

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use boxoffice_api::client::ClientError;
+use boxoffice_cluster_config::groups::Shard;
 use clap::Args;
 use serde_json::json;
 
@@ -21,6 +22,9 @@ pub struct AddArgs {
     /// The URL where clients will reach it.
     #[arg(long, value_name = "URL")]
     http: String,
+    /// The part of the events and accounts that it will hold, such as 1/2: the first of two shards. It can never change.
+    #[arg(long, value_name = "I/N", default_value_t = Shard::WHOLE)]
+    shard: Shard,
     /// How long the token is valid, in hours.
     #[arg(long, default_value_t = 24, value_parser = clap::value_parser!(u64).range(1..=168))]
     hours: u64,
@@ -40,12 +44,12 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     if args.dry_run {
         let members = client.members().await?;
         let next = members.iter().map(|member| member.node).max().unwrap_or(0) + 1;
-        eprintln!("dry run: would invite node {next} at {} and {}", args.peer, args.http);
+        eprintln!("dry run: would invite node {next} at {} and {}, with shard {}", args.peer, args.http, args.shard);
         return Ok(ExitCode::SUCCESS);
     }
     let cluster = client.get("/status").await?["cluster"].as_str().unwrap_or_default().to_owned();
     let key = args.attempt.key();
-    let body = json!({"peer": args.peer, "http": args.http, "ttl_s": args.hours * 3600});
+    let body = json!({"peer": args.peer, "http": args.http, "shard": args.shard, "ttl_s": args.hours * 3600});
     let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;
     let number = invited["node"].as_u64().ok_or_else(|| ClientError::Response("it has no node number".into()))?;
     match args.output {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use super::{member, wait_for_member};
+use super::{member, wait_for_member, warn_about_holders};
 use crate::connection::Connection;
 use crate::output::Output;
 use crate::write::{Attempt, Consent, definite_result};
@@ -43,6 +43,9 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
     let now = member(&client, node).await?;
     let (wanted, verb) = if args.undo { ("active", "undrain") } else { ("draining", "drain") };
     if now.state.0.into_str() != wanted {
+        if !args.undo {
+            warn_about_holders(&client, &now).await?;
+        }
         let what = format!("{verb} n{node}, which leads {} groups and votes in {}", now.leads, now.votes);
         if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
+use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::sources::Sources;
 use boxoffice_cluster_config::tls::peer_name;
@@ -17,7 +18,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use self::production::{Production, absolute, quoted};
-use crate::output::{Output, table};
+use crate::output::{Output, table_without};
 
 /// Arguments.
 #[derive(Args)]
@@ -29,9 +30,12 @@ pub struct InitArgs {
     #[arg(long, value_name = "NAME")]
     cluster: String,
     /// A node's host, if it uses the ports 7580 and 7480; or its addresses for other nodes and for clients. Repeat it for each node; use an
-    /// odd number of nodes.
+    /// odd number of nodes for each shard.
     #[arg(long, value_name = "HOST | HOST:PORT,URL", required = true)]
     node: Vec<String>,
+    /// Divide the events and accounts among this many shards. The nodes get their shards in turn: 1/2, 2/2, 1/2, and so on.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=64))]
+    shards: u32,
     /// Write one folder for all nodes, as containers need it. Each node gets its number from BOXOFFICE_NODE.
     #[arg(long)]
     shared: bool,
@@ -57,6 +61,7 @@ pub struct InitArgs {
 /// A node of the new cluster.
 struct Node {
     number: u64,
+    shard: Shard,
     peer: String,
     http: String,
 }
@@ -95,18 +100,30 @@ pub fn run(args: &InitArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn nodes(args: &InitArgs) -> anyhow::Result<Vec<Node>> {
-    let node = |(number, text): (u64, &String)| {
+    let shards = shards_in_turn(args.node.len(), args.shards)?;
+    let node = |((number, shard), text): ((u64, Shard), &String)| {
         let Some((peer, http)) = text.split_once(',') else {
             let is_host = !text.is_empty() && !text.contains('/') && (!text.contains(':') || text.ends_with(']'));
             ensure!(
                 is_host,
                 "--node {text:?}: write a host such as box1 or [fd00::1], or HOST:PORT,URL such as box1:7580,http://box1:7480"
             );
-            return Ok(Node { number, peer: format!("{text}:7580"), http: format!("{}://{text}:7480", args.production.scheme()) });
+            return Ok(Node { number, shard, peer: format!("{text}:7580"), http: format!("{}://{text}:7480", args.production.scheme()) });
         };
-        Ok(Node { number, peer: peer.to_owned(), http: http.trim_end_matches('/').to_owned() })
+        Ok(Node { number, shard, peer: peer.to_owned(), http: http.trim_end_matches('/').to_owned() })
     };
-    (1..).zip(&args.node).map(node).collect()
+    (1..).zip(shards).zip(&args.node).map(node).collect()
+}
+
+/// The shard of each founder.
+fn shards_in_turn(nodes: usize, shards: u32) -> anyhow::Result<Vec<Shard>> {
+    let all: Vec<Shard> = Shard::all(shards).collect();
+    let (each, [three, five]) = (nodes / all.len(), [3, 5].map(|each| each * shards));
+    ensure!(
+        each * all.len() == nodes && each % 2 == 1,
+        "{nodes} nodes do not fit --shards {shards}: each shard needs the same, odd number of nodes, so name {three} or {five} with --node"
+    );
+    Ok(all.repeat(each))
 }
 
 fn folder(args: &InitArgs, node: &Node) -> PathBuf {
@@ -135,8 +152,9 @@ fn config(args: &InitArgs, nodes: &[Node], node: &Node) -> anyhow::Result<String
         true => "\n[tls]\ninsecure_peers = true".to_owned(),
         false => format!("\n[tls.peers]\nca = {}\ncertificate = {}\nkey = {}", file("ca.pem"), file("n{node}.pem"), file("n{node}.key")),
     });
-    for Node { number, peer, http } in nodes {
+    for Node { number, shard, peer, http } in nodes {
         lines.push(format!("\n[[members]]\nnode = {number}\npeer = {}\nhttp = {}", quoted(peer), quoted(http)));
+        lines.extend((*shard != Shard::WHOLE).then(|| format!("shard = {}", quoted(shard))));
     }
     let text = lines.join("\n") + "\n";
     let checked = Sources::new("the options", &text, []).configs();
@@ -194,19 +212,21 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
     let config = |folder: &PathBuf| folder.join("node.toml").display().to_string();
     match args.output {
         Output::Table => {
-            let row =
-                |(node, folder): (&Node, &PathBuf)| vec![node.number.to_string(), node.peer.clone(), node.http.clone(), config(folder)];
+            let row = |(node, folder): (&Node, &PathBuf)| {
+                vec![node.number.to_string(), node.shard.to_string(), node.peer.clone(), node.http.clone(), config(folder)]
+            };
             let rows: Vec<Vec<String>> = nodes.iter().zip(folders).map(row).collect();
-            print!("{}", table(&["node", "peer", "http", "config"], &rows));
+            print!("{}", table_without((args.shards == 1).then_some("shard"), &["node", "shard", "peer", "http", "config"], &rows));
         }
         output => {
             let lines = nodes.iter().zip(folders).map(|(node, folder)| {
                 let config = config(folder);
-                json!({"node": node.number, "peer": node.peer, "http": node.http, "config": config})
+                json!({"node": node.number, "shard": node.shard, "peer": node.peer, "http": node.http, "config": config})
             });
             output.print_json(&Value::from(lines.collect::<Vec<_>>()));
         }
     }
+    super::note_uneven_shards(GroupCounts::default(), args.shards);
     let variable = if args.shared { "BOXOFFICE_NODE=N " } else { "" };
     match &args.at {
         Some(at) => eprintln!(
@@ -228,6 +248,17 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn founders_get_their_shards_in_turn() {
+        let shards =
+            |nodes, shards| shards_in_turn(nodes, shards).map(|all| all.iter().map(Shard::to_string).collect::<Vec<_>>().join(" "));
+        assert_eq!(shards(3, 1).unwrap(), "1/1 1/1 1/1");
+        assert_eq!(shards(6, 2).unwrap(), "1/2 2/2 1/2 2/2 1/2 2/2");
+        for nodes in [1, 3, 4, 7] {
+            assert!(shards(nodes, 2).unwrap_err().to_string().ends_with("name 6 or 10 with --node"), "{nodes}");
+        }
+    }
 
     #[test]
     fn nodes_listen_where_they_are_reached() {

@@ -100,7 +100,7 @@ fn token(args: &JoinArgs) -> anyhow::Result<String> {
     }
 }
 
-/// Writes the cluster id and the address book with the other members into the data directory.
+/// Writes the cluster id and the address book with all members and their shards into the data directory.
 fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
     let own = (&config.cluster, config.node.0);
     ensure!(
@@ -111,9 +111,11 @@ fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
         config.node.0,
         config.cluster
     );
+    let shards = joined.members.iter().map(|member| Ok((NodeId(member.node), member.shard.parse().map_err(anyhow::Error::msg)?)));
     let book = AddressBook {
         revision: joined.revision,
         members: joined.members.iter().map(|member| (NodeId(member.node), member.peer.clone())).collect(),
+        shards: shards.collect::<anyhow::Result<_>>()?,
         removed: joined.removed.iter().copied().map(NodeId).collect(),
         level: joined.level,
     };

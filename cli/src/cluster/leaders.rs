@@ -46,11 +46,12 @@ pub struct RebalanceArgs {
 pub async fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     if args.dry_run {
-        let status = client.get("/status").await?;
+        let status = client.get("/cluster/status").await?;
         let groups = status["groups"].as_array().context("the response has no groups")?;
         let group =
             groups.iter().find(|group| group["group"] == args.group).with_context(|| format!("there is no group {}", args.group))?;
-        eprintln!("dry run: would make n{} the leader of g{}, which n{} leads now", args.to, args.group, group["leader"]);
+        let leader = group["leader"].as_u64().with_context(|| format!("g{} has no leader now", args.group))?;
+        eprintln!("dry run: would make n{} the leader of g{}, which n{leader} leads now", args.to, args.group);
         return Ok(ExitCode::SUCCESS);
     }
     let path = format!("/cluster/group/{}/leader", args.group);

@@ -8,6 +8,7 @@ mod init;
 mod join;
 mod leaders;
 mod members;
+mod plan;
 mod remove;
 mod status;
 mod time;
@@ -18,9 +19,12 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use boxoffice_api::backend::MemberView;
 use boxoffice_api::client::Client;
+use boxoffice_cluster_config::groups::{GroupCounts, Shard};
+use boxoffice_ledger::members::MemberState;
 use clap::{Args, Subcommand};
 
 use super::connection::Connection;
+use super::coverage::{self, HOLDERS_MIN};
 use super::output::Output;
 
 /// The interval at which a command polls while it waits.
@@ -47,8 +51,12 @@ pub enum ClusterCommand {
     /// List all members, including removed ones.
     #[command(after_help = "Example:\n  boxoffice cluster members -o jsonl")]
     Members(NodesArgs),
+    /// Print the `add` and `remove` commands that lead to this number of shards, in an order that keeps all copies. Changes nothing.
+    #[command(after_help = "Examples:\n  boxoffice cluster plan --shards 2\n  boxoffice cluster plan --shards 4 --copies 5 -o json")]
+    Plan(plan::PlanArgs),
     /// Invite a new node: prints its number and a join token. Needs an admin's token.
-    #[command(after_help = "Example:\n  boxoffice cluster add --peer box4.example.net:7580 --http http://box4.example.net:7480")]
+    #[command(after_help = "Examples:\n  boxoffice cluster add --peer box4.example.net:7580 --http http://box4.example.net:7480\n  \
+                      boxoffice cluster add --shard 1/2 --peer box5:7580 --http http://box5:7480")]
     Add(add::AddArgs),
     /// Join a running cluster with a join token, and prepare this node's data directory for `serve`.
     #[command(after_help = "Example:\n  boxoffice cluster join --config /etc/boxoffice/node.toml --token-file token && rm token")]
@@ -98,6 +106,7 @@ pub fn run(command: ClusterCommand) -> anyhow::Result<ExitCode> {
             ClusterCommand::Bootstrap(args) => bootstrap::run(&args).await,
             ClusterCommand::Status(args) => status::run(&args).await,
             ClusterCommand::Members(args) => members::run(&args).await,
+            ClusterCommand::Plan(args) => plan::run(&args).await,
             ClusterCommand::Add(args) => add::run(&args).await,
             ClusterCommand::Join(args) => join::run(&args).await,
             ClusterCommand::Drain(args) => drain::run(&args).await,
@@ -114,6 +123,28 @@ pub fn run(command: ClusterCommand) -> anyhow::Result<ExitCode> {
 async fn member(client: &Client, node: u64) -> anyhow::Result<MemberView> {
     let members = client.members().await?;
     members.into_iter().find(|member| member.node == node).with_context(|| format!("there is no node {node}"))
+}
+
+/// Warns if a group of `leaving` would be left with too few active holders.
+async fn warn_about_holders(client: &Client, leaving: &MemberView) -> anyhow::Result<()> {
+    if !matches!(leaving.state.0, MemberState::Active | MemberState::Draining) {
+        return Ok(());
+    }
+    let (counts, members) = (coverage::read_counts(client).await?, client.members().await?);
+    let shard: Shard = leaving.shard.parse().map_err(anyhow::Error::msg)?;
+    let short = coverage::short_of_holders(counts.of_shard(shard), members.iter().filter(|member| member.node != leaving.node));
+    if !short.is_empty() {
+        let (node, groups) = (leaving.node, coverage::names(&short));
+        eprintln!("warning: without n{node}, fewer than {HOLDERS_MIN} active nodes hold {groups}, so one failure stops these groups");
+    }
+    Ok(())
+}
+
+/// Tells the operator if some shards get more events than others.
+fn note_uneven_shards(counts: GroupCounts, shards: u32) {
+    if !counts.events.is_multiple_of(shards) {
+        eprintln!("note: {} event groups do not divide evenly into {shards} shards, so some nodes get more work", counts.events);
+    }
 }
 
 /// Waits until `is_settled` is true for a node. Prints the number of its groups to stderr whenever it changes.

@@ -10,7 +10,7 @@ use boxoffice_ledger::members::MemberState;
 use clap::Args;
 use serde_json::json;
 
-use super::{member, wait_for_member};
+use super::{member, wait_for_member, warn_about_holders};
 use crate::connection::Connection;
 use crate::output::Output;
 use crate::write::{Attempt, Consent, definite_result};
@@ -35,7 +35,7 @@ pub struct RemoveArgs {
     output: Output,
 }
 
-/// Removes a node, and waits until it is in no group.
+/// Removes a node, and waits until it is gone: every one of its groups has confirmed that it goes on without the node.
 ///
 /// # Errors
 /// When the cluster refuses or cannot be reached, or it takes too long.
@@ -43,6 +43,7 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     let (client, node) = (args.connection.client()?, args.node);
     let now = member(&client, node).await?;
     if now.state.0 != MemberState::Removed {
+        warn_about_holders(&client, &now).await?;
         let health = if now.reachable { "reachable" } else { "unreachable" };
         let what = format!("permanently remove n{node} ({}, {health}); its number and its data cannot be used again", now.peer);
         if !args.consent.confirm(&what)? {
@@ -53,7 +54,7 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     }
     // The removed node no longer learns about changes of its groups, so the others are asked.
     let client = client_without(args, &client, &now).await?;
-    wait_for_member(&client, node, Duration::from_secs(args.wait_s), |member| member.votes == 0 && member.learns == 0).await?;
+    wait_for_member(&client, node, Duration::from_secs(args.wait_s), |member| member.gone).await?;
     match args.output {
         Output::Table => println!("n{node} is removed"),
         output => output.print_json(&json!({"object": "member", "node": node, "state": "removed"})),

@@ -4,20 +4,21 @@ use std::collections::BTreeMap;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use boxoffice_api::backend::{GroupHealth, GroupView, MemberView};
+use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 use boxoffice_api::client::Client;
 use boxoffice_ledger::members::MemberState;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::NodesArgs;
-use crate::exit;
-use crate::output::{Output, level, table};
+use crate::output::{Output, level, table_without};
+use crate::{coverage, exit};
 
 /// The timeout of each node. A slower one counts as not responding.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Queries all nodes, and prints their status. The exit code is that of a violation if a node does not respond or is expelled.
+/// Queries all nodes, and prints their status. The exit code is that of a violation if a node does not respond or is expelled,
+/// or if no holder of a group responds.
 ///
 /// # Errors
 /// When no node of the cluster responds.
@@ -30,21 +31,21 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let responses: Vec<Option<Value>> = futures::future::join_all(asked).await;
     // Every node has the backup status, because it is replicated. The command works without it, too.
     let backup = args.connection.client()?.get("/backup").await.unwrap_or_default();
-    let lags = lags(&responses);
+    let statuses = statuses(&responses);
+    let (lags, missing) = (lags(&statuses), coverage::missing(&statuses));
     let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &lags)).collect();
     let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
     let id = responses.iter().flatten().find_map(|response| response["cluster_id"].as_str()).unwrap_or_default();
-    let problems: Vec<String> = lines.iter().filter_map(problem).collect();
+    let problems: Vec<String> = lines.iter().filter_map(problem).chain(coverage::describe_missing(&missing)).collect();
     match args.output {
         Output::Table => {
             println!("cluster {cluster} (id {id}), {} nodes, {} reachable", lines.len(), responses.iter().flatten().count());
             println!("{}", backup_line(&backup));
-            let rows: Vec<Vec<String>> = lines.iter().map(row).collect();
-            print!("{}", table(&COLUMNS, &rows));
+            print!("{}", table(&lines));
         }
-        Output::Json => {
-            args.output.print_json(&json!({"object": "cluster", "cluster": cluster, "cluster_id": id, "backup": backup, "nodes": lines}))
-        }
+        Output::Json => args.output.print_json(&json!({
+            "object": "cluster", "cluster": cluster, "cluster_id": id, "backup": backup, "nodes": lines, "missing_groups": missing,
+        })),
         Output::Jsonl => args.output.print_json(&Value::from(lines)),
     }
     problems.iter().for_each(|problem| eprintln!("{problem}"));
@@ -74,18 +75,25 @@ fn backup_line(backup: &Value) -> String {
     format!("backup: the last successful one is {age} old ({until}){place}")
 }
 
-const COLUMNS: [&str; 11] = ["node", "state", "answers", "leads", "votes", "follows", "lag", "disk", "version", "level", "http"];
+fn table(lines: &[Value]) -> String {
+    let head = ["node", "shard", "state", "answers", "leads", "votes", "follows", "lag", "disk", "version", "level", "http"];
+    let hidden = (!coverage::has_shards(lines.iter().filter_map(|line| line["shard"].as_str()))).then_some("shard");
+    table_without(hidden, &head, &lines.iter().map(row).collect::<Vec<_>>())
+}
 
 async fn ask(url: &str, token: Option<String>) -> Option<Value> {
     let client = Client::new(vec![url.to_owned()], token).ok()?;
     timeout(TIMEOUT, client.get("/status")).await.ok()?.ok()
 }
 
-/// The largest lag of each node that responded, in any group.
-fn lags(responses: &[Option<Value>]) -> BTreeMap<u64, u64> {
-    let groups_of = |status: &Value| Some((status["node"].as_u64()?, serde_json::from_value(status["groups"].clone()).ok()?));
-    let nodes: Vec<(u64, Vec<GroupView>)> = responses.iter().flatten().filter_map(groups_of).collect();
-    let groups = GroupHealth::of_nodes(nodes.iter().map(|(node, groups)| (*node, groups.as_slice())));
+fn statuses(responses: &[Option<Value>]) -> Vec<NodeView> {
+    responses.iter().flatten().filter_map(|response| serde_json::from_value(response.clone()).ok()).collect()
+}
+
+/// The largest lag of each node, in any of its groups.
+fn lags(nodes: &[NodeView]) -> BTreeMap<u64, u64> {
+    let Some(counts) = nodes.first().map(coverage::counts) else { return BTreeMap::new() };
+    let groups = GroupHealth::of_nodes(counts, nodes.iter().map(|node| (node.node, node.groups.as_slice())));
     let mut lags = BTreeMap::new();
     for replica in groups.iter().flat_map(|group| &group.replicas) {
         let lag = lags.entry(replica.node).or_insert(0);
@@ -97,6 +105,7 @@ fn lags(responses: &[Option<Value>]) -> BTreeMap<u64, u64> {
 fn line(member: &MemberView, response: Option<&Value>, lags: &BTreeMap<u64, u64>) -> Value {
     let mut line =
         json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "answers": response.is_some()});
+    line["shard"] = member.shard.clone().into();
     let Some(response) = response else { return line };
     let roles = |role: &str| response["groups"].as_array().map_or(0, |groups| groups.iter().filter(|group| group["role"] == role).count());
     line["leads"] = roles("leader").into();
@@ -128,7 +137,7 @@ fn row(line: &Value) -> Vec<String> {
     };
     let responses = if line["answers"] == true { "yes" } else { "no" };
     let numbers = ["leads", "votes", "follows", "lag"].map(text);
-    [text("node"), text("state"), responses.to_owned()]
+    [text("node"), text("shard"), text("state"), responses.to_owned()]
         .into_iter()
         .chain(numbers)
         .chain([disk.to_owned(), text("version"), level, text("http")])
@@ -137,40 +146,32 @@ fn row(line: &Value) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use boxoffice_api::wire::{Named, Rfc3339};
+    use boxoffice_api::backend::GroupView;
 
     use super::*;
-
-    fn node(node: u64) -> MemberView {
-        let (peer, http) = (format!("box{node}:7580"), format!("http://box{node}:7480"));
-        let (state, since) = (Named(MemberState::Active), Rfc3339::parse("2031-01-01T00:00:00Z").expect("a time"));
-        MemberView { node, peer, http, state, since, expires_at: None, reachable: true, leads: 0, votes: 0, learns: 0, note: None }
-    }
+    use crate::coverage::tests::{member, status};
 
     #[test]
     fn the_table_shows_nodes_that_are_silent_or_behind() {
         let group = |group: u32, role: &str, applied: u64| {
             let (kind, role) = ("events".to_owned(), role.to_owned());
-            json!(GroupView { group, kind, role, leader: None, term: 1, applied, last: applied, ahead_ms: 0 })
+            GroupView { group, kind, role, leader: None, term: 1, applied, last: applied, ahead_ms: 0 }
         };
-        let status = |node: u64, groups: [Value; 2], writable: bool, version: &str, supported: u64| {
-            json!({
-                "node": node, "groups": groups, "writable": writable, "version": version,
-                "feature_level": 1, "feature_level_supported": supported,
-            })
+        let status = |node: u64, groups: [GroupView; 2], writable: bool, version: &str, feature_level_supported: u32| {
+            json!(NodeView { groups: groups.into(), writable, version: version.into(), feature_level_supported, ..status(node, "1/1") })
         };
         let good = status(1, [group(0, "leader", 40), group(1, "follower", 7)], true, "0.2.0", 2);
         let slow = status(3, [group(0, "follower", 10), group(1, "learner", 7)], false, "0.1.0", 1);
         let responses = [Some(good), None, Some(slow)];
-        let lags = lags(&responses);
-        let lines: Vec<Value> = (1..=3).zip(&responses).map(|(number, response)| line(&node(number), response.as_ref(), &lags)).collect();
-        let rows: Vec<Vec<String>> = lines.iter().map(row).collect();
+        let lags = lags(&statuses(&responses));
+        let line = |(node, response): (u64, &Option<Value>)| line(&member(node, "1/1"), response.as_ref(), &lags);
+        let lines: Vec<Value> = (1..=3).zip(&responses).map(line).collect();
         let expected = "\
 node  state   answers  leads  votes  follows  lag  disk  version   level  http
    1  active  yes          1      2        0    0  ok      0.2.0  1 of 2  http://box1:7480
    2  active  no           -      -        -    -  -           -       -  http://box2:7480
    3  active  yes          0      1        1   30  full    0.1.0       1  http://box3:7480
 ";
-        assert_eq!(table(&COLUMNS, &rows), expected);
+        assert_eq!(table(&lines), expected);
     }
 }

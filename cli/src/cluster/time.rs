@@ -1,11 +1,14 @@
 //! `boxoffice cluster reset-time`: corrects groups whose entries were stamped while clocks were ahead.
 
+use std::collections::BTreeMap;
 use std::process::ExitCode;
 
 use clap::Args;
 use serde_json::{Value, json};
 
 use crate::connection::Connection;
+use crate::coverage::{Survey, describe_missing};
+use crate::exit;
 use crate::output::{Output, table};
 use boxoffice_node::new_id;
 
@@ -27,18 +30,26 @@ pub struct ResetArgs {
 /// # Errors
 /// When the cluster refuses or cannot be reached, or a group has no quorum. The command can be repeated.
 pub async fn reset(args: &ResetArgs) -> anyhow::Result<ExitCode> {
-    let client = args.connection.client()?;
-    let (groups, verdict) = if args.dry_run {
-        let status = client.get("/status").await?;
-        let groups = status["groups"].as_array().into_iter().flatten().filter(|group| group["ahead_ms"].as_u64().is_some());
-        (groups.cloned().collect(), "are ahead; none was reset (dry run)")
-    } else {
-        let reset = client.post("/cluster/reset-time", &json!({}), &new_id::entropy().to_string()).await?;
-        (reset["data"].as_array().cloned().unwrap_or_default(), "were ahead and have been reset")
-    };
+    if args.dry_run {
+        return dry_run(args).await;
+    }
+    let reset = args.connection.client()?.post("/cluster/reset-time", &json!({}), &new_id::entropy().to_string()).await?;
+    let groups = reset["data"].as_array().cloned().unwrap_or_default();
     print(args.output, &groups);
-    eprintln!("{} groups {verdict}", groups.len());
+    eprintln!("{} groups were ahead and have been reset", groups.len());
     Ok(ExitCode::SUCCESS)
+}
+
+async fn dry_run(args: &ResetArgs) -> anyhow::Result<ExitCode> {
+    let survey = Survey::of(&args.connection).await?;
+    let replicas = survey.nodes.iter().flat_map(|node| &node.status.groups).filter(|group| group.ahead_ms > 0);
+    let ahead: BTreeMap<u32, u64> = replicas.map(|group| (group.group, group.ahead_ms)).collect();
+    let groups: Vec<Value> = ahead.iter().map(|(group, ahead_ms)| json!({"group": group, "ahead_ms": ahead_ms})).collect();
+    print(args.output, &groups);
+    eprintln!("{} groups are ahead; none was reset (dry run)", groups.len());
+    let Some(missing) = describe_missing(&survey.missing()) else { return Ok(ExitCode::SUCCESS) };
+    eprintln!("not checked: {missing}");
+    Ok(ExitCode::from(exit::INCOMPLETE))
 }
 
 fn print(output: Output, groups: &[Value]) {

@@ -7,12 +7,10 @@ use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::{PeerCertificates, Tls, peer_name};
 use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, Validity};
 
-use super::cluster::NODES;
-
 /// The TLS settings of each node. Certificates of an earlier start are reused.
-pub fn prepare(data: &Path, insecure: bool) -> anyhow::Result<Vec<Tls>> {
+pub fn prepare(data: &Path, nodes: u16, insecure: bool) -> anyhow::Result<Vec<Tls>> {
     if insecure {
-        return Ok((1..=NODES).map(|_| Tls::default()).collect());
+        return Ok((1..=nodes).map(|_| Tls::default()).collect());
     }
     let cluster = ClusterName("dev".into());
     let folder = Folder::at(data.join("certificates"), &cluster.0);
@@ -20,7 +18,7 @@ pub fn prepare(data: &Path, insecure: bool) -> anyhow::Result<Vec<Tls>> {
         folder.make_ca(Validity::days(CA_DAYS), Existing::Replace).context("cannot create the cluster's CA")?;
     }
     let mut all = Vec::new();
-    for node in (1..=NODES).map(u64::from) {
+    for node in (1..=nodes).map(u64::from) {
         let files = folder.node(node);
         if !files.own.certificate.exists() {
             let names = [peer_name(&cluster, NodeId(node)), "127.0.0.1".to_owned(), "localhost".to_owned()];

@@ -1,5 +1,5 @@
-//! A cluster on this machine: three node processes and a sandbox provider, with their files in one directory. Each process stops when its
-//! standard input closes, so none outlives this one, however it ends.
+//! A cluster on this machine: three node processes for each shard and a sandbox provider, with their files in one directory. Each process
+//! stops when its standard input closes, so none outlives this one, however it ends.
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::{Changes, Webhooks};
 use boxoffice_cluster_config::file::{Config, Limits, Member, RaftTuning, Threads, TicketKeys};
-use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::mail::Mail;
 use boxoffice_cluster_config::media::Media;
@@ -22,21 +22,33 @@ use boxoffice_cluster_config::site::Site;
 use boxoffice_cluster_config::sources::is_setting;
 use boxoffice_cluster_config::tls::Tls;
 use boxoffice_node::stderr;
+use boxoffice_raft::disk::RealDisk;
 
 use super::certificates;
 use super::provider::Provider;
 use crate::cluster::bootstrap;
 
-pub const NODES: u16 = 3;
+const NODES_PER_SHARD: u16 = 3;
 
 /// The timeout of the first start. On a slow disk, writing the first log segments takes most of it.
 const START_MAX: Duration = Duration::from_secs(180);
 
-/// The flags of `boxoffice dev` that change the nodes' configurations.
-#[derive(Clone, Copy, Default)]
+/// The choices that change the nodes' configurations.
+#[derive(Clone, Copy)]
 pub struct Options {
+    /// At least 1.
+    pub shards: u16,
     pub insecure_peers: bool,
     pub single_organiser: bool,
+    /// Whether the work of nodes is compared between clusters of different sizes. All nodes then have the same threads, and none makes
+    /// backups.
+    pub is_compared: bool,
+}
+
+impl Options {
+    fn nodes(self) -> u16 {
+        self.shards * NODES_PER_SHARD
+    }
 }
 
 /// See the module.
@@ -48,21 +60,27 @@ pub struct LocalCluster {
 }
 
 impl LocalCluster {
-    /// Creates missing files in the directory, and starts all processes. `port` is the first of seven ports; 0 = any free ones.
+    /// Creates missing files in the directory, and starts all processes. `port` is the first of its ports; 0 = any free ones.
     ///
     /// # Errors
-    /// When the data has another format, which leaves it untouched, when files cannot be written, or when a process cannot be started.
+    /// When the data has another format or other shards, which leaves it untouched, when files cannot be written, or when a process cannot
+    /// be started.
     pub fn start(data: &Path, port: u16, options: Options) -> anyhow::Result<Self> {
-        for number in 1..=NODES {
+        let count = options.nodes();
+        for number in 1..=count {
             let checked = boxoffice_node::start::check_data_format(&data.join(format!("n{number}")));
             checked.context("another version wrote this data; `boxoffice dev --fresh` deletes it and starts over")?;
+        }
+        let before = boxoffice_raft::bootstrap::shard_of(&RealDisk, &data.join("n1")).map(|shard| shard.count());
+        if let Some(before) = before.filter(|before| *before != u32::from(options.shards)) {
+            bail!("the cluster in {} was created with --shards {before}: use that, or delete its data with --fresh", data.display());
         }
         std::fs::create_dir_all(data).with_context(|| format!("cannot create {}", data.display()))?;
         let data = data.canonicalize().with_context(|| format!("cannot find {}", data.display()))?;
         boxoffice_node::secret::create(&data.join("secret"))?;
-        let ports = free_ports(port)?;
-        let provider = Provider::prepare(&data, ports[usize::from(2 * NODES)])?;
-        let tls = certificates::prepare(&data, options.insecure_peers)?;
+        let ports = free_ports(port, 2 * count + 1)?;
+        let provider = Provider::prepare(&data, ports[usize::from(2 * count)])?;
+        let tls = certificates::prepare(&data, count, options.insecure_peers)?;
         let configs = write_configs(&data, &ports, &provider, &tls, options)?;
         let nodes = Nodes::start(&data, &configs, &provider)?;
         Ok(Self { data, configs, provider, nodes })
@@ -119,14 +137,16 @@ pub fn config_file(data: &Path, node: NodeId) -> PathBuf {
 }
 
 fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], options: Options) -> anyhow::Result<Vec<Config>> {
-    let member = |number: u16| Member {
+    let (count, shards) = (options.nodes(), Shard::all(options.shards.into()).collect::<Vec<_>>());
+    let member = |(number, shard): (u16, &Shard)| Member {
         node: NodeId(u64::from(number)),
-        peer: format!("127.0.0.1:{}", ports[usize::from(NODES + number - 1)]),
+        shard: *shard,
+        peer: format!("127.0.0.1:{}", ports[usize::from(count + number - 1)]),
         http: format!("http://127.0.0.1:{}", ports[usize::from(number - 1)]),
     };
-    let members: Vec<Member> = (1..=NODES).map(member).collect();
+    let members: Vec<Member> = (1..=count).zip(shards.iter().cycle()).map(member).collect();
     let mut configs = Vec::new();
-    for ((number, member), tls) in (1..=NODES).zip(&members).zip(tls) {
+    for ((number, member), tls) in (1..=count).zip(&members).zip(tls) {
         let config = Config {
             cluster: ClusterName("dev".into()),
             node: member.node,
@@ -146,7 +166,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
                 ..Limits::default()
             },
             raft: RaftTuning::default(),
-            threads: share_of_machine(),
+            threads: if options.is_compared { Threads { http: 1, consensus: 1 } } else { share_of_machine(count) },
             payment: provider.payment(),
             site: Site::default(),
             accounts: Accounts::default(),
@@ -161,7 +181,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
             // Receivers in development run on this machine, too.
             webhooks: Webhooks { allow_private: true },
             beacon: Beacon::default(),
-            backup: Backup::default(),
+            backup: Backup { enabled: !options.is_compared, ..Backup::default() },
             tls: tls.clone(),
         };
         let path = config_file(data, config.node);
@@ -172,21 +192,20 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
 }
 
 /// The nodes share this machine. Each gets its part of the cores, and at least one thread for each purpose.
-fn share_of_machine() -> Threads {
-    let cores = boxoffice_node::scheduling::cores() / usize::from(NODES);
+fn share_of_machine(nodes: u16) -> Threads {
+    let cores = boxoffice_node::scheduling::cores() / usize::from(nodes);
     Threads { http: cores.max(1), consensus: (cores / 2).max(1) }
 }
 
-/// Seven free ports: the block that starts at `first`, or the next free one; any seven for 0.
-fn free_ports(first: u16) -> anyhow::Result<Vec<u16>> {
-    let count = 2 * NODES + 1;
+/// `count` free ports: the block that starts at `first`, or the next free one; any for 0.
+fn free_ports(first: u16, count: u16) -> anyhow::Result<Vec<u16>> {
     let bind = |port: u16| TcpListener::bind(("127.0.0.1", port)).ok();
     if first == 0 {
         let held: Vec<TcpListener> = (0..count).filter_map(|_| bind(0)).collect();
         return held.iter().map(|listener| Ok(listener.local_addr()?.port())).collect();
     }
     for block in 0..50_u16 {
-        let Some(base) = first.checked_add(block * 10).filter(|base| *base < u16::MAX - count) else { break };
+        let Some(base) = first.checked_add(block * count.next_multiple_of(10)).filter(|base| *base < u16::MAX - count) else { break };
         let held: Vec<TcpListener> = (base..base + count).filter_map(bind).collect();
         if held.len() == usize::from(count) {
             if block > 0 {
@@ -195,7 +214,7 @@ fn free_ports(first: u16) -> anyhow::Result<Vec<u16>> {
             return Ok((base..base + count).collect());
         }
     }
-    bail!("no block of seven free ports at or after {first}; choose another start with --port")
+    bail!("no block of {count} free ports at or after {first}; choose another start with --port")
 }
 
 /// The processes of the cluster.

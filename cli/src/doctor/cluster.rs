@@ -1,8 +1,9 @@
-//! Checks of the cluster, from what its nodes report: readiness, leaders, metrics, the age of the last good backup.
+//! Checks of the cluster, from what its nodes report: readiness, versions, clocks, metrics, the age of the last good backup.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use boxoffice_api::backend::NodeView;
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_ledger::members::MemberState;
 use futures::future::join_all;
@@ -46,8 +47,8 @@ pub async fn check_cluster(target: Target, payments_max: Option<u32>) -> anyhow:
         Ok(Err(error)) => return Ok(vec![unreachable("the cluster", &error.to_string())]),
         Err(_) => return Ok(vec![unreachable("the cluster", "no response in time")]),
     };
-    let members = members.into_iter().filter(|member| member.state.0 == MemberState::Active);
-    let asked = members.map(async |member| {
+    let active = members.iter().filter(|member| member.state.0 == MemberState::Active);
+    let asked = active.map(async |member| {
         let name = format!("n{}", member.node);
         match Client::new(vec![member.http.clone()], target.token.clone()) {
             Ok(client) => (name, timeout(TIMEOUT, ask(&client)).await.unwrap_or_else(|_| Err("no response in time".to_owned()))),
@@ -63,6 +64,8 @@ pub async fn check_cluster(target: Target, payments_max: Option<u32>) -> anyhow:
         }
     }
     let responded: Vec<&NodeResponses> = responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
+    let statuses: Vec<&NodeView> = responded.iter().map(|response| &response.sample.node).collect();
+    findings.extend(super::groups::check(&members, &statuses));
     findings.extend(check_all(&responded));
     let samples: Vec<&Sample> = responded.iter().map(|response| &response.sample).collect();
     findings.extend(super::deliveries::check_deliveries(&samples));
@@ -164,22 +167,10 @@ fn percentile(steps: &[(f64, f64)], share: f64) -> Option<f64> {
 
 fn check_all(responses: &[&NodeResponses]) -> Vec<Finding> {
     const ALL: &str = "the cluster";
-    const ADVICE: &str = "start more nodes, or repair the network: a majority of each group's nodes must be connected";
     if responses.is_empty() {
-        return vec![Finding::new(Verdict::Fail, "leaders", ALL, "no node reports its groups", ADVICE)];
+        return Vec::new();
     }
-    let mut findings = Vec::new();
-    let mut leaders: BTreeMap<u64, BTreeSet<u64>> = BTreeMap::new();
-    for group in responses.iter().flat_map(|response| response.status["groups"].as_array().into_iter().flatten()) {
-        leaders.entry(group["group"].as_u64().unwrap_or(0)).or_default().extend(group["leader"].as_u64());
-    }
-    let without: Vec<String> = leaders.iter().filter(|(_, leaders)| leaders.is_empty()).map(|(group, _)| format!("g{group}")).collect();
-    let (verdict, detail) = match without.is_empty() {
-        true => (Verdict::Ok, format!("all {} groups have a leader", leaders.len())),
-        false => (Verdict::Fail, format!("no leader for {}", without.join(" "))),
-    };
-    findings.push(Finding::new(verdict, "leaders", ALL, detail, ADVICE));
-    findings.push(check_versions(responses));
+    let mut findings = vec![check_versions(responses)];
     let clocks = responses.iter().filter_map(|response| response.sample.value("clock_offset_seconds")).map(f64::abs).fold(0.0, f64::max);
     let verdict = Verdict::above(clocks, SKEW_WARN_S, SKEW_FAIL_S);
     findings.push(Finding::new(
@@ -314,33 +305,30 @@ mod tests {
     }
 
     #[test]
-    fn groups_without_a_leader_and_wrong_clocks_are_reported() {
-        let groups = |leader: Value| json!({"groups": [{"group": 0, "leader": 1}, {"group": 3, "leader": leader}], "version": "0.1.0"});
-        let late = node_responses(None, groups(Value::Null), "boxoffice_clock_offset_seconds -12\n");
+    fn versions_wrong_clocks_and_late_draws_are_reported() {
+        let status = || json!({"groups": [{"group": 0}, {"group": 3}], "version": "0.1.0"});
+        let late = node_responses(None, status(), "boxoffice_clock_offset_seconds -12\n");
         assert_eq!(
             words(&check_all(&[&late])),
             [
-                "fail leaders no leader for g3",
                 "ok version 0.1.0",
                 "fail clocks at most 12.0 s off the cluster's time",
                 "ok group time no group is ahead of the cluster's time"
             ]
         );
         let ahead = node_responses(None, json!({"groups": [{"group": 0}, {"group": 3, "ahead_ms": 28_800_500}]}), "");
-        assert_eq!(words(&check_all(&[&ahead]))[3], "fail group time g3 have timestamps from the future, up to 28800 s ahead");
-        let good = node_responses(None, groups(2.into()), "");
-        let mut newer = node_responses(None, groups(2.into()), "");
+        assert_eq!(words(&check_all(&[&ahead]))[2], "fail group time g3 have timestamps from the future, up to 28800 s ahead");
+        let good = node_responses(None, status(), "");
+        let mut newer = node_responses(None, status(), "");
         (newer.status["feature_level"], newer.status["feature_level_supported"]) = (1.into(), 2.into());
         let found = check_versions(&[&late, &newer]);
         assert_eq!(
             (found.verdict, found.detail.as_str()),
             (Verdict::Warn, "0.1.0, at feature level 1 of 2 until all nodes run the newest version")
         );
-        assert_eq!(words(&check_all(&[&late, &good]))[0], "ok leaders all 2 groups have a leader");
-        let waits = node_responses(None, groups(2.into()), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");
+        let waits = node_responses(None, status(), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");
         let found = words(&check_all(&[&waits, &waits, &good]));
-        assert_eq!(found[4..], ["fail draw the draw for evt_7 waits for the value of its beacon, which is late"]);
-        assert_eq!(words(&check_all(&[])), ["fail leaders no node reports its groups"]);
+        assert_eq!(found[3..], ["fail draw the draw for evt_7 waits for the value of its beacon, which is late"]);
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Checks of payments, from the metrics of all nodes: the provider's account, stuck steps, failed refunds, disputes and webhooks.
 
 use super::{Finding, Verdict};
+use crate::coverage;
 use crate::top::sample::Sample;
 
 const ALL: &str = "the cluster";
@@ -24,6 +25,7 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     let values = |name: &str| samples.iter().filter_map(|sample| sample.value(name)).collect::<Vec<_>>();
     let most = |name: &str| values(name).into_iter().fold(0.0, f64::max);
     let sum = |name: &str| values(name).into_iter().fold(0.0, |sum, value| sum + value);
+    let total = |name: &str| coverage::total(samples.iter().map(|sample| (&sample.node, sample.value(name).unwrap_or(0.0))));
     let mut findings = vec![if most("payment_account_has_error") > 0.0 {
         let advice = "nobody can pay. The log of the nodes has the provider's reason; check the key and the account";
         Finding::new(Verdict::Fail, "payment provider", ALL, "it refuses our requests", advice)
@@ -39,7 +41,8 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
         )
     }];
     let stuck = STEPS.into_iter().filter_map(|(kind, warn, fail)| {
-        let [count, age] = ["payments_open", "payments_open_age_seconds"].map(|name| most(&format!("{name}{{kind=\"{kind}\"}}")));
+        let labels = format!("{{kind=\"{kind}\"}}");
+        let (count, age) = (total(&format!("payments_open{labels}")), most(&format!("payments_open_age_seconds{labels}")));
         let detail = format!("{count} open {}s, the oldest for {:.0} min", kind.replace('_', " "), age / 60.0);
         (age > warn)
             .then(|| Finding::new(Verdict::above(age, warn, fail), "payments", ALL, detail, "see \"Monitoring\" in docs/payments.md"))
@@ -48,7 +51,7 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     if findings.len() == 1 {
         findings.push(Finding::new(Verdict::Ok, "payments", ALL, "none is stuck", ""));
     }
-    let (failed, disputed) = (most("refunds_failed"), most("disputes_open"));
+    let (failed, disputed) = (total("refunds_failed"), total("disputes_open"));
     let advice = "the buyers lack their money. The organisers have an e-mail; `GET /event/{id}/sale` lists the orders";
     findings.push(Finding::new(Verdict::above(failed, 0.0, 0.0), "refunds", ALL, format!("{failed} orders with a failed refund"), advice));
     let advice = "respond in the provider's dashboard before the deadline";

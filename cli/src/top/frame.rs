@@ -5,13 +5,16 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::sample::Sample;
-use crate::output::{level, table};
+use crate::coverage;
+use crate::output::{level, table, table_without};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Frame {
     cluster: String,
     /// Addresses where no node responds.
     silent: Vec<String>,
+    /// Groups that no responding node holds. The totals leave them out.
+    pub missing_groups: Vec<u32>,
     nodes: Vec<NodeLine>,
     groups: Vec<GroupLine>,
     commits_per_s: f64,
@@ -26,6 +29,7 @@ pub struct Frame {
 #[derive(Clone, Debug, Default, PartialEq)]
 struct NodeLine {
     node: u64,
+    shard: String,
     leads: usize,
     cpu_percent: f64,
     memory_mib: u64,
@@ -58,12 +62,13 @@ impl Frame {
         let pairs: Vec<(&Sample, &Sample)> =
             now.iter().filter_map(|new| Some((before.iter().find(|old| old.node.node == new.node.node)?, new))).collect();
         let rate = |name: &str| pairs.iter().map(|(old, new)| per_s(old, new, name)).sum::<f64>();
-        // Every replica counts the entries it applies, so the cluster's rate is that of the fastest one.
-        let seen = |name: &str| pairs.iter().map(|(old, new)| per_s(old, new, name)).fold(0.0, f64::max);
+        // Every replica counts the entries it applies, so a shard's rate is that of its fastest node.
+        let seen = |name: &str| coverage::total(pairs.iter().map(|(old, new)| (&new.node, per_s(old, new, name))));
         let writes: Vec<(f64, f64)> = bucket_increases(&pairs, "http_write_seconds");
         Self {
             cluster: now.first().map_or_else(String::new, |first| first.node.cluster.clone()),
             silent: Vec::new(),
+            missing_groups: coverage::missing(now.iter().map(|new| &new.node)),
             nodes: now
                 .iter()
                 .map(|new| node_line(pairs.iter().find(|pair| pair.1.node.node == new.node.node).map(|pair| pair.0), new))
@@ -75,7 +80,7 @@ impl Frame {
             write_p99_ms: p99_ms(&writes),
             holds_per_s: seen("holds_total{state=\"active\"}"),
             sold_per_s: seen("tickets_sold_total"),
-            tickets_sold: now.iter().map(|new| new.sum("tickets_sold_total") as u64).max().unwrap_or(0),
+            tickets_sold: coverage::total(now.iter().map(|new| (&new.node, new.sum("tickets_sold_total")))) as u64,
         }
     }
 
@@ -90,7 +95,7 @@ impl Frame {
                 "node": line.node, "leads": line.leads, "cpu_percent": round(line.cpu_percent), "memory_mib": line.memory_mib,
                 "requests_per_s": round(line.requests_per_s), "live_sockets": line.sockets, "search_lag": line.search_lag,
                 "queue": line.queue, "writable": line.is_writable, "version": line.version, "feature_level": line.levels.0,
-                "feature_level_supported": line.levels.1,
+                "feature_level_supported": line.levels.1, "shard": line.shard,
             })
         });
         let groups = self.groups.iter().map(|line| {
@@ -111,6 +116,7 @@ impl Frame {
             "tickets_sold": self.tickets_sold,
             "nodes": nodes.collect::<Vec<_>>(),
             "unreachable": self.silent,
+            "missing_groups": self.missing_groups,
             "groups": groups.collect::<Vec<_>>(),
         })
     }
@@ -134,9 +140,11 @@ impl Frame {
             String::new(),
         ];
         let nodes = self.nodes.iter().map(NodeLine::cells).collect::<Vec<_>>();
-        let head = ["node", "leads", "cpu %", "MiB", "req/s", "sockets", "queue", "search lag", "disk", "version", "level"];
-        lines.extend(table(&head, &nodes).lines().map(str::to_owned));
+        let head = ["node", "shard", "leads", "cpu %", "MiB", "req/s", "sockets", "queue", "search lag", "disk", "version", "level"];
+        let hidden = (!coverage::has_shards(self.nodes.iter().map(|line| line.shard.as_str()))).then_some("shard");
+        lines.extend(table_without(hidden, &head, &nodes).lines().map(str::to_owned));
         lines.extend(self.silent.iter().map(|endpoint| format!("no response from {endpoint}")));
+        lines.extend(coverage::describe_missing(&self.missing_groups));
         lines.push(String::new());
         let groups = self.groups.iter().filter(|group| group.is_picked(filter)).map(GroupLine::cells).collect::<Vec<_>>();
         let head = ["group", "kind", "leader", "term", "applied", "commits/s", "waiting", "lag", "outbox"];
@@ -156,7 +164,7 @@ impl NodeLine {
         let more = [self.sockets.to_string(), self.queue.to_string(), self.search_lag.to_string()];
         let disk = if self.is_writable { "ok" } else { "FULL" };
         let last = [disk.to_owned(), self.version.clone(), level(self.levels.0, self.levels.1)];
-        std::iter::once(self.node.to_string()).chain(numbers).chain(more).chain(last).collect()
+        [self.node.to_string(), self.shard.clone()].into_iter().chain(numbers).chain(more).chain(last).collect()
     }
 }
 
@@ -178,6 +186,7 @@ fn node_line(old: Option<&Sample>, new: &Sample) -> NodeLine {
     let rate = |name: &str| old.map_or(0.0, |old| per_s(old, new, name));
     NodeLine {
         node: new.node.node,
+        shard: new.node.shard.clone(),
         leads: new.node.groups.iter().filter(|group| group.role == "leader").count(),
         cpu_percent: rate("process_cpu_seconds") * 100.0,
         memory_mib: new.node.memory_bytes >> 20,
@@ -192,11 +201,13 @@ fn node_line(old: Option<&Sample>, new: &Sample) -> NodeLine {
 }
 
 fn group_lines(pairs: &[(&Sample, &Sample)], now: &[Sample]) -> Vec<GroupLine> {
-    let mut groups: BTreeMap<u32, GroupLine> = BTreeMap::new();
+    let Some(counts) = now.first().map(|first| coverage::counts(&first.node)) else { return Vec::new() };
+    let configured = counts.all().filter_map(|group| Some((group.0, counts.kind(group)?.into_str().to_owned())));
+    let mut groups: BTreeMap<u32, GroupLine> =
+        configured.map(|(group, kind)| (group, GroupLine { group, kind, ..GroupLine::default() })).collect();
     for new in now {
         for known in &new.node.groups {
-            let line = groups.entry(known.group).or_default();
-            (line.group, line.kind) = (known.group, known.kind.clone());
+            let Some(line) = groups.get_mut(&known.group) else { continue };
             line.applied = line.applied.max(known.applied);
             let of = |name: &str| new.value(&format!("{name}{{group=\"{}\"}}", known.group)).unwrap_or(0.0) as u64;
             line.waiting += of("group_waiting_commands");
@@ -290,7 +301,7 @@ mod tests {
         let [before, now] = pair();
         let frame = Frame::between(&before, &now).json();
         assert_eq!((&frame["commits_per_s"], &frame["sold_per_s"], &frame["commit_p99_ms"]), (&json!(10.0), &json!(20.0), &json!(20.0)));
-        let group = &frame["groups"][0];
+        let group = &frame["groups"][1];
         assert_eq!((&group["leader"], &group["lag"], &group["waiting"], &group["applied"]), (&json!(2), &json!(3), &json!(4), &json!(20)));
         assert_eq!(frame["nodes"][1]["leads"], 1);
     }
@@ -301,7 +312,7 @@ mod tests {
             let group = json!([{"group": 1, "kind": "events", "role": "follower", "leader": leader, "term": 3, "applied": 1, "last": 1}]);
             sample(node, group, "")
         };
-        let leader = |now: &[Sample]| Frame::between(now, now).json()["groups"][0]["leader"].clone();
+        let leader = |now: &[Sample]| Frame::between(now, now).json()["groups"][1]["leader"].clone();
         assert_eq!(leader(&[known(1, Value::Null), known(2, json!(3))]), json!(3));
         assert_eq!(leader(&[known(1, Value::Null), known(2, Value::Null)]), Value::Null);
     }

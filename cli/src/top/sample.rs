@@ -70,12 +70,8 @@ pub mod tests {
 
     /// A sample with these metrics.
     pub fn sample(node: u64, groups: serde_json::Value, metrics: &str) -> Sample {
-        let status = json!({
-            "node": node, "cluster": "test", "groups": groups, "log_fsyncs": 0, "log_bytes": 0, "cpu_us": 0,
-            "memory_bytes": 52_428_800, "search_index": 7, "version": "0.1.0", "feature_level": 1, "feature_level_supported": 1,
-            "live_sockets": 0, "writable": true,
-        });
-        Sample { at: Instant::now(), node: serde_json::from_value(status).unwrap(), metrics: read(metrics) }
+        let node = NodeView { groups: serde_json::from_value(groups).unwrap(), ..crate::coverage::tests::status(node, "1/1") };
+        Sample { at: Instant::now(), node, metrics: read(metrics) }
     }
 
     #[test]

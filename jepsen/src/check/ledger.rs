@@ -47,7 +47,10 @@ fn verdict_of(code: Option<i32>, report: &Value, said: &str) -> Verdict {
         let detail = format!("{}: {} of {}: {}", line["invariant"], line["violated"], line["checked"], line["violations"]);
         verdict.anomalies.push(Anomaly::new("ledger_invariant", detail, Vec::new()));
     }
+    let is_checked = |group: &u64| report["groups"].as_array().is_some_and(|groups| groups.contains(&Value::from(*group)));
+    let missing: Vec<u64> = crate::shard::groups().filter(|group| !is_checked(group)).collect();
     match code {
+        Some(0) if !missing.is_empty() => verdict.unknown.push(format!("check ledger passes without the groups {missing:?}")),
         Some(0) if checked > 0 => {}
         Some(VIOLATION) if !verdict.anomalies.is_empty() => {}
         Some(VIOLATION) => verdict.anomalies.push(Anomaly::new("ledger_invariant", said.to_owned(), Vec::new())),
@@ -64,7 +67,9 @@ mod tests {
 
     #[test]
     fn only_a_complete_check_without_findings_is_good() {
-        let report = |violated: u64| json!({"findings": [{"invariant": "seats", "checked": 9, "violated": violated, "violations": []}]});
+        let findings = |violated: u64| json!([{"invariant": "seats", "checked": 9, "violated": violated, "violations": []}]);
+        let report = |violated: u64| json!({"groups": [0, 1, 2, 3, 4], "findings": findings(violated)});
+        assert!(!verdict_of(Some(0), &json!({"groups": [0, 1, 3], "findings": findings(0)}), "").is_valid(), "a shard is missing");
         assert!(verdict_of(Some(0), &report(0), "").is_valid());
         assert!(!verdict_of(Some(0), &json!({}), "").is_valid(), "nothing was checked");
         assert_eq!(verdict_of(Some(8), &report(1), "").anomalies.len(), 1);

@@ -1,9 +1,16 @@
-//! Checks the registry at the end: all expected nodes are in it and vote in every group, and no other node does.
+//! Checks the registry at the end: every configured group has holders, all expected nodes have the groups of their shard and no others,
+//! and removed nodes are gone.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
 use super::{Anomaly, Verdict};
 use crate::history::{Kind, Op};
+use crate::shard::{self, Shard};
+
+/// The most voters of a group.
+const VOTERS_MAX: usize = 5;
 
 /// Checks the final registry.
 pub fn check(ops: &[Op]) -> Verdict {
@@ -13,7 +20,9 @@ pub fn check(ops: &[Op]) -> Verdict {
         verdict.unknown.push("the members were not read at the end".into());
     }
     for op in told {
-        verdict.count("nodes in the registry", op.got["expected"].as_array().map_or(0, Vec::len));
+        let active = || list(&op.got["told"][0]["members"]).iter().filter(|member| member["state"] == "active");
+        verdict.count("nodes in the registry", active().count());
+        verdict.count("shards in the registry", active().filter_map(|member| member["shard"].as_str()).collect::<BTreeSet<_>>().len());
         let wrong = violations(&op.got).into_iter().map(|detail| Anomaly::new("wrong_members", detail, vec![op.index]));
         verdict.anomalies.extend(wrong);
     }
@@ -22,36 +31,52 @@ pub fn check(ops: &[Op]) -> Verdict {
 
 /// All errors in what the nodes report, as text.
 pub fn violations(seen: &Value) -> Vec<String> {
-    let expected: Vec<u64> = seen["expected"].as_array().into_iter().flatten().filter_map(Value::as_u64).collect();
-    let mut found = Vec::new();
-    let told = seen["told"].as_array().map(Vec::as_slice).unwrap_or_default();
-    if told.len() < expected.len() || expected.is_empty() {
+    let with_shard = |line: &Value| line["node"].as_u64().zip(line["shard"].as_str().and_then(Shard::parse));
+    let expected: BTreeMap<u64, Shard> = list(&seen["expected"]).iter().filter_map(with_shard).collect();
+    let (told, mut found, mut votes) = (list(&seen["told"]), Vec::new(), 0);
+    if told.len() < expected.len() {
         found.push(format!("only {} of {} nodes list the members", told.len(), expected.len()));
     }
-    for view in told {
-        let (by, groups) = (&view["by"], view["groups"].as_u64().unwrap_or(0));
-        let members = view["members"].as_array().map(Vec::as_slice).unwrap_or_default();
-        if groups == 0 || members.is_empty() {
-            found.push(format!("node {by} lists no members"));
-        }
-        for member in members {
-            let (node, votes) = (member["node"].as_u64().unwrap_or(0), member["votes"].as_u64().unwrap_or(0));
-            let belongs = expected.contains(&node);
-            if belongs && (member["state"] != "active" || votes != groups) {
-                found.push(format!("node {by} reports that node {node} is {} and votes in {votes} of {groups} groups", member["state"]));
-            }
-            if !belongs && (member["state"] != "removed" || votes != 0) {
-                found.push(format!(
-                    "node {by} reports that node {node}, which was removed, is {} and votes in {votes} groups",
-                    member["state"]
-                ));
-            }
-        }
-        for node in expected.iter().filter(|node| members.iter().all(|member| member["node"] != **node)) {
-            found.push(format!("node {by} does not know node {node}"));
+    for group in shard::groups() {
+        match expected.values().filter(|shard| shard.holds(group)).count() {
+            0 => found.push(format!("no node holds group {group}")),
+            holders @ 1..=2 => votes += holders,
+            holders => votes += (holders - 1 + holders % 2).min(VOTERS_MAX),
         }
     }
+    for view in told {
+        let wrong = violation(list(&view["members"]), &expected, votes as u64);
+        found.extend(wrong.map(|what| format!("node {} reports {what}", view["by"])));
+    }
     found
+}
+
+/// The first error in one node's list of members. `votes` is the expected sum over all groups.
+fn violation(members: &[Value], expected: &BTreeMap<u64, Shard>, votes: u64) -> Option<String> {
+    if let Some(node) = expected.keys().find(|node| members.iter().all(|member| member["node"] != **node)) {
+        return Some(format!("no node {node}"));
+    }
+    let number = |member: &Value, name: &str| member[name].as_u64().unwrap_or(0);
+    for member in members {
+        let replicas = number(member, "votes") + number(member, "learns");
+        match expected.get(&number(member, "node")) {
+            Some(shard)
+                if member["state"] != "active" || member["shard"] != shard.to_string() || replicas != shard.groups().count() as u64 =>
+            {
+                return Some(format!("{member}, which should be active in all groups of shard {shard}"));
+            }
+            None if member["state"] != "removed" || member["gone"] != true || replicas > 0 => {
+                return Some(format!("{member}, which should be gone"));
+            }
+            _ => {}
+        }
+    }
+    let sum: u64 = members.iter().map(|member| number(member, "votes")).sum();
+    (sum != votes).then(|| format!("{sum} votes in all groups, expected {votes}"))
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().map(Vec::as_slice).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -60,28 +85,45 @@ mod tests {
 
     use super::*;
 
-    fn seen(members: &[(u64, &str, u64)]) -> Value {
-        let line = |(node, state, votes): &(u64, &str, u64)| json!({"node": node, "state": state, "votes": votes});
-        let told = json!({"by": 1, "groups": 5, "members": members.iter().map(line).collect::<Vec<_>>()});
-        json!({"expected": [1, 4], "told": [told.clone(), told]})
+    /// Node 1 was replaced by two shards of three nodes. Node 7 does not vote in the catalog.
+    fn grown() -> Value {
+        let member = |node: u64| {
+            let (shard, learns) = (format!("{}/2", node % 2 + 1), u64::from(node == 7));
+            json!({"node": node, "shard": shard, "state": "active", "votes": 3 - learns, "learns": learns, "gone": false})
+        };
+        let removed = json!({"node": 1, "shard": "1/1", "state": "removed", "votes": 0, "learns": 0, "gone": true});
+        let told = json!({"by": 2, "members": std::iter::once(removed).chain((2..=7).map(member)).collect::<Vec<_>>()});
+        json!({"expected": (2..=7).map(member).collect::<Vec<_>>(), "told": vec![told; 6]})
     }
 
     #[test]
     fn a_correct_registry_is_good() {
-        assert_eq!(violations(&seen(&[(1, "active", 5), (2, "removed", 0), (4, "active", 5)])), Vec::<String>::new());
+        assert_eq!(violations(&grown()), Vec::<String>::new());
     }
 
     #[test]
     fn a_wrong_registry_is_found() {
-        let bad: [&[(u64, &str, u64)]; 5] = [
-            &[(1, "active", 5), (2, "removed", 1), (4, "active", 5)],
-            &[(1, "active", 5), (2, "active", 0), (4, "active", 5)],
-            &[(1, "active", 5), (4, "joining", 5)],
-            &[(1, "active", 4), (4, "active", 5)],
-            &[(1, "active", 5)],
-        ];
-        bad.iter().for_each(|members| assert_eq!(violations(&seen(members)).len(), 2, "both nodes report it: {members:?}"));
-        assert_ne!(violations(&json!({})), Vec::<String>::new());
+        for (node, change) in [
+            (1, json!({"votes": 1})),
+            (1, json!({"state": "active"})),
+            (1, json!({"gone": false})),
+            (2, json!({"state": "joining"})),
+            (2, json!({"shard": "2/2"})),
+            (2, json!({"learns": 1})),
+            (2, json!({"votes": 2, "learns": 1})),
+            (2, json!({"node": 9})),
+        ] {
+            let mut seen = grown();
+            seen["told"][3]["members"][node - 1].as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
+            assert_eq!(violations(&seen).len(), 1, "node {node} with {change}");
+        }
         assert_ne!(check(&[]).unknown, Vec::<String>::new());
+    }
+
+    #[test]
+    fn a_missing_shard_is_found() {
+        let mut seen = grown();
+        seen["expected"].as_array_mut().unwrap().retain(|member| member["shard"] == "1/2");
+        assert_eq!(violations(&seen)[..2], ["no node holds group 2", "no node holds group 4"]);
     }
 }

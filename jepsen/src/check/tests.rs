@@ -2,8 +2,9 @@
 
 use serde_json::{Value, json};
 
+use super::read_availability::{self, OUTAGE_READ};
 use super::seats;
-use crate::history::{Kind, Position, Record};
+use crate::history::{Kind, Position, Record, operations};
 
 const TTL_NS: u64 = 120_000_000_000;
 
@@ -41,6 +42,10 @@ impl Tale {
 
     fn read(self, process: u64, state: u64, time: (u64, u64), index: u64) -> Self {
         self.op(process, "read", json!({}), (Kind::Ok, json!({"states": [state]})), time, index)
+    }
+
+    fn read_in_outage(self, promised: u16, status: Option<u16>) -> Self {
+        self.op(0, OUTAGE_READ, json!({"promised": promised}), (Kind::Ok, json!({"status": status})), (0, 1), 0)
     }
 
     /// The names of the anomalies, without duplicates.
@@ -135,4 +140,12 @@ fn an_unknown_outcome_does_not_excuse_other_anomalies() {
     assert_eq!(tale().read(9, 2, (40, 50), 2).anomalies(), Vec::<String>::new());
     assert_eq!(tale().read(9, 1, (40, 50), 1).anomalies(), Vec::<String>::new());
     assert_eq!(tale().read(9, 2, (40, 50), 2).read(9, 1, (60, 70), 2).anomalies(), ["not_linearizable"]);
+}
+
+#[test]
+fn a_read_without_the_promised_status_is_found() {
+    for (promised, status, found) in [(200, Some(200), 0), (503, Some(503), 0), (200, Some(503), 1), (503, Some(404), 1), (503, None, 1)] {
+        let ops = operations(&Tale::default().read_in_outage(promised, status).0);
+        assert_eq!(read_availability::check(&ops).anomalies.len(), found, "{status:?} instead of {promised}");
+    }
 }

@@ -3,16 +3,20 @@
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Output};
+use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use serde_json::Value;
 
 use super::{Cluster, lock, run, tail};
+use crate::shard::Shard;
 
 /// A text in the binary of test builds, which have crash points.
 const CRASH_WORDS: &str = "crash point reached";
 /// Exit codes after which a command can be repeated with the same key: not executed, and outcome unknown.
 const AGAIN: [i32; 2] = [6, 7];
+/// The exit code when the state of the cluster does not allow a command.
+const REFUSED: i32 = 4;
 /// How often such a command is repeated.
 const TRIES: usize = 60;
 
@@ -29,9 +33,7 @@ impl Cluster {
 
     /// The highest node number so far.
     fn newest(&self) -> u64 {
-        let known = lock(&self.members).iter().copied().max().unwrap_or(0);
-        let begun = (1..=self.nodes.len() as u64).filter(|node| self.node(*node).folder.join("log").exists()).max();
-        known.max(begun.unwrap_or(0))
+        lock(&self.shards).len() as u64
     }
 
     /// Creates the cluster from its running, empty nodes.
@@ -42,13 +44,13 @@ impl Cluster {
         Ok(())
     }
 
-    /// Invites, joins and starts a new node. Returns its number.
-    pub async fn join(&self) -> anyhow::Result<u64> {
+    /// Invites, joins and starts a new node of a shard. Returns its number.
+    pub async fn join(&self, shard: Shard) -> anyhow::Result<u64> {
         let node = self.newest() + 1;
         ensure!(node <= self.nodes.len() as u64, "no more nodes can join: node {node} is not configured");
-        let (peer, http, key) = (self.node(node).peer.to_string(), self.url(node), format!("invite-{node}"));
-        let invited = self.retry_command(&["cluster", "add", "--peer", &peer, "--http", &http, "--key", &key, "-o", "json"]).await?;
-        let invited: Value = serde_json::from_str(&invited).context("cannot read the invitation")?;
+        let (peer, http, key) = (self.peer_address(1, node).to_string(), self.url(node), format!("invite-{node}"));
+        let add = ["cluster", "add", "--shard", &shard.to_string(), "--peer", &peer, "--http", &http, "--key", &key, "-o", "json"];
+        let invited: Value = serde_json::from_str(&self.retry_command(&add).await?).context("cannot read the invitation")?;
         ensure!(invited["node"] == node, "expected an invitation for node {node}: {invited}");
         let token = self.node(node).folder.join("token");
         fs::write(&token, invited["token"].as_str().context("the invitation has no token")?)?;
@@ -56,6 +58,7 @@ impl Cluster {
         let asked = self.running_urls();
         self.retry_command(&["cluster", "join", "--config", &config, "--token-file", &token, "--key", &key, "--endpoint", &asked]).await?;
         self.spawn(node)?;
+        lock(&self.shards).push(shard);
         lock(&self.members).push(node);
         Ok(node)
     }
@@ -65,9 +68,11 @@ impl Cluster {
         self.retry_command(&["cluster", "drain", &node.to_string(), "--yes", "-o", "json"]).await.map(drop)
     }
 
-    /// Removes a node permanently and kills its process.
+    /// Removes a node permanently and kills its process once it is in no group.
     pub async fn remove(&self, node: u64) -> anyhow::Result<()> {
-        self.retry_command(&["cluster", "remove", &node.to_string(), "--yes", "-o", "json"]).await?;
+        let remove = ["cluster", "remove", &node.to_string(), "--yes", "--wait-s", "120", "-o", "json"];
+        // It is refused while a group needs the node for its quorum, because another one is down.
+        self.retry_command_on(&remove, &[AGAIN.as_slice(), &[REFUSED]].concat()).await?;
         lock(&self.members).retain(|member| *member != node);
         self.kill(node);
         Ok(())
@@ -99,16 +104,23 @@ impl Cluster {
 
     /// Repeats a command as an admin until it succeeds. Returns its output.
     async fn retry_command(&self, words: &[&str]) -> anyhow::Result<String> {
+        self.retry_command_on(words, &AGAIN).await
+    }
+
+    /// Repeats a command while it ends with one of these exit codes.
+    async fn retry_command_on(&self, words: &[&str], codes: &[i32]) -> anyhow::Result<String> {
+        let mut said = String::new();
         for _ in 0..TRIES {
             let output = self.command(words).await?;
             if output.status.success() {
                 return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
             }
             let code = output.status.code().unwrap_or(-1);
-            ensure!(AGAIN.contains(&code), "{words:?}: exit code {code}: {}", String::from_utf8_lossy(&output.stderr));
-            tokio::time::sleep(std::time::Duration::from_millis(500)).await;
+            said = String::from_utf8_lossy(&output.stderr).into_owned();
+            ensure!(codes.contains(&code), "{words:?}: exit code {code}: {said}");
+            tokio::time::sleep(Duration::from_millis(500)).await;
         }
-        anyhow::bail!("{words:?} did not succeed in time")
+        anyhow::bail!("{words:?} did not succeed in time: {said}")
     }
 
     /// Runs `boxoffice` with these arguments, as an admin of this cluster. The endpoints are the running nodes.

@@ -1,5 +1,6 @@
 //! Faults of the archive: an operator archives past events during the whole run, and their files are deleted or damaged.
 
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,6 +16,7 @@ use crate::client::{CallResult, Http, Reply, Request};
 use crate::cluster::Cluster;
 use crate::draw::Draw;
 use crate::run::Plan;
+use crate::shard::Shard;
 use crate::workload::buyer::{Buyer, Outcome, Shared, Write};
 
 /// The pause between two requests to archive an event.
@@ -54,7 +56,7 @@ impl Archiver {
     /// What it has done, as the fault `archive-now`.
     pub fn report(&self) -> InjectedFault {
         let (to, note) = (self.operator.shared.recorder.now(), format!("{} files of {} events", self.files.len(), self.events.len()));
-        InjectedFault { fault: Fault::ArchiveNow, from: self.from, to, is_real: !self.files.is_empty(), note }
+        InjectedFault { fault: Fault::ArchiveNow, from: self.from, to, is_real: !self.files.is_empty(), note, without_writes: None }
     }
 }
 
@@ -108,15 +110,17 @@ pub async fn repair(cluster: &Cluster, node: u64) -> anyhow::Result<u64> {
 }
 
 impl Nemesis<'_> {
-    /// Deletes or damages the archive files of all running nodes but one. Afterwards the operator repairs what the nodes have not fetched
-    /// by themselves, because the next fault may hit the spared node.
+    /// Deletes or damages the archive files of all running nodes but one of each shard. Afterwards the operator repairs what the nodes
+    /// have not fetched by themselves, because the next fault may hit a spared node.
     pub(super) async fn damage_archive(&mut self, fault: Fault, spared: u64) -> anyhow::Result<(bool, String)> {
         let folder = |node: u64| self.cluster.data(node).join("archive");
-        let victims: Vec<u64> = self.surviving_members().into_iter().filter(|node| *node != spared).collect();
+        let members = self.surviving_members();
+        let by_shard: BTreeMap<Shard, u64> = members.iter().chain([&spared]).map(|node| (self.cluster.shard(*node), *node)).collect();
+        let (spared, victims): (Vec<u64>, Vec<u64>) = members.into_iter().partition(|node| by_shard.values().any(|spared| spared == node));
         let (since, mut count) = (Instant::now(), 0);
         while count == 0 && since.elapsed() < FILE_MAX {
             tokio::time::sleep(PAUSE).await;
-            for (name, mut bytes) in files(&folder(spared)) {
+            for (name, mut bytes) in spared.iter().flat_map(|node| files(&folder(*node))) {
                 // Equal copies are intact, so the last intact one is never taken.
                 let is_copy = |path: &PathBuf| fs::read(path).is_ok_and(|copy| copy == bytes);
                 let copies: Vec<PathBuf> = victims.iter().map(|node| folder(*node).join(&name)).filter(is_copy).collect();
@@ -136,6 +140,11 @@ impl Nemesis<'_> {
         }
         Ok((count > 0, format!("{count} files on nodes {victims:?}; the operator repaired {repaired}")))
     }
+}
+
+/// Whether a node has an archive file in its data directory.
+pub fn has_file(cluster: &Cluster, node: u64, name: &str) -> bool {
+    files(&cluster.data(node).join("archive")).iter().any(|(path, _)| path.ends_with(name))
 }
 
 /// The complete files in a node's archive, by their paths inside it.

@@ -32,8 +32,8 @@ impl Nemesis<'_> {
         self.rest().await;
         for node in victims {
             self.disks[*node as usize - 1].reboot()?;
-            self.cluster.spawn(*node)?;
         }
+        self.start_again(victims)?;
         Ok((true, format!("nodes {victims:?}")))
     }
 
@@ -77,15 +77,17 @@ impl Nemesis<'_> {
     }
 
     /// A node is started repeatedly without data that it has acknowledged, while other nodes restart, too. At the end, the only other
-    /// running nodes are those that were down when it acknowledged the data. Together with it they would be a majority that could decide a
-    /// second time.
+    /// running nodes are those that were down when it acknowledged the data. Together with it they would be a majority of its shard that
+    /// could decide a second time.
     pub(super) async fn lose_data(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
         let data = self.cluster.data(victim).to_owned();
         let old = data.with_extension("old");
         self.copy_data(fault, victim, &old).await?;
         self.rest().await;
-        let mut away: Vec<u64> = self.surviving_members().into_iter().filter(|node| *node != victim).collect();
-        let knowing = away.split_off(away.len() / 2);
+        let others = || self.surviving_members().into_iter().filter(|node| *node != victim);
+        let mut away: Vec<u64> = others().filter(|node| self.cluster.shard(*node) == self.cluster.shard(victim)).collect();
+        away.truncate(away.len() / 2);
+        let knowing: Vec<u64> = others().filter(|node| !away.contains(node)).collect();
         away.iter().for_each(|node| self.cluster.kill(*node));
         self.rest().await;
         self.cluster.kill(victim);

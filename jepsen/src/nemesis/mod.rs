@@ -5,9 +5,11 @@ mod clock;
 mod crash;
 mod damage;
 mod disk;
+pub mod grow;
 mod members;
 pub mod money;
 mod network;
+mod shards;
 
 use std::time::Duration;
 
@@ -21,6 +23,8 @@ use crate::draw::Draw;
 use crate::links::Link;
 use crate::provider::Provider;
 use crate::recorder::Recorder;
+use crate::shard::CATALOG;
+use crate::workload::buyer::Shared;
 
 /// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
@@ -119,6 +123,12 @@ pub enum Fault {
     ReplaceKilled,
     /// Delete a node's data directory. The node is refused and removed, then a new one is added.
     ReplaceWiped,
+    /// Kill all nodes of a shard (kill -9).
+    KillShard,
+    /// Separate the nodes of a shard from all other nodes.
+    IsolateShard,
+    /// Replace the nodes by two shards while other faults go on, and go back if time remains.
+    Grow,
 }
 
 /// Injects faults into a cluster.
@@ -126,10 +136,16 @@ pub struct Nemesis<'a> {
     pub cluster: &'a Cluster,
     /// Records the faults.
     pub recorder: &'a Recorder,
+    /// Numbers the processes of the reads that check a fault.
+    pub shared: &'a Shared,
     /// Chooses the victims.
     pub draw: Draw,
-    /// The group whose leader is the victim of faults that affect "the leader".
+    /// The event of the workload.
+    pub event: &'a str,
+    /// The event's group. Its leader is the victim of faults that affect "the leader".
     pub group: u64,
+    /// Whether the cluster grows meanwhile. The leader of the catalog does that work, so it is "the leader" half of the time.
+    pub grows: bool,
     /// The duration of a fault.
     pub lasts: Duration,
     /// Nodes that are lost permanently.
@@ -152,6 +168,8 @@ pub struct InjectedFault {
     pub is_real: bool,
     /// Details for the report.
     pub note: String,
+    /// The longest time that any group took no write, if that was measured. Otherwise the report uses the writes of the workload.
+    pub without_writes: Option<Duration>,
 }
 
 impl Fault {
@@ -160,8 +178,8 @@ impl Fault {
         self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
     }
 
-    /// Why it cannot be injected here; `None` when it can.
-    pub fn why_unavailable(self, cluster: &Cluster, disks: usize) -> Option<String> {
+    /// Why it cannot be injected here; `None` when it can. `grows`: the run has the fault `grow`.
+    pub fn why_unavailable(self, cluster: &Cluster, disks: usize, grows: bool) -> Option<String> {
         let no = |why: &str| Some(why.to_owned());
         match self {
             Self::ClockJump | Self::ClockDrift | Self::WrongClocks if !cluster.can_skew_clocks() => no("libfaketime is not installed"),
@@ -169,9 +187,12 @@ impl Fault {
                 no(Disk::why_unavailable().unwrap_or("nodes have no separate disks"))
             }
             Self::SyncError | Self::SlowSync if !disk::has_strace() => no("strace is not installed"),
+            Self::KillShard | Self::IsolateShard if cluster.founding_shards() < 2 => no("it needs shards (--shards 2)"),
+            Self::Grow if cluster.founding_shards() > 1 => no("it starts without shards (--shards 1)"),
+            _ if grows && !self.combines_with_growth() => no("it cannot be combined with grow"),
             Self::Bridge if cluster.size() < 5 => no("it needs five nodes"),
-            Self::ClientCut if !cluster.network.reaches_everybody() => no("it needs network namespaces (--net namespaces)"),
-            Self::SlowLinks if cluster.network.reaches_everybody() => no("it needs the links of the harness (--net links)"),
+            Self::ClientCut if !cluster.network.reaches_clients() => no("it needs network namespaces (--net namespaces)"),
+            Self::SlowLinks if cluster.network.reaches_clients() => no("it needs the links of the harness (--net links)"),
             Self::CrashPoint if !cluster.can_crash() => no("it needs a test build (cargo build -p boxoffice --features crash-points)"),
             _ => None,
         }
@@ -182,7 +203,7 @@ impl Fault {
         matches!(self, Self::Wipe | Self::OldData | Self::RolledBack | Self::FlipLog | Self::FlipSnapshot | Self::TearLog | Self::StaleLog)
     }
 
-    /// Whether it adds and removes members.
+    /// Whether it adds and removes a member in its turn.
     pub fn changes_members(self) -> bool {
         matches!(self, Self::GrowAndShrink | Self::ReplaceKilled | Self::ReplaceWiped)
     }
@@ -207,9 +228,20 @@ impl Fault {
         matches!(self, Self::LoseArchive | Self::FlipArchive)
     }
 
-    /// Whether it affects the links between the nodes.
-    fn is_of_links(self) -> bool {
-        matches!(self, Self::Halves | Self::Ring | Self::Bridge | Self::OneWay | Self::IsolateLeader | Self::Flapping | Self::ClientCut)
+    /// Whether it needs shards, or creates them.
+    pub fn is_of_shards(self) -> bool {
+        matches!(self, Self::KillShard | Self::IsolateShard | Self::Grow)
+    }
+
+    /// Whether it works although its victim may be removed at any time.
+    fn combines_with_growth(self) -> bool {
+        let takes_turns = matches!(self, Self::Kill | Self::KillLeader | Self::Halves | Self::IsolateLeader | Self::PowerCut);
+        takes_turns || self.is_of_money() || matches!(self, Self::ArchiveNow | Self::Grow)
+    }
+
+    /// Whether it only has an effect on a node that writes a lot.
+    fn needs_writes(self) -> bool {
+        matches!(self, Self::CrashPoint | Self::SyncError | Self::FlipSnapshot | Self::TearLog | Self::StaleLog)
     }
 }
 
@@ -228,12 +260,12 @@ impl Nemesis<'_> {
             json!({"node": victim, "error": outcome.as_ref().err().map(|error| format!("{error:#}"))}),
         );
         let (is_real, note) = outcome?;
-        Ok(InjectedFault { fault, from, to: self.recorder.now(), is_real, note })
+        Ok(InjectedFault { fault, from, to: self.recorder.now(), is_real, note, without_writes: None })
     }
 
-    /// Whether a fault is possible now: a majority must survive, and a node that joins needs a free number.
+    /// Whether a fault is possible now: a majority of each shard must survive, and a node that joins needs a free number.
     pub fn can_inject(&self, fault: Fault) -> bool {
-        let spares = fault.loses_a_node() && (self.lost.len() as u64 + 1) * 2 < self.cluster.size();
+        let spares = fault.loses_a_node() && (self.lost.len() as u64 + 1) * 2 < self.cluster.copies();
         let room = fault.changes_members() && self.cluster.spares_left() > 0 && self.lost.is_empty();
         let whole = fault != Fault::FlipAllLogs || self.lost.is_empty();
         spares || room || (whole && !(fault.loses_a_node() || fault.changes_members()))
@@ -241,11 +273,11 @@ impl Nemesis<'_> {
 
     async fn victim(&mut self, fault: Fault) -> u64 {
         let leads = matches!(fault, Fault::KillLeader | Fault::PauseLeader | Fault::IsolateLeader | Fault::PowerCut);
-        let leader = if leads { self.cluster.leader(self.group).await } else { None };
-        let reached = self.cluster.linked();
-        let linked = |node: &u64| !fault.is_of_links() || reached.contains(node);
-        let living: Vec<u64> = self.surviving_members().into_iter().filter(linked).collect();
-        leader.filter(linked).unwrap_or_else(|| *self.draw.pick(&living))
+        let group = if self.grows && self.draw.chance(50) { CATALOG } else { self.group };
+        let leader = if leads { self.cluster.leader(group).await } else { None };
+        let mut living = self.surviving_members();
+        living.retain(|node| !fault.needs_writes() || self.cluster.shard(*node).holds(self.group));
+        leader.unwrap_or_else(|| *self.draw.pick(&living))
     }
 
     async fn inject_at(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
@@ -279,9 +311,11 @@ impl Nemesis<'_> {
             | Fault::FailedRefunds
             | Fault::ProviderRefunds
             | Fault::Disputes
-            | Fault::ArchiveNow => {
+            | Fault::ArchiveNow
+            | Fault::Grow => {
                 anyhow::bail!("it lasts for the whole run, and does not take turns with other faults")
             }
+            Fault::KillShard | Fault::IsolateShard => self.lose_shard(fault, victim).await,
             Fault::CrashPoint => self.crash(victim).await,
             Fault::GrowAndShrink => self.grow_and_shrink(victim).await,
             Fault::ReplaceKilled => self.replace_killed(victim).await,
@@ -302,8 +336,13 @@ impl Nemesis<'_> {
         victims.iter().for_each(|node| self.cluster.kill(*node));
         let is_real = victims.iter().all(|node| !self.cluster.is_running(*node));
         self.rest().await;
-        victims.iter().try_for_each(|node| self.cluster.spawn(*node))?;
+        self.start_again(victims)?;
         Ok((is_real, format!("nodes {victims:?}")))
+    }
+
+    /// Starts killed nodes, except those that a growing cluster has removed meanwhile.
+    fn start_again(&self, nodes: &[u64]) -> anyhow::Result<()> {
+        self.cluster.nodes().into_iter().filter(|node| nodes.contains(node)).try_for_each(|node| self.cluster.spawn(node))
     }
 
     async fn pause(&self, victim: u64) -> anyhow::Result<(bool, String)> {

@@ -74,7 +74,7 @@ impl<'a> MoneyFaults<'a> {
             let (required, further) = self.effects(fault, &intents);
             let note: Vec<String> = required.iter().chain(&further).map(|(what, count)| format!("{what}: {count}")).collect();
             let is_real = required.iter().all(|(_, count)| *count > 0);
-            InjectedFault { fault, from: self.from, to: self.recorder.now(), is_real, note: note.join(", ") }
+            InjectedFault { fault, from: self.from, to: self.recorder.now(), is_real, note: note.join(", "), without_writes: None }
         };
         Ok(self.faults.iter().map(report).collect())
     }

@@ -6,7 +6,7 @@ use super::{Fault, Nemesis};
 use crate::links::Link;
 use crate::namespaces::CLIENTS;
 
-const CUT: Link = Link { is_cut: true, delay_ms: 0, jitter_ms: 0, reset_permille: 0 };
+pub(super) const CUT: Link = Link { is_cut: true, delay_ms: 0, jitter_ms: 0, reset_permille: 0 };
 
 impl Nemesis<'_> {
     pub(super) async fn partition(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
@@ -22,13 +22,9 @@ impl Nemesis<'_> {
 
     /// The directed links that a partition cuts.
     fn cuts(&mut self, fault: Fault, victim: u64) -> Vec<(u64, u64)> {
-        let mut nodes = self.cluster.linked();
+        let mut nodes = self.cluster.nodes();
         let (count, all) = (nodes.len(), nodes.clone());
         self.draw.shuffle(&mut nodes);
-        let both = |a: u64, b: u64| [(a, b), (b, a)];
-        let between = |left: &[u64], right: &[u64]| -> Vec<(u64, u64)> {
-            left.iter().flat_map(|a| right.iter().flat_map(move |b| both(*a, *b))).collect()
-        };
         match fault {
             Fault::Halves => {
                 let (minority, majority) = nodes.split_at(count / 2);
@@ -41,8 +37,8 @@ impl Nemesis<'_> {
                 let far: Vec<(usize, usize)> = pairs.filter(|(a, b)| !keeps(*a, *b)).collect();
                 match far.is_empty() {
                     // With three nodes, all are neighbours. One pair is separated.
-                    true => both(nodes[0], nodes[1]).to_vec(),
-                    false => far.into_iter().flat_map(|(a, b)| both(nodes[a], nodes[b])).collect(),
+                    true => between(&[nodes[0]], &[nodes[1]]),
+                    false => far.into_iter().flat_map(|(a, b)| between(&[nodes[a]], &[nodes[b]])).collect(),
                 }
             }
             Fault::Bridge => {
@@ -63,7 +59,7 @@ impl Nemesis<'_> {
         let until = tokio::time::Instant::now() + self.lasts;
         let mut times = 0;
         while tokio::time::Instant::now() < until {
-            for other in self.cluster.linked().into_iter().filter(|other| *other != victim) {
+            for other in self.cluster.nodes().into_iter().filter(|other| *other != victim) {
                 self.cluster.network.set(victim, other, CUT);
                 self.cluster.network.set(other, victim, CUT);
             }
@@ -77,7 +73,7 @@ impl Nemesis<'_> {
 
     pub(super) async fn degrade_links(&mut self, link: Link) -> anyhow::Result<(bool, String)> {
         let before = self.cluster.network.affected_count();
-        let nodes = self.cluster.linked();
+        let nodes = self.cluster.nodes();
         for from in &nodes {
             nodes.iter().for_each(|to| self.cluster.network.set(*from, *to, link));
         }
@@ -85,4 +81,9 @@ impl Nemesis<'_> {
         self.cluster.network.heal();
         Ok((self.cluster.network.affected_count() > before, format!("{link:?}")))
     }
+}
+
+/// The links between two sets of nodes, in both directions.
+pub(super) fn between(left: &[u64], right: &[u64]) -> Vec<(u64, u64)> {
+    left.iter().flat_map(|a| right.iter().flat_map(move |b| [(*a, *b), (*b, *a)])).collect()
 }

@@ -106,6 +106,11 @@ impl Buyer {
                     shared.complete(self.process, &write, &reply, Some(node), value(&reply));
                     return Outcome::Reply(reply);
                 }
+                // A 503 promises that nothing happened. A buyer who believes it does not ask again, so a wrong one leaves a seat held.
+                CallResult::Again(why) if write.f == "hold" && !unknown && why.starts_with("503") => {
+                    last = why;
+                    break;
+                }
                 CallResult::Again(why) => last = why,
                 CallResult::Unknown(why) => (unknown, last) = (true, why),
             }

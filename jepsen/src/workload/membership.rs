@@ -32,33 +32,31 @@ impl Work for Members {
 
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
         Box::pin(async move {
-            let process = shared.next_process();
-            let since = Instant::now();
-            let mut seen = Value::Null;
-            while since.elapsed() < SETTLE {
-                seen = registry(shared).await;
-                if members::violations(&seen).is_empty() {
-                    break;
-                }
-                tokio::time::sleep(Duration::from_millis(200)).await;
-            }
-            shared.recorder.note(process, Kind::Invoke, "members", json!({}), Details::default());
-            shared.recorder.note(process, Kind::Ok, "members", seen, Details::default());
+            record_registry(shared).await;
             self.hall.end(shared).await
         })
     }
 }
 
-/// The expected members, and every member's view of the registry.
-async fn registry(shared: &Shared) -> Value {
-    let nodes = shared.cluster.nodes();
-    let mut told = Vec::new();
-    for node in &nodes {
-        let groups = shared.cluster.get_as_operator(*node, "/status").await.map(|status| status["groups"].as_array().map_or(0, Vec::len));
-        let list = shared.cluster.get_as_operator(*node, "/cluster/member").await.unwrap_or_default();
-        let line = |member: &Value| json!({"node": member["node"], "state": member["state"], "votes": member["votes"]});
-        let lines: Vec<Value> = list["data"].as_array().into_iter().flatten().map(line).collect();
-        told.push(json!({"by": node, "groups": groups, "members": lines}));
+/// Waits until the registry is correct or the time is over, and records it for [`members::check`].
+pub async fn record_registry(shared: &Shared) {
+    let (process, since) = (shared.next_process(), Instant::now());
+    let mut seen = registry(shared).await;
+    while !members::violations(&seen).is_empty() && since.elapsed() < SETTLE {
+        tokio::time::sleep(Duration::from_millis(200)).await;
+        seen = registry(shared).await;
     }
-    json!({"expected": nodes, "told": told})
+    shared.recorder.note(process, Kind::Invoke, "members", json!({}), Details::default());
+    shared.recorder.note(process, Kind::Ok, "members", seen, Details::default());
+}
+
+/// The expected members with their shards, and every member's view of the registry.
+async fn registry(shared: &Shared) -> Value {
+    let (mut expected, mut told) = (Vec::new(), Vec::new());
+    for node in shared.cluster.nodes() {
+        let list = shared.cluster.get_as_operator(node, "/cluster/member").await.unwrap_or_default();
+        expected.push(json!({"node": node, "shard": shared.cluster.shard(node).to_string()}));
+        told.push(json!({"by": node, "members": list["data"]}));
+    }
+    json!({"expected": expected, "told": told})
 }

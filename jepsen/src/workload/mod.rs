@@ -112,18 +112,22 @@ impl Workload {
     pub fn check_history(self, records: &[Record]) -> Verdict {
         let ops = operations(records);
         let mut verdict = match self {
-            Self::Seat | Self::Idempotency => return check::seats(records, HOLD_TTL_NS),
+            Self::Seat | Self::Idempotency | Self::Queue | Self::Membership => check::seats(records, HOLD_TTL_NS),
+            Self::Sale | Self::Ticket | Self::Search | Self::Live => check::responses::check(&ops),
+        };
+        verdict.add(match self {
+            Self::Seat | Self::Idempotency | Self::Membership => Verdict::default(),
             Self::Sale => check::archive::check(&ops),
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),
             Self::Live => check::live::check(records),
-            Self::Queue | Self::Membership => {
-                let mut verdict = check::seats(records, HOLD_TTL_NS);
-                verdict.add(if self == Self::Queue { check::queue::check(&ops) } else { check::members::check(&ops) });
-                return verdict;
-            }
-        };
-        verdict.add(check::responses::check(&ops));
+            Self::Queue => check::queue::check(&ops),
+        });
+        // Other workloads read the registry only after the fault `grow`.
+        if self == Self::Membership || ops.iter().any(|op| op.f == "members") {
+            verdict.add(check::members::check(&ops));
+        }
+        verdict.add(check::read_availability::check(&ops));
         verdict
     }
 }

@@ -84,7 +84,9 @@ impl Shop {
     pub async fn open(shared: &Arc<Shared>, plan: &Plan) -> anyhow::Result<Self> {
         let (cluster, http) = (&shared.cluster, &shared.http);
         let coordinator = cluster.token("coordinator", None)?;
-        let seats = ((plan.time.as_secs_f64() * plan.rate) as u64).clamp(50, 900);
+        // A run lasts until the cluster has grown, however long that takes.
+        let wanted = if plan.grows() { u64::MAX } else { (plan.time.as_secs_f64() * plan.rate) as u64 };
+        let seats = wanted.clamp(50, 900);
         let venue = setup::venue(cluster, http, &coordinator, "The Whole House", seats).await?;
         let mut body = setup::event_body("The Whole House", &venue, PRICE);
         body["refunds"] = json!({"who": "buyer"});

@@ -36,6 +36,7 @@ fn audit_details(command: &CatalogCommand, id: u128, version: u64) -> Option<(Au
     let (action, object, what) = match command {
         CatalogCommand::DeleteEvent { event, .. } => return Some((AuditAction::EventChanged, text(*event), "deleted: draft".into())),
         CatalogCommand::Exported { event, what, .. } => return Some((AuditAction::DataExported, text(*event), what.clone())),
+        CatalogCommand::RotateKey { .. } => return Some((AuditAction::KeyRotated, format!("{id}"), String::new())),
         CatalogCommand::PutVenue { venue, .. } => (AuditAction::VenueChanged, text(VenueId(id)), venue.name.clone()),
         CatalogCommand::PutPerformer { performer, .. } => (AuditAction::PerformerChanged, text(PerformerId(id)), performer.name.clone()),
         CatalogCommand::PutEvent { event, .. } => {
@@ -58,6 +59,10 @@ fn member_audit_detail(command: &MemberCommand) -> Option<String> {
         MemberCommand::Drain { .. } => String::from("draining"),
         MemberCommand::Undrain { .. } => String::from("active"),
         MemberCommand::Remove { .. } => String::from("removed"),
-        MemberCommand::Found(_) | MemberCommand::Join { .. } | MemberCommand::Activate { .. } | MemberCommand::Runs { .. } => return None,
+        MemberCommand::Gone { .. }
+        | MemberCommand::Found(_)
+        | MemberCommand::Join { .. }
+        | MemberCommand::Activate { .. }
+        | MemberCommand::Runs { .. } => return None,
     })
 }

@@ -35,10 +35,9 @@ impl CatalogLedger {
     pub(super) fn execute_member(&mut self, command: &MemberCommand) -> Reply<CatalogOutcome> {
         match command {
             MemberCommand::Found(founders) => reply_of(check_founders(founders).map(|()| self.add_founders(founders))),
-            MemberCommand::Invite { request, peer, http, token, ttl } => {
-                self.run_once(request.changes(CLUSTER), check_invitation(peer, http, *ttl), |ledger| {
-                    ledger.invite(peer, http, *token, *ttl)
-                })
+            MemberCommand::Invite { request, peer, http, token, ttl, shard } => {
+                let well_formed = check_invitation(peer, http, *ttl).and_then(|()| check_shard(*shard));
+                self.run_once(request.changes(CLUSTER), well_formed, |ledger| ledger.invite(peer, http, *shard, *token, *ttl))
             }
             MemberCommand::Join { request, token, level } => {
                 self.run_once(request.changes(CLUSTER), Ok(()), |ledger| ledger.join(*token, *level))
@@ -50,24 +49,31 @@ impl CatalogLedger {
                 }
                 reply_of(Ok(CatalogOutcome::Done))
             }
-            MemberCommand::Drain { request, node } => self.change_member(*request, *node, MemberState::Draining),
-            MemberCommand::Undrain { request, node } => self.change_member(*request, *node, MemberState::Active),
-            MemberCommand::Remove { request, node } => self.change_member(*request, *node, MemberState::Removed),
+            MemberCommand::Drain { request, node, groups } => self.change_member(*request, *node, MemberState::Draining, *groups),
+            MemberCommand::Undrain { request, node } => self.change_member(*request, *node, MemberState::Active, 0),
+            MemberCommand::Remove { request, node, groups } => self.change_member(*request, *node, MemberState::Removed, *groups),
+            MemberCommand::Gone { node } => {
+                if let Some(old) = self.members.get(*node).filter(|member| member.state == MemberState::Removed && !member.is_gone) {
+                    let new = Member { is_gone: true, version: old.version.saturating_add(1), ..(**old).clone() };
+                    self.members.put(new);
+                }
+                reply_of(Ok(CatalogOutcome::Done))
+            }
         }
     }
 
     fn add_founders(&mut self, founders: &[Founder]) -> CatalogOutcome {
         if self.members.is_empty() {
-            for Founder { node, peer, http } in founders {
-                let (peer, http) = (peer.clone(), http.clone());
+            for Founder { node, peer, http, shard } in founders {
+                let (node, peer, http, shard, since) = (*node, peer.clone(), http.clone(), *shard, self.now.at);
                 let (state, level) = (MemberState::Active, self.level);
-                self.members.put(Member { node: *node, peer, http, state, since: self.now.at, invitation: None, version: 1, level });
+                self.members.put(Member { node, peer, http, state, since, invitation: None, version: 1, level, shard, is_gone: false });
             }
         }
         CatalogOutcome::Done
     }
 
-    fn invite(&mut self, peer: &str, http: &str, token: SecretHash, ttl: Millis) -> Outcome {
+    fn invite(&mut self, peer: &str, http: &str, shard: (u32, u32), token: SecretHash, ttl: Millis) -> Outcome {
         if self.members.is_empty() {
             return Err(wrong_state(String::from("the first nodes of the cluster are not registered yet: try again")));
         }
@@ -83,7 +89,8 @@ impl CatalogLedger {
         }
         let invitation = Some(Invitation { token, expires_at: self.now.at.plus(ttl) });
         let (node, state, version, level) = (self.members.next(), MemberState::Invited, 1, Level::FIRST);
-        self.members.put(Member { node, peer: peer.into(), http: http.into(), state, since: self.now.at, invitation, version, level });
+        let (peer, http, since) = (peer.into(), http.into(), self.now.at);
+        self.members.put(Member { node, peer, http, state, since, invitation, version, level, shard, is_gone: false });
         Ok(CatalogOutcome::Stored { id: node.into(), version })
     }
 
@@ -131,9 +138,10 @@ impl CatalogLedger {
     }
 
     /// Changes the state of a node at the request of staff.
-    fn change_member(&mut self, request: Request, node: u64, to: MemberState) -> Reply<CatalogOutcome> {
+    fn change_member(&mut self, request: Request, node: u64, to: MemberState, groups: u8) -> Reply<CatalogOutcome> {
         self.run_once(request.changes(CLUSTER), Ok(()), |ledger| {
-            let state = ledger.members.get(node).map(|member| member.state).ok_or_else(|| not_found("member"))?;
+            let member = ledger.members.get(node).ok_or_else(|| not_found("member"))?;
+            let state = member.state;
             let fits = match to {
                 MemberState::Draining => state == MemberState::Active,
                 MemberState::Active => state == MemberState::Draining,
@@ -142,8 +150,13 @@ impl CatalogLedger {
             if !fits {
                 return Err(wrong_state(format!("node {node} is {}", state.into_str())));
             }
-            if state == MemberState::Active && ledger.members.active().count() == 1 {
-                return Err(wrong_state(format!("node {node} is the last active node")));
+            let is_last = |group: &u32| member.holds(*group) && ledger.members.active().filter(|other| other.holds(*group)).count() == 1;
+            match (0..=groups.into()).find(is_last).filter(|_| state == MemberState::Active) {
+                Some(0) => return Err(wrong_state(format!("node {node} is the last active node"))),
+                Some(group) => {
+                    return Err(wrong_state(format!("node {node} is the last active node that holds g{group}: add another first")));
+                }
+                None => {}
             }
             Ok(ledger.move_member(node, to))
         })
@@ -152,7 +165,9 @@ impl CatalogLedger {
     fn move_member(&mut self, node: u64, state: MemberState) -> CatalogOutcome {
         let Some(old) = self.members.get(node) else { return CatalogOutcome::Done };
         let version = old.version.saturating_add(1);
-        let new = Member { state, since: self.now.at, invitation: None, version, ..(**old).clone() };
+        // A node that never joined is in no group.
+        let is_gone = state == MemberState::Removed && old.state == MemberState::Invited;
+        let new = Member { state, since: self.now.at, invitation: None, version, is_gone, ..(**old).clone() };
         self.members.put(new);
         CatalogOutcome::Stored { id: node.into(), version }
     }
@@ -163,6 +178,10 @@ fn check_address(pointer: &str, address: &str) -> Result<(), Rejection> {
     if sound { Ok(()) } else { Err(malformed(pointer, "an address of 1 to 255 printable characters, without spaces")) }
 }
 
+fn check_shard((index, count): (u32, u32)) -> Result<(), Rejection> {
+    if (1..=count).contains(&index) && count <= 64 { Ok(()) } else { Err(malformed("/shard", "i/n with 1 <= i <= n <= 64")) }
+}
+
 fn check_founders(founders: &[Founder]) -> Result<(), Rejection> {
     let ascend = founders.windows(2).all(|pair| pair[0].node < pair[1].node);
     if founders.is_empty() || founders.len() > MEMBERS_MAX || founders[0].node == 0 || !ascend {
@@ -171,6 +190,7 @@ fn check_founders(founders: &[Founder]) -> Result<(), Rejection> {
     if founders.last().is_some_and(|last| last.node > NUMBERS_MAX as u64) {
         return Err(malformed("/founders", "numbers up to 10000"));
     }
+    founders.iter().try_for_each(|founder| check_shard(founder.shard))?;
     founders.iter().try_for_each(|founder| check_address("/peer", &founder.peer).and_then(|()| check_address("/http", &founder.http)))
 }
 

@@ -168,7 +168,13 @@ impl CatalogLedger {
         }
     }
 
-    pub(super) fn set_provisioned(&mut self, event: EventId, terms: u32, changes: &mut Vec<Change>) -> Outcome {
+    pub(super) fn set_provisioned(
+        &mut self,
+        event: EventId,
+        terms: u32,
+        summary: Option<&SaleSummary>,
+        changes: &mut Vec<Change>,
+    ) -> Outcome {
         let old = self.events.get(&event).ok_or_else(|| not_found("event"))?;
         let delivered_terms = terms.min(old.terms.version).max(old.delivered_terms);
         if !old.provisioned || delivered_terms > old.delivered_terms {
@@ -176,7 +182,9 @@ impl CatalogLedger {
             self.store_event(new);
             changes.push(Change::CatalogEvent { event, what: EventChange::Provisioned });
         }
-        Ok(CatalogOutcome::Done)
+        // The event's group may have sent newer figures already.
+        let first = summary.filter(|summary| !self.summaries.contains(&summary.event));
+        self.set_summaries(first.map_or(&[], core::slice::from_ref), changes)
     }
 
     pub(super) fn delete_draft(&mut self, event: EventId, changes: &mut Vec<Change>) -> Outcome {

@@ -106,6 +106,14 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         available: line.number("available", 0) as u32,
         from_price: None,
         sold: line.number("sold", 0) as u32,
+        held: 0,
+        capacity: 10,
+        seats: 10,
+        state: crate::states::SaleState::OnSale,
+        opens_at: None,
+        has_queue: false,
+        prices: vec![100],
+        has_moving_prices: false,
     };
     match line.verb {
         "plan" => plan_chunk(line.number("hash", 1) as u8),
@@ -121,7 +129,12 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             CatalogCommand::PutPerformer { request, performer }
         }
         "event" => CatalogCommand::PutEvent { request, event: event(line) },
-        "provisioned" => CatalogCommand::Provisioned { event: EventId(id), terms: line.number("terms", 0) as u32 },
+        "provisioned" => CatalogCommand::Provisioned {
+            event: EventId(id),
+            terms: line.number("terms", 0) as u32,
+            summary: line.text("available").map(|_| summary(id)),
+        },
+        "rotate-key" => CatalogCommand::RotateKey { request, overlap: crate::time::Millis::from_secs(line.number("overlap_s", 900)) },
         "delete" => CatalogCommand::DeleteEvent { request, event: EventId(id) },
         "export" => CatalogCommand::Exported { request, event: EventId(id), what: "door list".into() },
         "told" => CatalogCommand::Told { event: EventId(id), news: line.number("news", 0) as u32 },
@@ -149,6 +162,7 @@ fn words(reply: &Reply<CatalogOutcome>) -> String {
 fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> String {
     let id = u128::from(line.number("id", 0));
     match line.verb {
+        "epochs" => return ledger.signing_epochs(ledger.at()).iter().map(|epoch| epoch.number.to_string()).collect::<Vec<_>>().join(" "),
         "unprovisioned" => return ledger.unprovisioned().map(|event| event.0.to_string()).collect::<Vec<_>>().join(" "),
         "show-ranks" => {
             let mut ranks: Vec<_> = ledger.events().map(|event| (u64::MAX - ledger.demand(event.id).0, event.id.0)).collect();

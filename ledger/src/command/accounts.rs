@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::{Audited, Delivery, ErasureCommand, Role, Scopes};
 use crate::ids::{EventId, KeyId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
-use crate::time::{Millis, Timestamp};
+use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
 /// The kind of e-mail that a notice causes.
@@ -477,16 +477,5 @@ pub enum ClusterCommand {
     EndClaim {
         #[n(0)]
         request: Request,
-    },
-    /// Sign with a new key from now on. The previous key stays valid for `overlap`.
-    #[n(2)]
-    RotateKey {
-        #[n(0)]
-        request: Request,
-        #[n(1)]
-        actor: UserId,
-        /// At least the lifetime of the longest-lived token that the previous key signed.
-        #[n(2)]
-        overlap: Millis,
     },
 }

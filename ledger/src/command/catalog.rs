@@ -3,6 +3,7 @@
 use super::{Audited, BlobChunk, Event, EventViews, Performer, SaleSummary, Venue};
 use crate::ids::{EventId, Request};
 use crate::level::Level;
+use crate::time::Millis;
 use crate::webhooks::WebhookCommand;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -48,6 +49,9 @@ pub enum CatalogCommand {
         /// The version of the terms that it has.
         #[n(1)]
         terms: u32,
+        /// The first figures of the sale.
+        #[n(2)]
+        summary: Option<SaleSummary>,
     },
     /// Delete a draft.
     #[n(14)]
@@ -102,6 +106,15 @@ pub enum CatalogCommand {
     /// The provider's list of events is handled up to this position, of at most 2,048 bytes.
     #[n(13)]
     PaymentCursor(#[n(0)] String),
+    /// Sign access tokens with a new key from now on. The previous key stays valid for `overlap`.
+    #[n(16)]
+    RotateKey {
+        #[n(0)]
+        request: Request,
+        /// At least the lifetime of the longest-lived token that the previous key signed.
+        #[n(1)]
+        overlap: Millis,
+    },
     /// A privileged command, with the account and address that sent it.
     #[n(99)]
     Audited(#[cbor(n(0), with = "crate::codec::audited")] Audited<CatalogCommand>),

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::{RefundPolicy, RefundWho, SaleTerms};
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
 use crate::orders::included_tax;
+use crate::states::SaleState;
 use crate::tickets::Reentry;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -257,6 +258,27 @@ pub struct SaleSummary {
     pub from_price: Option<u64>,
     #[n(3)]
     pub sold: u32,
+    /// Seats and places in holds, including pinned ones.
+    #[n(4)]
+    pub held: u32,
+    /// All seats and places.
+    #[n(5)]
+    pub capacity: u32,
+    /// The numbered seats among them; 0 for an archived event, which has no seat map.
+    #[n(6)]
+    pub seats: u32,
+    #[n(7)]
+    pub state: SaleState,
+    #[n(8)]
+    pub opens_at: Option<Timestamp>,
+    #[n(9)]
+    pub has_queue: bool,
+    /// The present price of each level, in minor units; empty for an archived event.
+    #[n(10)]
+    pub prices: Vec<u64>,
+    /// Whether a price can change by itself.
+    #[n(11)]
+    pub has_moving_prices: bool,
 }
 
 /// The visitors of an event that a node has seen.

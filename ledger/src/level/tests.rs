@@ -51,7 +51,7 @@ fn check<M: Machine>(mut ledger: M) {
 
 fn founded(known: Level) -> CatalogLedger {
     let mut ledger = CatalogLedger::default();
-    let founder = |node| Founder { node, peer: format!("box{node}:7580"), http: format!("http://box{node}:7480") };
+    let founder = |node| Founder { node, peer: format!("box{node}:7580"), http: format!("http://box{node}:7480"), shard: (1, 1) };
     let found = MemberCommand::Found((1..=3).map(founder).collect());
     let runs = (1..=3).map(|node| MemberCommand::Runs { node, level: known });
     for command in [found].into_iter().chain(runs) {

@@ -17,7 +17,7 @@ use super::pay::wrong;
 use super::stubs::{Stub, Stubs};
 use super::validate::event_of;
 use crate::change::Change;
-use crate::command::{ArchiveCommand, ArchiveFile, MoneyCommand, SeatCommand};
+use crate::command::{ArchiveCommand, ArchiveFile, MoneyCommand, SaleSummary, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId, OrderId};
 use crate::orders::{Attempt, Order};
@@ -48,6 +48,11 @@ impl SeatLedger {
     /// Whether the event is in memory or archived.
     pub fn has_event(&self, event: EventId) -> bool {
         self.events.contains_key(&event) || self.stubs.get(event).is_some()
+    }
+
+    /// The figures of a sale, in memory or archived.
+    pub fn summary(&self, event: EventId) -> Option<SaleSummary> {
+        self.event(event).map(EventSale::summary).or_else(|| self.stubs.archived(event).map(Stub::summary))
     }
 
     /// Why a command is refused whose event is not in memory.

@@ -201,7 +201,20 @@ impl EventSale {
 
     /// The summary for the catalog.
     pub fn summary(&self) -> SaleSummary {
-        SaleSummary { event: self.id, available: self.totals.available, from_price: self.from_price(), sold: self.totals.sold }
+        SaleSummary {
+            event: self.id,
+            available: self.totals.available,
+            from_price: self.from_price(),
+            sold: self.totals.sold,
+            held: self.totals.held,
+            capacity: self.totals.total(),
+            seats: self.plan_index().seat_count(),
+            state: self.state(),
+            opens_at: self.terms.opens_at,
+            has_queue: self.queue.is_some(),
+            prices: self.prices(),
+            has_moving_prices: self.has_moving_prices(),
+        }
     }
 
     /// A hold as its owner sees it. Ended holds are kept for a day.

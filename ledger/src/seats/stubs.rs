@@ -57,17 +57,38 @@ pub struct Stub {
 }
 
 /// A file that a stub names. Every replica keeps it, and so do backups.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListedFile {
+    #[n(0)]
     pub event: EventId,
+    #[n(1)]
     pub id: ArchiveId,
     /// Whether the event's orders are only in this file now. Other files are only needed to restore an earlier time.
+    #[n(2)]
     pub is_needed: bool,
 }
 
 impl Stub {
     pub fn has_orders(&self) -> bool {
         self.orders.1 != OrderId(0)
+    }
+
+    /// The figures of the sale when it was archived.
+    pub fn summary(&self) -> crate::command::SaleSummary {
+        crate::command::SaleSummary {
+            event: self.event,
+            available: self.totals.available,
+            from_price: self.from_price,
+            sold: self.totals.sold,
+            held: self.totals.held,
+            capacity: self.totals.total(),
+            seats: 0,
+            state: self.final_state(),
+            opens_at: None,
+            has_queue: self.has_queue,
+            prices: Vec::new(),
+            has_moving_prices: false,
+        }
     }
 
     /// All its files, the newest last.

@@ -98,15 +98,19 @@ pub(crate) struct ListedPlace {
 }
 
 /// An entry in a waiting list, as its buyer sees it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, minicbor::Encode, minicbor::Decode)]
 pub struct WaitlistView {
     /// The number of seats that they want.
+    #[n(0)]
     pub quantity: u32,
     /// The highest price of a seat, in minor units; `None` = any.
+    #[n(1)]
     pub max_price: Option<u64>,
     /// The buyer's place among those who wait, from 1; `None` while they have an offer.
+    #[n(2)]
     pub position: Option<usize>,
     /// The seats that are held for them.
+    #[n(3)]
     pub offer: Option<HoldInfo>,
 }
 

@@ -1,14 +1,18 @@
 //! Creating a backup, and extending it with newer log entries.
 
 use std::collections::BTreeMap;
+use std::io;
+use std::ops::Range;
 use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
+use async_trait::async_trait;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
 use boxoffice_raft::history::{Base, History};
-use boxoffice_raft::stamp::is_ahead;
+use boxoffice_raft::log::Entry;
+use boxoffice_raft::stamp::{Stamp, is_ahead};
 use prost::Message;
 
 use super::format::{BaseNote, End, Entries, Head, Logged, Manifest, Part, Round, VERSION, name, time_of};
@@ -33,9 +37,46 @@ pub struct ClusterInfo {
     pub counts: GroupCounts,
 }
 
+/// The state that a history starts with.
+pub struct Snapshot {
+    /// The last entry that it includes.
+    pub index: u64,
+    pub incarnation: u64,
+    pub digest: u128,
+    /// The stamp of the last batch that it includes.
+    pub stamp: Stamp,
+    /// Reading them blocks.
+    pub frames: Box<dyn Iterator<Item = io::Result<Vec<u8>>> + Send>,
+}
+
+/// The snapshots and the log of a group, on this node or another.
+#[async_trait]
+pub trait Source: Send + Sync {
+    /// The newest snapshot. `None`: the history starts with an empty state.
+    async fn snapshot(&self) -> io::Result<Option<Snapshot>>;
+
+    /// As [`History::entries`].
+    async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>>;
+}
+
+#[async_trait]
+impl Source for History {
+    async fn snapshot(&self) -> io::Result<Option<Snapshot>> {
+        let Some(base) = self.base() else { return Ok(None) };
+        let Base { last, stamp, incarnation, digest, .. } = base;
+        // The file stays readable as long as `base` exists.
+        let frames = base.frames()?.chain(std::iter::once(base).filter_map(|_| None));
+        Ok(Some(Snapshot { index: last.index, incarnation, digest, stamp, frames: Box::new(frames) }))
+    }
+
+    async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
+        self.entries(range, bytes_max)
+    }
+}
+
 /// A group's history up to an applied entry.
 pub struct GroupHistory {
-    pub history: History,
+    pub history: Arc<dyn Source>,
     /// Index of that entry.
     pub end: u64,
     /// Digest of the state after that entry, if the node still has it.
@@ -103,8 +144,8 @@ pub async fn begin(target: &Target, about: &ClusterInfo, backup: BackupId, cut: 
     reading.standing.change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));
     let (mut bases, mut next) = (Vec::new(), BTreeMap::new());
     for (group, reach) in &cut.groups {
-        let base = reach.history.base();
-        next.insert(*group, base.as_ref().map_or(0, |base| base.last.index) + 1);
+        let base = reach.history.snapshot().await.with_context(|| format!("cannot read the snapshot of {group}"))?;
+        next.insert(*group, base.as_ref().map_or(0, |base| base.index) + 1);
         bases.push(match base {
             Some(base) => {
                 ensure!(base.incarnation == about.incarnation, "group {group} belongs to another incarnation of the cluster");
@@ -134,13 +175,20 @@ pub async fn begin(target: &Target, about: &ClusterInfo, backup: BackupId, cut: 
     Ok(PendingBackup { chain, manifest })
 }
 
-async fn put_base(target: &Target, backup: BackupId, group: GroupId, base: Base, cut: &Cut, reading: &Reading) -> anyhow::Result<BaseNote> {
-    let (index, stamp, digest) = (base.last.index, base.stamp, base.digest.to_le_bytes().to_vec());
+async fn put_base(
+    target: &Target,
+    backup: BackupId,
+    group: GroupId,
+    base: Snapshot,
+    cut: &Cut,
+    reading: &Reading,
+) -> anyhow::Result<BaseNote> {
+    let (index, stamp, digest) = (base.index, base.stamp, base.digest.to_le_bytes().to_vec());
     let at_us = time_of(stamp, cut.until_us, cut.read_us);
     let reading = reading.clone();
     let fill = move |writer: &mut seal::ObjectWriter<'_>| {
         let mut pace = Throttle::new(reading.mib_per_second);
-        for frame in base.frames()? {
+        for frame in base.frames {
             let frame = frame?;
             writer.frame(&frame)?;
             reading.standing.read(frame.len());
@@ -240,7 +288,7 @@ impl Chain {
             let Some(&first) = self.next.get(group) else { bail!("{} has no group {group}", self.backup) };
             let mut next = first;
             while next <= reach.end && room > 0 {
-                let entries = reach.history.entries(next..reach.end + 1, FRAME_BYTES.min(room)).context("cannot read the log")?;
+                let entries = reach.history.log(next..reach.end + 1, FRAME_BYTES.min(room)).await.context("cannot read the log")?;
                 let Some(last) = entries.last() else { break };
                 next = last.id.index + 1;
                 let bytes = entries.iter().map(|entry| entry.payload.len()).sum();

@@ -29,7 +29,7 @@ impl Queue<'_> {
     }
 }
 
-/// Adds the join list of a queue to a backup. `read` returns the ids of a tile.
+/// Adds the join list of a queue to a backup. `read` returns the ids of each tile in turn.
 ///
 /// # Errors
 /// When they are not those of the ledger, or cannot be written. Then the backup has no such list.
@@ -39,7 +39,7 @@ pub async fn add(
     event: EventId,
     tree: Tree,
     mib_per_second: u32,
-    read: impl Fn(u64) -> io::Result<Vec<PersonId>> + Send + 'static,
+    mut read: impl FnMut(u64) -> io::Result<Vec<PersonId>> + Send + 'static,
 ) -> anyhow::Result<()> {
     let fill = move |writer: &mut ObjectWriter<'_>| {
         let mut pace = Throttle::new(mib_per_second);

@@ -11,7 +11,7 @@
 //!   media/<hash>           images, shared by all backups of the cluster
 //!   archive/<file>         the files of archived events, shared likewise
 //! target --> replay through the ledgers, up to a time --> verify: invariants, digests
-//!                                                     '-> restore: the same snapshots in the new data directories of all nodes
+//!                                                     '-> restore: the same snapshot of a group in the new data directories of its holders
 //! ```
 //! A backup does not interrupt the cluster: snapshots are existing files, and the log is read while it is written.
 

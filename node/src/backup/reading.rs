@@ -1,8 +1,10 @@
 //! Reads manifests and rounds from a target. Each object is checked against the hash that refers to it.
 
+use std::collections::BTreeSet;
+
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::groups::GroupCounts;
-use boxoffice_cluster_config::ids::{ClusterId, ClusterName};
+use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
 use bytes::Bytes;
 use prost::Message;
@@ -43,8 +45,11 @@ impl Stored {
         let cluster_id = target.cluster_id();
         ensure!(manifest.cluster_id == cluster_id.to_wire(), "{backup} is in the folder of cluster {cluster_id}, but belongs to another");
         let stored = Self { backup, cluster_id, manifest, head: read_one(target, &name::head(backup)).await? };
-        let groups = stored.counts().all().map(|group| group.0);
-        ensure!(groups.eq(stored.manifest.bases.iter().map(|base| base.group)), "the manifest of {backup} does not list all groups");
+        let listed: Vec<GroupId> = stored.manifest.bases.iter().map(|base| GroupId(base.group)).collect();
+        if let Some(missing) = stored.counts().all().find(|group| !listed.contains(group)) {
+            bail!("{backup} lacks group {missing}, so it cannot be restored");
+        }
+        ensure!(stored.counts().all().eq(listed), "the manifest of {backup} is damaged: it lists other groups than the cluster had");
         Ok(stored)
     }
 
@@ -95,39 +100,40 @@ impl Stored {
         Ok(Some(bytes))
     }
 
-    /// The rounds in order.
-    pub fn rounds(&self) -> Rounds<'_> {
-        Rounds { stored: self, number: 0, previous: Vec::new() }
-    }
-}
-
-/// See [`Stored::rounds`].
-pub struct Rounds<'a> {
-    stored: &'a Stored,
-    number: u64,
-    previous: Vec<u8>,
-}
-
-impl Rounds<'_> {
-    /// The next round; `None` after the last one.
+    /// Reads all rounds, and checks that each follows the one before. Reports its progress to `told`.
     ///
     /// # Errors
-    /// When it is missing or damaged.
-    pub async fn next(&mut self, target: &Target) -> anyhow::Result<Option<(Round, Vec<Entries>)>> {
-        let Stored { backup, manifest, head, .. } = self.stored;
-        if self.number > head.round {
-            return Ok(None);
+    /// When one is missing or damaged.
+    pub async fn rounds(&self, target: &Target, told: &mut dyn FnMut(String)) -> anyhow::Result<Vec<StoredRound>> {
+        let Self { backup, manifest, head, .. } = self;
+        let (mut rounds, mut previous) = (Vec::new(), Vec::new());
+        for number in 0..=head.round {
+            let place = name::round(*backup, number);
+            let bytes = target.get(&place).await?.with_context(|| format!("{place} is missing"))?;
+            let hash = blake3::hash(&bytes).as_bytes().to_vec();
+            let named = (number > 0 || hash == manifest.first_round) && (number < head.round || hash == head.hash);
+            ensure!(named, "{place} is damaged: its hash does not match");
+            let (round, frames) = read_round(target, *backup, number, &bytes)?;
+            ensure!(round.previous == previous, "{place} does not follow the previous round, which was changed");
+            let groups: BTreeSet<GroupId> =
+                round.parts.iter().map(|part| part.group).chain(frames.iter().map(|entries| entries.group)).map(GroupId).collect();
+            ensure!(groups.iter().all(|group| self.counts().kind(*group).is_some()), "{place} has a group that the cluster did not have");
+            rounds.push(StoredRound { number, groups, bytes });
+            previous = hash;
+            if number.is_multiple_of(100) || number == head.round {
+                told(format!("round {number} of {}", head.round));
+            }
         }
-        let place = name::round(*backup, self.number);
-        let bytes = target.get(&place).await?.with_context(|| format!("{place} is missing"))?;
-        let hash = blake3::hash(&bytes).as_bytes().to_vec();
-        let named = (self.number > 0 || hash == manifest.first_round) && (self.number < head.round || hash == head.hash);
-        ensure!(named, "{place} is damaged: its hash does not match");
-        let (round, entries) = read_round(target, *backup, self.number, &bytes)?;
-        ensure!(round.previous == self.previous, "{place} does not follow the previous round, which was changed");
-        (self.previous, self.number) = (hash, self.number + 1);
-        Ok(Some((round, entries)))
+        Ok(rounds)
     }
+}
+
+/// A round that was checked, still compressed. [`read_round`] decodes it.
+pub struct StoredRound {
+    pub number: u64,
+    /// The groups that have entries in it.
+    pub groups: BTreeSet<GroupId>,
+    pub bytes: Bytes,
 }
 
 /// All backups of a cluster, oldest first. One without a manifest is incomplete, and is left out.

@@ -1,10 +1,13 @@
 //! Rebuilds the state of a cluster from a backup: loads the snapshot of each group, and applies the later log entries up to a given time.
+//!
+//! No machine of a sharded cluster needs the memory for all groups, so they are replayed one at a time. Only the catalog, a summary of
+//! each other group and the compressed log stay in memory. Each round has entries of all groups, so the target is asked for it only once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use anyhow::{Context, bail, ensure};
-use boxoffice_cluster_config::groups::{CATALOG, GroupCounts};
+use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -12,14 +15,15 @@ use boxoffice_ledger::change::Change;
 use boxoffice_ledger::codec::CodecError;
 use boxoffice_ledger::ids::{EventId, MediaHash, PersonId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::merkle::Tree;
 use boxoffice_ledger::seats::{ListedFile, SeatLedger};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::history::batch_of;
 use boxoffice_raft::state_machine::{Frozen, Stamp};
 
-use super::format::{BaseNote, Logged, Part, Round, name};
+use super::format::{BaseNote, Logged, Round, name};
 use super::lists::Queue;
-use super::reading::Stored;
+use super::reading::{Stored, StoredRound, read_round};
 use super::seal::ObjectReader;
 use super::target::Target;
 use crate::join_list::is_kept;
@@ -48,31 +52,30 @@ pub struct Progress {
     pub is_over: bool,
 }
 
-/// A group of any kind.
-pub trait Replay {
-    /// Loads a snapshot.
-    ///
-    /// # Errors
-    /// When it is damaged, or differs from the one in the manifest.
-    fn begin(&mut self, base: &BaseNote, frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>) -> anyhow::Result<()>;
-    /// Applies the next entry, which is from this round, unless it is later than `until_us`.
-    ///
-    /// # Errors
-    /// When an entry is missing before it, or this version does not know one of its commands.
-    fn apply_entry(&mut self, round: &Round, entry: Logged, until_us: u64) -> anyhow::Result<()>;
-    fn progress(&self) -> Progress;
-    /// Digest of the state.
-    fn digest(&self) -> u128;
-    /// Checks the ledger's invariants.
-    ///
-    /// # Errors
-    /// The first one that is broken.
-    fn check(&self) -> Result<(), String>;
-    /// A copy of the state, to write a snapshot from.
-    fn freeze(&self) -> Box<dyn Frozen>;
+/// What is known about a group at the cut, after its ledger has left memory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Summary {
+    pub progress: Progress,
+    pub digest: u128,
 }
 
-impl<M: Machine> Replay for Group<M> {
+impl<M: Machine> Group<M> {
+    pub fn summary(&self) -> Summary {
+        Summary { progress: self.at, digest: self.machine.digest().0 }
+    }
+
+    /// Applies a command of the restore itself.
+    pub fn execute(&mut self, command: &M::Command) {
+        self.at.stamp = self.at.stamp.after(self.at.stamp);
+        self.machine.apply(now_of(self.at.stamp), command, &mut Vec::new());
+    }
+
+    /// A copy of the state, to write a snapshot from.
+    pub fn freeze(&self) -> (Summary, Box<dyn Frozen>) {
+        (self.summary(), Box::new(FrozenMachine(self.machine.clone())))
+    }
+
+    /// Loads a snapshot. Fails when it is damaged, or differs from the one in the manifest.
     fn begin(&mut self, base: &BaseNote, frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>) -> anyhow::Result<()> {
         let mut broken = None;
         let built = M::read_snapshot(&mut frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok()));
@@ -81,12 +84,14 @@ impl<M: Machine> Replay for Group<M> {
         }
         self.machine = built.map_err(|error| anyhow::anyhow!("cannot decode the state: {error}"))?;
         ensure!(frames.next().is_none(), "unexpected frames after the state");
-        let digest = self.digest();
+        let digest = self.machine.digest().0;
         ensure!(digest.to_le_bytes()[..] == base.digest, "the digest of the state does not match the backup");
         (self.at.index, self.at.stamp) = (base.index, base.stamp.unwrap_or_default());
         Ok(())
     }
 
+    /// Applies the next entry, which is from this round, unless it is later than `until_us`. Fails when an entry is missing before it, or
+    /// this version does not know one of its commands.
     fn apply_entry(&mut self, round: &Round, entry: Logged, until_us: u64) -> anyhow::Result<()> {
         if self.at.is_over {
             return Ok(());
@@ -121,31 +126,13 @@ impl<M: Machine> Replay for Group<M> {
         Ok(())
     }
 
-    fn progress(&self) -> Progress {
-        self.at
-    }
-
-    fn digest(&self) -> u128 {
-        self.machine.digest().0
-    }
-
-    fn check(&self) -> Result<(), String> {
-        self.machine.check_invariants()
-    }
-
-    fn freeze(&self) -> Box<dyn Frozen> {
-        Box::new(FrozenMachine(self.machine.clone()))
-    }
-}
-
-impl<M> Group<M> {
-    /// Applies a command of the restore itself.
-    pub fn execute(&mut self, command: &M::Command)
-    where
-        M: Machine,
-    {
-        self.at.stamp = self.at.stamp.after(self.at.stamp);
-        self.machine.apply(now_of(self.at.stamp), command, &mut Vec::new());
+    /// Compares the state with the one that the cluster had after this round.
+    fn compare(&self, group: GroupId, round: &Round) -> anyhow::Result<()> {
+        let Some(part) = round.parts.iter().find(|part| part.group == group.0 && !self.at.is_over) else { return Ok(()) };
+        ensure!(self.at.index == part.last, "it ends at entry {} instead of {}", self.at.index, part.last);
+        let same = part.digest.is_empty() || self.machine.digest().0.to_le_bytes()[..] == part.digest;
+        ensure!(same, "the digest after entry {} differs from the cluster's", part.last);
+        Ok(())
     }
 }
 
@@ -164,117 +151,106 @@ impl<M: Machine> Frozen for FrozenMachine<M> {
     }
 }
 
-/// The ledgers of all groups.
-pub struct Replayed {
-    pub catalog: Group<CatalogLedger>,
-    events: BTreeMap<GroupId, Group<SeatLedger>>,
-    users: BTreeMap<GroupId, Group<AccountLedger>>,
+/// A backup up to a time.
+struct Source<'a> {
+    target: &'a Target,
+    stored: &'a Stored,
+    rounds: Vec<StoredRound>,
+    until_us: u64,
 }
 
-impl Replayed {
-    fn new(counts: GroupCounts) -> Self {
-        Self {
-            catalog: Group::default(),
-            events: counts.event_groups().map(|group| (group, Group::default())).collect(),
-            users: counts.user_groups().map(|group| (group, Group::default())).collect(),
+impl Source<'_> {
+    async fn replay<M: Machine>(&self, group: GroupId) -> anyhow::Result<Group<M>> {
+        let (backup, mut replay) = (self.stored.backup, Group::<M>::default());
+        let base = self.stored.manifest.bases.iter().find(|base| base.group == group.0);
+        let base = base.with_context(|| format!("{backup} lacks group {group}"))?;
+        if let Some(bytes) = self.stored.base(self.target, base).await? {
+            ensure!(base.at_us <= self.until_us, "{backup} starts after the requested time: use an older backup");
+            let mut frames = ObjectReader::open(&name::snapshot(backup, base.group), &bytes, self.target.key())?;
+            replay.begin(base, &mut frames).with_context(|| format!("group {group} of {backup}"))?;
         }
+        for stored in self.rounds.iter().filter(|round| round.groups.contains(&group)) {
+            if replay.at.is_over {
+                break;
+            }
+            let (round, frames) = read_round(self.target, backup, stored.number, &stored.bytes)?;
+            let mut entries = frames.into_iter().filter(|entries| entries.group == group.0).flat_map(|entries| entries.entries);
+            let applied = entries.try_for_each(|entry| replay.apply_entry(&round, entry, self.until_us));
+            let compared = applied.and_then(|()| replay.compare(group, &round));
+            compared.with_context(|| format!("group {group}, round {} of {backup}", round.number))?;
+        }
+        Ok(replay)
     }
 
-    /// The state at `until_us`: exactly the entries that were stamped up to then. Reports its progress to `told`.
+    /// Replays a group, and checks the invariants of its ledger.
+    async fn check<M: Machine>(&self, group: GroupId, told: &mut dyn FnMut(String)) -> anyhow::Result<Group<M>> {
+        let replay = self.replay::<M>(group).await?;
+        replay.machine.check_invariants().map_err(|broken| anyhow::anyhow!("group {group}: {broken}"))?;
+        told(format!("group {group}: checked at entry {}", replay.at.index));
+        Ok(replay)
+    }
+}
+
+/// A queue of an event group that has left memory. See [`Queue`].
+struct QueueSummary {
+    event: EventId,
+    tree: Tree,
+    joined: Vec<PersonId>,
+}
+
+/// A backup whose groups were all replayed and checked.
+pub struct Replayed<'a> {
+    pub catalog: Group<CatalogLedger>,
+    /// All groups at the cut, the catalog too.
+    pub groups: BTreeMap<GroupId, Summary>,
+    /// The files of all events that are archived, or were once.
+    pub archive_files: Vec<ListedFile>,
+    queues: Vec<QueueSummary>,
+    source: Source<'a>,
+}
+
+impl<'a> Replayed<'a> {
+    /// Replays exactly the entries that were stamped up to `until_us`, and checks the invariants. Reports its progress to `told`.
     ///
     /// # Errors
-    /// When any part of the backup is damaged, missing or unknown. There are no partial restores.
-    pub async fn build(target: &Target, stored: &Stored, until_us: u64, told: &mut dyn FnMut(String)) -> anyhow::Result<Self> {
-        let mut all = Self::new(stored.counts());
-        for base in &stored.manifest.bases {
-            let group = GroupId(base.group);
-            let of_group = || format!("group {group} of {}", stored.backup);
-            let Some(bytes) = stored.base(target, base).await? else { continue };
-            ensure!(base.at_us <= until_us, "{} starts after the requested time: use an older backup", stored.backup);
-            let place = name::snapshot(stored.backup, base.group);
-            let mut frames = ObjectReader::open(&place, &bytes, target.key())?;
-            all.group(group)?.begin(base, &mut frames).with_context(of_group)?;
-            told(format!("group {group}: state at entry {}, {} bytes compressed", base.index, bytes.len()));
-        }
-        let mut rounds = stored.rounds();
-        while let Some((round, frames)) = rounds.next(target).await? {
-            for entries in frames {
-                let group = GroupId(entries.group);
-                let replay = all.group(group)?;
-                let entered = entries.entries.into_iter().try_for_each(|entry| replay.apply_entry(&round, entry, until_us));
-                entered.with_context(|| format!("group {group}, round {} of {}", round.number, stored.backup))?;
-            }
-            all.compare(&round).with_context(|| format!("round {} of {}", round.number, stored.backup))?;
-            if round.number.is_multiple_of(100) || round.number == stored.head.round {
-                told(format!("round {} of {}", round.number, stored.head.round));
+    /// When any part of the backup is damaged, missing or unknown, or an invariant is broken. There are no partial restores.
+    pub async fn build(target: &'a Target, stored: &'a Stored, until_us: u64, told: &mut dyn FnMut(String)) -> anyhow::Result<Self> {
+        let source = Source { target, stored, rounds: stored.rounds(target, told).await?, until_us };
+        let catalog = source.check::<CatalogLedger>(CATALOG, told).await?;
+        let (mut groups, mut archive_files, mut queues) = (BTreeMap::from([(CATALOG, catalog.summary())]), Vec::new(), Vec::new());
+        for group in stored.counts().event_groups() {
+            let mut seats = source.check::<SeatLedger>(group, told).await?;
+            groups.insert(group, seats.summary());
+            archive_files.extend(seats.machine.stubs().files());
+            for (event, queue) in seats.machine.events().filter_map(|sale| Some((sale.id(), sale.queue()?))) {
+                queues.push(QueueSummary { event, tree: queue.list().clone(), joined: seats.joined.remove(&event).unwrap_or_default() });
             }
         }
-        Ok(all)
+        for group in stored.counts().user_groups() {
+            groups.insert(group, source.check::<AccountLedger>(group, told).await?.summary());
+        }
+        Ok(Self { catalog, groups, archive_files, queues, source })
     }
 
-    /// Compares the digests with those that the cluster had after this round.
-    fn compare(&mut self, round: &Round) -> anyhow::Result<()> {
-        for Part { group, last, digest, .. } in &round.parts {
-            let replay = self.group(GroupId(*group))?;
-            let progress = replay.progress();
-            if progress.is_over {
-                continue;
-            }
-            ensure!(progress.index == *last, "group {group} ends at entry {} instead of {last}", progress.index);
-            let same = digest.is_empty() || replay.digest().to_le_bytes()[..] == *digest;
-            ensure!(same, "the digest of group {group} after entry {last} differs from the cluster's");
-        }
-        Ok(())
-    }
-
-    fn group(&mut self, group: GroupId) -> anyhow::Result<&mut dyn Replay> {
-        if group == CATALOG {
-            return Ok(&mut self.catalog);
-        }
-        if let Some(events) = self.events.get_mut(&group) {
-            return Ok(events);
-        }
-        match self.users.get_mut(&group) {
-            Some(users) => Ok(users),
+    /// The state of a group, to write snapshots from. Any group but the catalog is replayed again.
+    ///
+    /// # Errors
+    /// When its snapshot can no longer be read, or the result is not the state that was checked.
+    pub async fn freeze(&self, group: GroupId) -> anyhow::Result<(Summary, Box<dyn Frozen>)> {
+        let (summary, frozen) = match self.source.stored.counts().kind(group) {
+            Some(GroupKind::Catalog) => return Ok(self.catalog.freeze()),
+            Some(GroupKind::Events) => self.source.replay::<SeatLedger>(group).await?.freeze(),
+            Some(GroupKind::Users) => self.source.replay::<AccountLedger>(group).await?.freeze(),
             None => bail!("there is no group {group} in this cluster"),
-        }
-    }
-
-    /// All groups, by number.
-    pub fn groups(&self) -> BTreeMap<GroupId, &dyn Replay> {
-        let events = self.events.iter().map(|(group, replay)| (*group, replay as &dyn Replay));
-        let users = self.users.iter().map(|(group, replay)| (*group, replay as &dyn Replay));
-        std::iter::once((CATALOG, &self.catalog as &dyn Replay)).chain(events).chain(users).collect()
-    }
-
-    /// Checks the invariants of all ledgers.
-    ///
-    /// # Errors
-    /// The first broken invariant.
-    pub fn check(&self) -> anyhow::Result<()> {
-        for (group, replay) in self.groups() {
-            replay.check().map_err(|broken| anyhow::anyhow!("group {group}: {broken}"))?;
-        }
-        Ok(())
+        };
+        ensure!(self.groups.get(&group) == Some(&summary), "the second replay of group {group} differs from the first");
+        Ok((summary, frozen))
     }
 
     /// The queues whose join lists are still kept at this time.
     pub fn queues(&self, now: Timestamp) -> Vec<Queue<'_>> {
-        let mut queues = Vec::new();
-        for group in self.events.values() {
-            for (event, queue) in group.machine.events().filter_map(|sale| Some((sale.id(), sale.queue()?))) {
-                if self.catalog.machine.event(event).is_none_or(|event| is_kept(event, now)) {
-                    let joined = group.joined.get(&event).map(Vec::as_slice).unwrap_or_default();
-                    queues.push(Queue { event, tree: queue.list(), joined });
-                }
-            }
-        }
-        queues
-    }
-
-    /// The files of all events that are archived, or were once.
-    pub fn archive_files(&self) -> Vec<ListedFile> {
-        self.events.values().flat_map(|group| group.machine.stubs().files()).collect()
+        let kept = self.queues.iter().filter(|queue| self.catalog.machine.event(queue.event).is_none_or(|event| is_kept(event, now)));
+        kept.map(|QueueSummary { event, tree, joined }| Queue { event: *event, tree, joined }).collect()
     }
 
     /// The images that events refer to.

@@ -1,4 +1,4 @@
-//! Creates a new cluster from a backup: writes the same snapshots into the data directory of every node.
+//! Creates a new cluster from a backup: writes the same snapshot of each group into the data directories of its holders.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -7,9 +7,11 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::backups::{BackupCommand, Recovery};
 use boxoffice_ledger::command::CatalogCommand;
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::members::{Founder, MemberCommand, MemberState, Members};
 use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
@@ -50,12 +52,10 @@ impl Plan {
     pub fn new(stored: &Stored, configs: Vec<Config>, until_us: Option<u64>) -> anyhow::Result<Self> {
         let Some(first) = configs.first() else { bail!("the configuration of every node of the new cluster is needed") };
         let nodes: BTreeSet<NodeId> = configs.iter().map(|config| config.node).collect();
-        // Compare node numbers only: nodes may reach each other at different addresses.
-        let members_of = |config: &Config| config.members.iter().map(|member| member.node).collect::<BTreeSet<NodeId>>();
-        let members = members_of(first);
         ensure!(nodes.len() == configs.len(), "two of the configurations belong to the same node");
         for config in &configs {
-            let same = config.cluster == first.cluster && members_of(config) == members && config.groups == first.groups;
+            // Of the members, compare numbers and shards only: nodes may reach each other at different addresses.
+            let same = config.cluster == first.cluster && config.shards() == first.shards() && config.groups == first.groups;
             ensure!(
                 same,
                 "the configurations of node {} and node {} differ in cluster, [[members]] or [groups]",
@@ -81,11 +81,11 @@ impl Plan {
         Ok(Self { configs, cut_us, incarnation: now_s.max(stored.manifest.incarnation + 1), cluster_id })
     }
 
-    /// The nodes of the new cluster with their addresses, in ascending order. `[[members]]` lists only the founders, so the members of the
-    /// old cluster at the cut say which of them were replaced, and where later nodes are.
+    /// The nodes of the new cluster with their addresses and shards, in ascending order. `[[members]]` lists only the founders, so the
+    /// members of the old cluster at the cut say which of them were replaced, where later nodes are, and which shards those hold.
     ///
     /// # Errors
-    /// When the configuration of a node is missing, or the address of one is not known.
+    /// When the configuration of a node is missing, the address of one is not known, or a group would have no holder.
     pub fn founders(&self, old: &Members) -> anyhow::Result<Vec<Founder>> {
         let nodes: BTreeSet<u64> = self.configs.iter().map(|config| config.node.0).collect();
         let listed = self.configs.first().map(|first| first.members.as_slice()).unwrap_or_default();
@@ -96,15 +96,22 @@ impl Plan {
             ensure!(is_replaced, "the configuration of node {node} is missing: add it to --into, or {advice}");
         }
         let founder = |node: u64| {
-            let configured = listed.iter().find(|member| member.node.0 == node).map(|member| (&member.peer, &member.http));
-            let address = configured.or_else(|| old.get(node).map(|old| (&old.peer, &old.http)));
-            let (peer, http) = address.with_context(|| format!("node {node} is neither in [[members]] nor in the backup: {advice}"))?;
-            Ok(Founder { node, peer: peer.clone(), http: http.clone() })
+            let configured =
+                listed.iter().find(|member| member.node.0 == node).map(|member| (&member.peer, &member.http, member.shard.into()));
+            let found = configured.or_else(|| old.get(node).map(|old| (&old.peer, &old.http, old.shard)));
+            let (peer, http, shard) =
+                found.with_context(|| format!("node {node} is neither in [[members]] nor in the backup: {advice}"))?;
+            Ok(Founder { node, peer: peer.clone(), http: http.clone(), shard })
         };
-        nodes.iter().copied().map(founder).collect()
+        let founders = nodes.iter().copied().map(founder).collect::<anyhow::Result<Vec<_>>>()?;
+        let book = book_of(&founders);
+        if let Some(group) = self.configs.iter().flat_map(|config| config.groups.all()).find(|group| book.holders(*group).is_empty()) {
+            bail!("none of the nodes would hold group {group}: add the nodes of its shard to --into, or {advice}");
+        }
+        Ok(founders)
     }
 
-    /// Writes the data directories. No node starts from one before it is complete.
+    /// Writes the data directories, one group at a time. No node starts from one before it is complete.
     ///
     /// # Errors
     /// When something cannot be written. All directories must be emptied then.
@@ -112,12 +119,11 @@ impl Plan {
         &self,
         target: &Target,
         stored: &Stored,
-        state: &mut Replayed,
+        state: &mut Replayed<'_>,
         told: &mut dyn FnMut(String),
     ) -> anyhow::Result<()> {
         let founders = self.founders(state.catalog.machine.members())?;
-        let members = founders.iter().map(|founder| (NodeId(founder.node), founder.peer.clone())).collect();
-        let (book, disk): (_, Arc<dyn Disk>) = (AddressBook { members, ..AddressBook::default() }, Arc::new(RealDisk));
+        let book = book_of(&founders);
         let recovery = Recovery {
             backup: stored.backup,
             incarnation: self.incarnation,
@@ -129,60 +135,82 @@ impl Plan {
         state.catalog.execute(&CatalogCommand::BackupStatus(BackupCommand::Restored(recovery)));
         state.catalog.execute(&CatalogCommand::Member(MemberCommand::Found(founders)));
         ensure!(!state.catalog.machine.members().is_empty(), "the numbers or addresses in [[members]] are not valid");
-        let images = state.images();
+        self.configs.iter().try_for_each(|config| self.begin(config, &book))?;
+        for group in stored.counts().all() {
+            let (summary, mut frozen) = state.freeze(group).await?;
+            let members = book.holders(group);
+            for Config { cluster, data_dir, .. } in self.configs.iter().filter(|config| members.contains(&config.node)) {
+                let restored = NewIncarnation { cluster: cluster.clone(), incarnation: self.incarnation, members: members.clone() };
+                let written = Seed { group, stamp: summary.progress.stamp, digest: summary.digest, state: frozen.as_mut() };
+                seed(data_dir, &restored, written).with_context(|| format!("cannot write group {group} to {}", data_dir.display()))?;
+            }
+            told(format!("group {group}: written for {} nodes", members.len()));
+        }
         for config in &self.configs {
-            let dir = &config.data_dir;
-            let members = book.members.keys().copied().collect();
-            let restored = NewIncarnation { cluster: config.cluster.clone(), incarnation: self.incarnation, members };
-            std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
-            std::fs::write(
-                dir.join(INCOMPLETE),
-                "The restore into this directory was interrupted. Empty the directory and restore again.\n",
-            )
-            .context("cannot start the restore")?;
-            prepare(&disk, dir, &config.cluster, self.cluster_id, config.node, &book)
-                .with_context(|| format!("cannot write the identity of node {} to {}", config.node.0, dir.display()))?;
-            for (group, replay) in state.groups() {
-                let (stamp, digest, mut frozen) = (replay.progress().stamp, replay.digest(), replay.freeze());
-                let written = seed(dir, &restored, Seed { group, stamp, digest, state: frozen.as_mut() });
-                written.with_context(|| format!("cannot write group {group} to {}", dir.display()))?;
-            }
-            for image in &images {
-                match media::read(target, *image).await {
-                    Ok(Some(bytes)) => crate::media::restore(&config.media, dir, *image, bytes).await?,
-                    Ok(None) => told(format!("image {image} is not in the backup")),
-                    // All backups share this copy, so no other one would restore either.
-                    Err(error) => told(format!("image {image} is left out: {error:#}")),
-                }
-            }
-            restore_archive(target, state, dir, told).await?;
-            for queue in state.queues(Timestamp(self.cut_us)) {
-                match lists::read(target, stored.backup, &queue).await {
-                    Ok(Some(bytes)) => JoinLists::new(dir).restore(queue.event, &bytes).context("cannot write a join list")?,
-                    Ok(None) => told(format!("the join list of {} is not in the backup", queue.event)),
-                    // Everything else is more important than the order of a queue.
-                    Err(error) => told(format!("the join list of {} is lost: {error:#}", queue.event)),
-                }
-            }
+            let (dir, shard) = (&config.data_dir, book.shard_of(config.node));
+            self.write_files(target, stored, state, (config, shard), told).await?;
             std::fs::remove_file(dir.join(INCOMPLETE)).context("cannot complete the restore")?;
             std::fs::File::open(dir).and_then(|dir| dir.sync_all()).with_context(|| format!("cannot sync {}", dir.display()))?;
-            told(format!("node {}: {} is ready", config.node.0, dir.display()));
+            told(format!("node {}: {} is ready, with shard {shard}", config.node.0, dir.display()));
+        }
+        Ok(())
+    }
+
+    /// Creates a data directory that is marked as incomplete, with the node's identity.
+    fn begin(&self, config: &Config, book: &AddressBook) -> anyhow::Result<()> {
+        let (dir, disk): (_, Arc<dyn Disk>) = (&config.data_dir, Arc::new(RealDisk));
+        std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
+        std::fs::write(dir.join(INCOMPLETE), "The restore into this directory was interrupted. Empty the directory and restore again.\n")
+            .context("cannot start the restore")?;
+        prepare(&disk, dir, &config.cluster, self.cluster_id, config.node, book)
+            .with_context(|| format!("cannot write the identity of node {} to {}", config.node.0, dir.display()))
+    }
+
+    /// Writes all images for a node, and the archive files and join lists of its shard. The caller has checked that those archive files
+    /// are there which the operator cannot do without.
+    async fn write_files(
+        &self,
+        target: &Target,
+        stored: &Stored,
+        state: &Replayed<'_>,
+        (config, shard): (&Config, Shard),
+        told: &mut dyn FnMut(String),
+    ) -> anyhow::Result<()> {
+        let dir = &config.data_dir;
+        for image in state.images() {
+            match media::read(target, image).await {
+                Ok(Some(bytes)) => crate::media::restore(&config.media, dir, image, bytes).await?,
+                Ok(None) => told(format!("image {image} is not in the backup")),
+                // All backups share this copy, so no other one would restore either.
+                Err(error) => told(format!("image {image} is left out: {error:#}")),
+            }
+        }
+        let (files, holds) = (Files::of(dir), |event: EventId| shard.holds(config.groups.of_event_slot(event.slot().number())));
+        for ListedFile { event, id, .. } in state.archive_files.iter().copied().filter(|listed| holds(listed.event)) {
+            match archive::read(target, id).await {
+                Ok(Some(file)) => files.write(id, &file).with_context(|| format!("cannot write {id} to {}", dir.display()))?,
+                Ok(None) => told(format!("{id} of {event} is not in the backup")),
+                Err(error) => told(format!("{id} of {event} is lost: {error:#}")),
+            }
+        }
+        for queue in state.queues(Timestamp(self.cut_us)).iter().filter(|queue| holds(queue.event)) {
+            match lists::read(target, stored.backup, queue).await {
+                Ok(Some(bytes)) => JoinLists::new(dir).restore(queue.event, &bytes).context("cannot write a join list")?,
+                Ok(None) => told(format!("the join list of {} is not in the backup", queue.event)),
+                // Everything else is more important than the order of a queue.
+                Err(error) => told(format!("the join list of {} is lost: {error:#}", queue.event)),
+            }
         }
         Ok(())
     }
 }
 
-/// Writes the archive files into a data directory. The caller has checked that those are there which the operator cannot do without.
-async fn restore_archive(target: &Target, state: &Replayed, dir: &Path, told: &mut dyn FnMut(String)) -> anyhow::Result<()> {
-    let files = Files::of(dir);
-    for ListedFile { event, id, .. } in state.archive_files() {
-        match archive::read(target, id).await {
-            Ok(Some(file)) => files.write(id, &file).with_context(|| format!("cannot write {id} to {}", dir.display()))?,
-            Ok(None) => told(format!("{id} of {event} is not in the backup")),
-            Err(error) => told(format!("{id} of {event} is lost: {error:#}")),
-        }
+fn book_of(founders: &[Founder]) -> AddressBook {
+    AddressBook {
+        members: founders.iter().map(|founder| (NodeId(founder.node), founder.peer.clone())).collect(),
+        shards: founders.iter().map(|founder| (NodeId(founder.node), Shard::from_pair(founder.shard))).collect(),
+        ..AddressBook::default()
     }
-    Ok(())
 }
 
 /// Fails for a data directory that a restore has not completed.
@@ -223,4 +251,42 @@ fn check_empty(dir: &Path) -> anyhow::Result<()> {
 pub fn format_time(at_us: u64) -> String {
     let at = i64::try_from(at_us).ok().and_then(|at_us| jiff::Timestamp::from_microsecond(at_us).ok());
     at.map_or_else(|| at_us.to_string(), |at| at.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use boxoffice_ledger::catalog::CatalogLedger;
+    use boxoffice_ledger::ids::{Request, RequestId};
+
+    use super::*;
+    use crate::backup::replay::Group;
+
+    const CONFIG: &str = r#"
+        cluster = "grown"
+        node = 1
+        data_dir = "data"
+        http = "127.0.0.1:7480"
+        peer = "127.0.0.1:7580"
+        secret_file = "secret"
+        members = [{ node = 1, peer = "127.0.0.1:7580", http = "http://127.0.0.1:7480" }]
+    "#;
+
+    #[test]
+    fn nodes_that_replaced_the_founder_keep_their_shards_and_must_cover_all_groups() {
+        let member = |(node, shard)| Founder { node, peer: format!("n{node}:7580"), http: format!("http://n{node}:7480"), shard };
+        let (members, mut old) = ([(1, (1, 1)), (2, (1, 2)), (3, (2, 2))].map(member), Group::<CatalogLedger>::default());
+        old.execute(&CatalogCommand::Member(MemberCommand::Found(members.to_vec())));
+        old.execute(&CatalogCommand::Member(MemberCommand::Remove {
+            request: Request { id: RequestId(1), fingerprint: 1 },
+            node: 1,
+            groups: 12,
+        }));
+        let founders = |nodes: &[u64]| {
+            let configs = nodes.iter().map(|node| Config { node: NodeId(*node), ..Config::parse(CONFIG).unwrap() }).collect();
+            Plan { configs, cut_us: 0, incarnation: 1, cluster_id: ClusterId::from_random(7) }.founders(old.machine.members())
+        };
+        assert_eq!(founders(&[2, 3]).unwrap(), members[1..]);
+        let refusal = founders(&[2]).unwrap_err().to_string();
+        assert!(refusal.starts_with("none of the nodes would hold group g2"), "{refusal}");
+    }
 }

@@ -26,7 +26,7 @@ use tokio::time::Instant;
 use super::chain::{self, Chain, ClusterInfo, Cut, GroupHistory, Reading};
 use super::format::{Manifest, VERSION, name};
 use super::reading::{Stored, list};
-use super::replay::{Replay, Replayed};
+use super::replay::{Replayed, Summary};
 use super::seal::Key;
 use super::status::SharedStatus;
 use super::target::Target;
@@ -92,6 +92,8 @@ impl Shop {
             })
         };
         let options = RaftOptions {
+            shard: Default::default(),
+            shards: Default::default(),
             cluster: ClusterName("shop".into()),
             node: NodeId(node),
             data_dir: dir.to_owned(),
@@ -132,7 +134,7 @@ impl Shop {
             let group = self.group(id);
             insist(async |deadline| group.read_barrier(deadline).await).await;
             let end = group.applied();
-            groups.insert(id, GroupHistory { history: group.history(), end, digest: group.digest_at(end) });
+            groups.insert(id, GroupHistory { history: Arc::new(group.history()), end, digest: group.digest_at(end) });
         }
         Cut { until_us, read_us: self.group(CATALOG).now_us(), groups }
     }
@@ -156,10 +158,10 @@ fn reading() -> Reading {
     Reading { standing: Arc::new(SharedStatus::default()), mib_per_second: 1_000 }
 }
 
-async fn replayed(target: &Target, backup: BackupId, until_us: u64) -> anyhow::Result<Replayed> {
-    let state = Replayed::build(target, &Stored::open(target, backup).await?, until_us, &mut |_| ()).await?;
-    state.check()?;
-    Ok(state)
+/// The catalog at a time, after all groups were replayed and checked.
+async fn replayed(target: &Target, backup: BackupId, until_us: u64) -> anyhow::Result<Summary> {
+    let stored = Stored::open(target, backup).await?;
+    Ok(Replayed::build(target, &stored, until_us, &mut |_| ()).await?.catalog.summary())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -175,13 +177,13 @@ async fn a_backup_replays_to_the_state_at_any_time() {
             made.add(&target, &shop.cut().await).await.unwrap();
         }
         let end = replayed(&target, id(1), made.until_us()).await.unwrap();
-        assert_eq!(end.catalog.digest(), stamps.last().unwrap().1);
+        assert_eq!(end.digest, stamps.last().unwrap().1);
         let begins = Stored::open(&target, id(1)).await.unwrap().begins_us();
         let later: Vec<_> = stamps.iter().filter(|(at_us, _)| *at_us >= begins).collect();
         assert!(later.len() >= 21);
         for (at_us, digest) in later.into_iter().step_by(4) {
             let state = replayed(&target, id(1), *at_us).await.unwrap();
-            assert_eq!((state.catalog.digest(), state.catalog.progress().stamp.at_us), (*digest, *at_us));
+            assert_eq!((state.digest, state.progress.stamp.at_us), (*digest, *at_us));
         }
         // Another process can continue the backup, even if the last round is missing from the head.
         let old_head = target.get(&name::head(id(1))).await.unwrap().unwrap();
@@ -192,7 +194,7 @@ async fn a_backup_replays_to_the_state_at_any_time() {
         let mut resumed = Chain::resume(&target, &about(), &stored, 1_000).await.unwrap().unwrap();
         stamps.extend(shop.add(2).await);
         resumed.add(&target, &shop.cut().await).await.unwrap();
-        assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().catalog.digest(), stamps.last().unwrap().1);
+        assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().digest, stamps.last().unwrap().1);
         shop.add(1).await;
         assert!(made.add(&target, &shop.cut().await).await.is_err(), "two do not add to one backup");
         let other = ClusterInfo { incarnation: 5, ..about() };
@@ -247,7 +249,7 @@ async fn a_full_backup_has_what_happened_while_it_was_made() {
     assert!(list(&target).await.unwrap().is_empty(), "it is not complete yet");
     let later = shop.add(60).await;
     begun.complete(&target, &shop.cut().await).await.unwrap();
-    assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().catalog.digest(), later.last().unwrap().1);
+    assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().digest, later.last().unwrap().1);
     shop.node.shutdown().await;
 }
 

@@ -4,6 +4,7 @@
 //! records alone: one ticket per seat, money that adds up, and tickets of the user groups that match those of the event groups.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 
 use boxoffice_api::backend::{Finding, GroupCheck};
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind};
@@ -16,6 +17,7 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::tickets::TicketRecord;
+use minicbor::{Decode, Encode};
 
 use super::machines::Machines;
 
@@ -31,7 +33,7 @@ pub fn tickets(ledger: &SeatLedger) -> Finding {
     let mut finding = Finding::new("tickets", "no seat has two valid tickets");
     for sale in ledger.events() {
         let mut taken = BTreeMap::new();
-        for ticket in issued(sale).filter(|ticket| !ticket.void) {
+        for ticket in tickets_of(sale).filter(|ticket| !ticket.void) {
             let other = ticket.seat.and_then(|seat| taken.insert(seat, ticket.id));
             finding.record(other.map(|other| format!("{} and {other} of {} are for the same seat", ticket.id, sale.id())));
         }
@@ -59,28 +61,76 @@ pub fn money(ledger: &SeatLedger) -> Finding {
     finding
 }
 
-/// Every ticket and order of an event group is in its owner's group, or waits in the outbox. The account ledgers must be at least as new as
-/// the seat ledger.
-pub fn check_delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Option<&'a AccountLedger>) -> Finding {
-    let mut finding = Finding::new("delivery", "every ticket and order is visible to its owner or waiting for delivery");
-    let waiting = OutboxRecords::of(ledger);
-    // An erased account has no records.
-    let accounts = |user| accounts(user).filter(|ledger| !ledger.is_erased(user));
+/// What the owner of a ticket or an order must see.
+#[derive(Clone, Debug, Encode, Decode)]
+pub struct Expected {
+    #[n(0)]
+    pub user: UserId,
+    #[n(1)]
+    event: EventId,
+    #[n(2)]
+    record: Record,
+    /// The epoch of the ticket, or the revision of the order.
+    #[n(3)]
+    version: u32,
+    #[n(4)]
+    is_in_outbox: bool,
+}
+
+#[derive(Clone, Copy, Debug, Encode, Decode)]
+enum Record {
+    #[n(0)]
+    Ticket(#[n(0)] TicketId),
+    #[n(1)]
+    Order(#[n(0)] OrderId),
+}
+
+/// For each record that was compared, what is wrong with it.
+pub type Compared = Vec<Option<String>>;
+
+/// The invariant of [`compare_delivered`].
+pub fn delivered() -> Finding {
+    Finding::new("delivery", "every ticket and order is visible to its owner or waiting for delivery")
+}
+
+/// Every ticket and order of an event group.
+pub fn expected(ledger: &SeatLedger) -> Vec<Expected> {
+    let (waiting, mut all) = (OutboxRecords::of(ledger), Vec::new());
     for sale in ledger.events() {
-        for ticket in issued(sale) {
-            let Some(ledger) = accounts(ticket.user) else { continue };
-            let shown = ledger.ticket(ticket.user, ticket.id).is_some_and(|shown| shown.epoch >= ticket.epoch);
-            let waits = || waiting.tickets.contains(&(ticket.user, ticket.id, ticket.epoch));
-            finding.record((!shown && !waits()).then(|| format!("{} of {} is not visible to {}", ticket.id, sale.id(), ticket.user)));
-        }
-        for order in orders(sale) {
-            let Some(order) = sale.order(order).map(|view| view.order) else { continue };
-            let Some(ledger) = accounts(order.user) else { continue };
-            let shown = ledger.order(order.user, order.id).is_some_and(|shown| shown.revision >= order.revision);
-            let waits = || waiting.orders.contains(&(order.user, order.id, order.revision));
-            finding.record((!shown && !waits()).then(|| format!("{} of {} is not visible to {}", order.id, sale.id(), order.user)));
-        }
+        let event = sale.id();
+        all.extend(tickets_of(sale).map(|TicketRecord { user, id, epoch, .. }| Expected {
+            user,
+            event,
+            record: Record::Ticket(id),
+            version: epoch,
+            is_in_outbox: waiting.tickets.contains(&(user, id, epoch)),
+        }));
+        all.extend(sale.orders().filter(|order| !order.tickets.is_empty()).map(|order| {
+            let is_in_outbox = waiting.orders.contains(&(order.user, order.id, order.revision));
+            Expected { user: order.user, event, record: Record::Order(order.id), version: order.revision, is_in_outbox }
+        }));
     }
+    all
+}
+
+/// Why a record is neither in its owner's group nor in the outbox. The ledger must be at least as new as the record. `None` if the account
+/// is erased, and so has no records.
+pub fn compare_delivered(expected: &Expected, ledger: &AccountLedger) -> Option<Option<String>> {
+    let Expected { user, event, record, version, is_in_outbox } = *expected;
+    let (shown, id): (_, &dyn Display) = match &record {
+        Record::Ticket(id) => (ledger.ticket(user, *id).map(|shown| shown.epoch), id),
+        Record::Order(id) => (ledger.order(user, *id).map(|shown| shown.revision), id),
+    };
+    (!ledger.is_erased(user)).then(|| (shown < Some(version) && !is_in_outbox).then(|| format!("{id} of {event} is not visible to {user}")))
+}
+
+/// Checks all records of an event group with [`compare_delivered`].
+pub fn check_delivered<'a>(ledger: &SeatLedger, accounts: impl Fn(UserId) -> Option<&'a AccountLedger>) -> Finding {
+    with_results(delivered(), expected(ledger).iter().filter_map(|record| compare_delivered(record, accounts(record.user)?)))
+}
+
+fn with_results(mut finding: Finding, compared: impl Iterator<Item = Option<String>>) -> Finding {
+    compared.for_each(|wrong| finding.record(wrong));
     finding
 }
 
@@ -107,20 +157,33 @@ impl OutboxRecords {
     }
 }
 
-/// Every ticket and order in a user group was issued by its event's group. The seat ledgers must be at least as new as the account ledger.
+/// The invariant of [`compare_issued`].
+pub fn issued() -> Finding {
+    Finding::new("delivery", "every ticket and order that a user sees was issued to that user")
+}
+
+/// Every ticket and order in a user group, with its event.
+pub fn shown(ledger: &AccountLedger) -> impl Iterator<Item = (EventId, Delivery)> {
+    let tickets = ledger.tickets().map(|ticket| (ticket.event, Delivery::Ticket(ticket)));
+    tickets.chain(ledger.orders().map(|order| (order.event, Delivery::Order(order))))
+}
+
+/// Why a record was not issued like this by its event's group, which must be at least as new as the record. `None` if the event is
+/// archived: its records were checked when its file was written.
+pub fn compare_issued(record: &Delivery, seats: &SeatLedger) -> Option<Option<String>> {
+    let (event, wrong) = match record {
+        Delivery::Ticket(ticket) => {
+            (ticket.event, not_issued(ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)))
+        }
+        Delivery::Order(order) => (order.event, not_sold(order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user))),
+        _ => return None,
+    };
+    seats.stubs().archived(event).is_none().then_some(wrong)
+}
+
+/// Checks all records of a user group with [`compare_issued`].
 pub fn check_issued<'a>(ledger: &AccountLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
-    let mut finding = Finding::new("delivery", "every ticket and order that a user sees was issued to that user");
-    // The records of an archived event were checked when its file was written.
-    let in_memory = |event| seats(event).filter(|seats| seats.stubs().archived(event).is_none());
-    for ticket in ledger.tickets() {
-        let Some(seats) = in_memory(ticket.event) else { continue };
-        finding.record(not_issued(&ticket, seats).map(|wrong| format!("{} of {}: {wrong}", ticket.id, ticket.user)));
-    }
-    for order in ledger.orders() {
-        let Some(seats) = in_memory(order.event) else { continue };
-        finding.record(not_sold(&order, seats).map(|wrong| format!("{} of {}: {wrong}", order.id, order.user)));
-    }
-    finding
+    with_results(issued(), shown(ledger).filter_map(|(event, record)| compare_issued(&record, seats(event)?)))
 }
 
 fn not_issued(shown: &TicketRecord, seats: &SeatLedger) -> Option<String> {
@@ -141,17 +204,26 @@ fn not_sold(shown: &OrderRecord, seats: &SeatLedger) -> Option<String> {
     (shown.revision == sold.revision && !same).then(|| "differs from the sold order".into())
 }
 
-/// Every event that the catalog marks as provisioned exists in its group. The seat ledgers must be at least as new as the catalog.
-pub fn check_provisioned<'a>(catalog: &CatalogLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
-    let mut finding = Finding::new("provisioned", "every event marked as provisioned exists in its group");
-    for event in catalog.events().filter(|event| event.provisioned) {
-        let Some(seats) = seats(event.id) else { continue };
-        finding.record((!seats.has_event(event.id)).then(|| format!("{} is not in its group", event.id)));
-    }
-    finding
+/// The invariant of [`compare_provisioned`].
+pub fn provisioned() -> Finding {
+    Finding::new("provisioned", "every event marked as provisioned exists in its group")
 }
 
-fn issued(sale: &EventSale) -> impl Iterator<Item = TicketRecord> {
+pub fn provisioned_events(catalog: &CatalogLedger) -> impl Iterator<Item = EventId> {
+    catalog.events().filter(|event| event.provisioned).map(|event| event.id)
+}
+
+/// Says so if a provisioned event is not in its group, which must be at least as new as the catalog.
+pub fn compare_provisioned(event: EventId, seats: &SeatLedger) -> Option<String> {
+    (!seats.has_event(event)).then(|| format!("{event} is not in its group"))
+}
+
+/// Checks all events with [`compare_provisioned`].
+pub fn check_provisioned<'a>(catalog: &CatalogLedger, seats: impl Fn(EventId) -> Option<&'a SeatLedger>) -> Finding {
+    with_results(provisioned(), provisioned_events(catalog).filter_map(|event| Some(compare_provisioned(event, seats(event)?))))
+}
+
+fn tickets_of(sale: &EventSale) -> impl Iterator<Item = TicketRecord> {
     sale.orders().flat_map(|order| order.tickets()).filter_map(|(ticket, _)| sale.ticket(ticket))
 }
 

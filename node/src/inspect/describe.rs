@@ -323,7 +323,7 @@ mod tests {
         assert_eq!(of_seats(&asked).about.last(), Some(&About { name: "asked_by", value: user.to_string() }));
         assert_eq!(view::<SeatLedger>(GroupKind::Events, &SeatCommand::Pulse), "pulse");
         assert_eq!(
-            view::<CatalogLedger>(GroupKind::Catalog, &CatalogCommand::Provisioned { event, terms: 0 }),
+            view::<CatalogLedger>(GroupKind::Catalog, &CatalogCommand::Provisioned { event, terms: 0, summary: None }),
             format!("provisioned event={event}")
         );
         assert!(text(&super::command(GroupKind::Users, &Bytes::from_static(b"?"))).starts_with("unreadable reason="));

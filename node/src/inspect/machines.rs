@@ -1,9 +1,9 @@
-//! Builds the ledgers of all groups from the files of a stopped node.
+//! Builds the ledgers of a stopped node from its files: those of the catalog and of its shard.
 
 use std::collections::BTreeMap;
 use std::io;
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use boxoffice_cluster_config::groups::{GroupCounts, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -25,7 +25,7 @@ pub struct LedgerAt<M> {
     pub applied: u64,
 }
 
-/// The ledgers of a cluster.
+/// The ledgers of a node.
 #[derive(Default)]
 pub struct Machines {
     pub catalog: LedgerAt<CatalogLedger>,
@@ -40,7 +40,7 @@ impl Machines {
     /// When the files are damaged, were written by a newer version, or do not go back to `until`.
     pub fn replay(dir: &DataDir, counts: GroupCounts, until: Until, mut told: impl FnMut(GroupId)) -> anyhow::Result<Self> {
         let mut all = Self::default();
-        for group in counts.all() {
+        for group in counts.of_shard(dir.shard()) {
             told(group);
             match counts.kind(group) {
                 Some(GroupKind::Catalog) => all.catalog = replay(dir, group, until)?,
@@ -53,18 +53,30 @@ impl Machines {
     }
 }
 
-/// How many groups of each kind a data directory has: `said`, or else the default. Checks it against the number of groups on disk.
+/// How many groups of each kind the cluster of a data directory has: `said`, or else the default. Checks it against the number of groups
+/// on disk.
 ///
 /// # Errors
 /// When the numbers differ.
 pub fn counts_of(dir: &DataDir, said: Option<GroupCounts>) -> anyhow::Result<GroupCounts> {
     let counts = said.unwrap_or_default();
     let there = dir.groups().len();
-    let usual = counts.all().count();
+    let usual = counts.of_shard(dir.shard()).count();
     if there != usual {
         bail!("found {there} groups, expected {usual}: give the node's configuration file with --config");
     }
     Ok(counts)
+}
+
+/// The kind of a group in a data directory. `said` is as for [`counts_of`].
+///
+/// # Errors
+/// When the cluster has no such group, or the directory belongs to another shard.
+pub fn kind_of(dir: &DataDir, said: Option<GroupCounts>, group: GroupId) -> anyhow::Result<GroupKind> {
+    let kind = counts_of(dir, said)?.kind(group).with_context(|| format!("there is no group {}", group.0))?;
+    let shard = dir.shard();
+    ensure!(shard.holds(group), "this directory has shard {shard}, without group {}: use that of a node that holds the group", group.0);
+    Ok(kind)
 }
 
 /// Replays one group.

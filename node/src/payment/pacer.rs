@@ -5,7 +5,7 @@
 //! refuses requests because there are too many, or does not respond.
 
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::atomic::{AtomicU32, AtomicU64};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -39,6 +39,8 @@ pub struct Pacer {
     interval: Option<Duration>,
     /// Number of nodes that share the rate.
     nodes: AtomicU32,
+    /// Whether there was a request since the last [`Pacer::take_used`].
+    is_used: AtomicBool,
     /// When the next request is due. Requests wait in line for the lock.
     next: tokio::sync::Mutex<Instant>,
     urgent: Semaphore,
@@ -105,6 +107,7 @@ impl Pacer {
         Self {
             interval: per_second.and_then(|count| Duration::from_secs(1).checked_div(count)),
             nodes: AtomicU32::new(1),
+            is_used: AtomicBool::new(false),
             next: tokio::sync::Mutex::new(now),
             urgent: Semaphore::new(URGENT_MAX),
             background: tokio::sync::Mutex::new(()),
@@ -118,6 +121,11 @@ impl Pacer {
     /// Sets the number of nodes that share the configured rate.
     pub fn set_nodes(&self, count: usize) {
         self.nodes.store(u32::try_from(count).unwrap_or(u32::MAX).max(1), Relaxed);
+    }
+
+    /// Whether there was a request since the last call.
+    pub fn take_used(&self) -> bool {
+        self.is_used.swap(false, Relaxed)
     }
 
     /// How many background requests may run at once. Further ones wait.
@@ -162,6 +170,7 @@ impl Pacer {
     }
 
     async fn keep_rate(&self) {
+        self.is_used.store(true, Relaxed);
         let Some(interval) = self.interval else { return };
         let mut next = self.next.lock().await;
         if *next > Instant::now() + EARLY_MAX {

@@ -9,14 +9,20 @@
 //! | `backup-log-before-files` | a backup copies archive files after the log that lists them |
 //! | `backup-newest-file-only` | a backup copies only the newest archive file of each event |
 //! | `cache-serves-old-row` | a cached order is used although its event has a newer file |
+//! | `refused-before-gone` | a removed node is refused while it still votes |
+//! | `cached-session` | a session of another shard is checked only once |
+//! | `backup-without-group` | a backup leaves out the groups of other shards |
 
 mod archive;
 mod machine;
 mod provider;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use boxoffice_ledger::ids::SessionId;
 use boxoffice_raft::state_machine::Machines;
+use parking_lot::Mutex;
 
 use crate::payment::PaymentProvider;
 use crate::start::Replicas;
@@ -28,4 +34,10 @@ pub fn plant(replicas: &Replicas, machines: Machines, provider: Arc<dyn PaymentP
         boxoffice_ledger::planted::create_archived_events();
     }
     (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
+}
+
+/// Whether the bug `cached-session` is planted, and this session was checked before.
+pub fn is_cached(session: Option<SessionId>) -> bool {
+    static CHECKED: Mutex<BTreeSet<SessionId>> = Mutex::new(BTreeSet::new());
+    boxoffice_raft::planted::has("cached-session") && session.is_some_and(|session| !CHECKED.lock().insert(session))
 }

@@ -6,9 +6,10 @@ use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep,
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
+use boxoffice_ledger::time::Now;
 
 use super::events::check_role;
-use super::{Applied, Service, audited, refused};
+use super::{Applied, Service, audited, linearizable, refused, some};
 use crate::new_id;
 use crate::passwords::Busy;
 
@@ -58,24 +59,30 @@ impl Service {
     /// address later.
     pub async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        self.barrier(cx, group).await?;
-        let pointer = {
-            let accounts = self.accounts(group)?.read();
-            if let Some(account) = accounts.user_by_email(email) {
-                return Ok(Some(account.clone()));
-            }
-            accounts.pointer(email)
-        };
-        let Some(pointer) = pointer else { return Ok(None) };
+        let (account, pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value;
+        let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
         let account = self.account_now(cx, pointer.user).await?;
         Ok(account.filter(|account| *account.email == *email))
     }
 
     /// An account, confirmed by a quorum.
     pub async fn account_now(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
-        let group = self.user_group(user);
-        self.barrier(cx, group).await?;
-        Ok(self.accounts(group)?.read().user(user).cloned())
+        Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.0)
+    }
+
+    /// Like [`Service::find`], for a part of an account in any shard. `look` also gets the times of its group.
+    pub async fn find_in_account<T>(
+        &self,
+        cx: Context,
+        user: UserId,
+        look: impl Fn(Account, Now) -> Option<T>,
+    ) -> BackendResult<Option<Read<T>>> {
+        let look = |(account, now): (Option<Account>, Now)| look(account?, now);
+        let found = some(self.ask_user(cx, user).account(user).await?.map(look));
+        if found.is_some() || cx.freshness == Freshness::Linearizable {
+            return Ok(found);
+        }
+        Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(look)))
     }
 
     /// The caller's own account, if the password is right. An attacker with a stolen session may be guessing. Wrong passwords are counted
@@ -107,9 +114,7 @@ impl Service {
     }
 
     pub async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<backend::Account>> {
-        let group = self.user_group(user);
-        let accounts = self.accounts(group)?;
-        self.find(cx, accounts, |ledger| ledger.user(user).map(account_view)).await?.ok_or(Failure::NotFound("user"))
+        self.find_in_account(cx, user, |account, _| Some(account_view(&account))).await?.ok_or(Failure::NotFound("user"))
     }
 
     /// Sets the role of an account.
@@ -135,8 +140,7 @@ impl Service {
     /// left the pointer behind. Returns whether it makes sense to try the address again.
     pub async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        self.barrier(cx, group).await?;
-        let Some(pointer) = self.accounts(group)?.read().pointer(email) else { return Ok(false) };
+        let Some(pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value.1 else { return Ok(false) };
         let mut account = self.account_now(cx, pointer.user).await?;
         let is_expired = |former: &FormerAddress| *former.email == *email && former.until <= self.clock();
         if account.as_ref().is_some_and(|account| account.former_addresses.iter().any(is_expired)) {

@@ -10,6 +10,7 @@ use boxoffice_api::backend::{
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::{ListedFile, Stub, Stubs};
+use futures::future::try_join_all;
 
 use super::Service;
 use crate::backup::{self, location};
@@ -21,21 +22,22 @@ const PAGE_TIME: Duration = Duration::from_secs(1);
 
 #[async_trait]
 impl ArchiveAdmin for Service {
-    fn archive_status(&self) -> ArchiveStatus {
-        let (stubs, missing) = (self.all_stubs(), self.missing_files());
-        let due = self.events.keys().flat_map(|group| self.due_for_archive(*group));
-        ArchiveStatus {
+    async fn archive_status(&self, cx: Context) -> BackendResult<ArchiveStatus> {
+        let groups = try_join_all(self.counts.event_groups().map(|group| self.ask(cx, group).archive_counts())).await?;
+        let [in_memory, archived, files] = [0, 1, 2].map(|place| groups.iter().map(|group| group.value.0[place]).sum());
+        let missing = self.missing_files();
+        Ok(ArchiveStatus {
             node: self.node.0,
             after_days: self.archiving.after_days,
-            in_memory: self.events.values().map(|seats| seats.read().events().count()).sum(),
-            archived: archived_count(&stubs),
-            files: stubs.iter().flat_map(Stubs::files).count(),
-            due: due.take(LISTED_MAX).map(Text).collect(),
-            recalling: stubs.iter().flat_map(Stubs::recalls).take(LISTED_MAX).map(Text).collect(),
+            in_memory,
+            archived,
+            files,
+            due: groups.iter().flat_map(|group| &group.value.1).copied().take(LISTED_MAX).map(Text).collect(),
+            recalling: groups.iter().flat_map(|group| &group.value.2).copied().take(LISTED_MAX).map(Text).collect(),
             missing_count: missing.len(),
             missing: missing.into_iter().take(LISTED_MAX).map(missing_file).collect(),
             cache_bytes: self.archive.orders.bytes.load(Relaxed),
-        }
+        })
     }
 
     async fn archive_now(&self, cx: Context, event: EventId) -> BackendResult<Written<ArchivedEvent>> {
@@ -76,7 +78,7 @@ impl ArchiveAdmin for Service {
 }
 
 impl Service {
-    /// A copy of the stubs of each event group, by group. Backups, new members and repairs get their lists of files from here.
+    /// A copy of the stubs of each event group that this node has.
     pub fn all_stubs(&self) -> Vec<Stubs> {
         self.events.values().map(|seats| seats.read().stubs().clone()).collect()
     }

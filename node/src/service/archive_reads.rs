@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, SaleView};
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read};
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::Order;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{EventSale, SeatLedger, Stub};
 
-use super::Service;
+use super::{Service, with_half_the_time};
 use crate::archive::Unreadable;
 use crate::archive::order_cache::PastOrder;
 
@@ -28,25 +28,6 @@ enum Stored<T, S> {
 
 pub(super) fn unreadable(why: Unreadable) -> Failure {
     Failure::ArchiveUnreadable { is_lost: why == Unreadable::Lost }
-}
-
-/// The sale of an archived event, in a ledger that has applied the log up to `index`.
-pub(super) fn archived_sale(stub: &Stub, index: u64) -> SaleView {
-    SaleView {
-        index,
-        stage: stub.final_state().into(),
-        until: None,
-        round: None,
-        has_queue: stub.has_queue,
-        available: stub.totals.available,
-        held: stub.totals.held,
-        sold: stub.totals.sold,
-        capacity: stub.totals.total(),
-        seats: 0,
-        from_price: stub.from_price,
-        prices: Vec::new(),
-        has_moving_prices: false,
-    }
 }
 
 impl Service {
@@ -99,8 +80,7 @@ impl Service {
     /// An order of any event. The id of an order has the slot of its event, so only events in that slot are searched. If `buyer` bought the
     /// order, no other event's file is loaded.
     pub(super) async fn find_order(&self, cx: Context, order: OrderId, buyer: Option<UserId>) -> BackendResult<Option<Read<FoundOrder>>> {
-        let Some(seats) = self.events.get(&self.counts.of_event_slot(order.slot().number())) else { return Ok(None) };
-        let bought = buyer.and_then(|user| self.accounts(self.user_group(user)).ok()?.read().order(user, order).map(|order| order.event));
+        let seats = self.seat_ledger(self.counts.of_event_slot(order.slot().number()))?;
         let mut searched = Vec::new();
         // Another node may have just created the order, so a quorum confirms that it does not exist.
         for freshness in [cx.freshness, Freshness::Linearizable] {
@@ -109,13 +89,18 @@ impl Service {
                 if let Some((sale, order)) = found {
                     return Stored::InMemory(FoundOrder { event: sale.id(), currency: sale.terms().currency, order });
                 }
-                let is_candidate = |stub: &&Stub| bought.is_none_or(|event| event == stub.event) && !searched.contains(&stub.file.id);
+                let is_candidate = |stub: &&Stub| !searched.contains(&stub.file.id);
                 Stored::Archived(ledger.stubs().covering(order).filter(is_candidate).cloned().collect::<Vec<_>>())
             };
             let Read { value, revision, age_ms } = self.read(Context { freshness, ..cx }, seats, look).await?;
             let found = match value {
                 Stored::InMemory(found) => Some(found),
-                Stored::Archived(stubs) => {
+                Stored::Archived(mut stubs) => {
+                    if let Some(user) = buyer.filter(|_| !stubs.is_empty()) {
+                        let bought =
+                            self.ask_user(with_half_the_time(cx), user).event_of_order(user, order).await.ok().and_then(|read| read.value);
+                        stubs.retain(|stub| bought.is_none_or(|event| event == stub.event));
+                    }
                     searched.extend(stubs.iter().map(|stub| stub.file.id));
                     let found = Box::pin(self.past_order(cx, order, &stubs)).await?;
                     found.map(|(event, past)| FoundOrder { event, currency: past.currency, order: past.order })

@@ -79,9 +79,11 @@ impl Service {
     /// Brings an archived event back before it gets these dates, unless they are past too. If it is archived again in between, the archive
     /// worker recalls it within a minute.
     pub(super) async fn recall_if_running(&self, cx: Context, event: &Event) -> BackendResult<()> {
-        let is_archived = self.seats(event.id).is_ok_and(|seats| seats.read().stubs().archived(event.id).is_some());
-        if is_archived && is_running(event, self.clock()) {
-            Box::pin(self.recall(cx, event.id)).await?;
+        let now = self.clock();
+        let was_over = self.catalog.read().event(event.id).is_some_and(|old| old.provisioned && !is_running(old, now));
+        let ask = self.ask_event(cx, event.id);
+        if was_over && is_running(event, now) && ask.sale(event.id).await?.value.is_some_and(|sale| sale.is_archived) {
+            Box::pin(ask.recall(event.id)).await?;
         }
         Ok(())
     }

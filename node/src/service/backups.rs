@@ -1,8 +1,8 @@
 //! Requests for backups, and their status. A worker on the leader of the catalog makes the backups.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
@@ -17,18 +17,15 @@ use boxoffice_ledger::command::{CatalogCommand, Role};
 use boxoffice_ledger::ids::BackupId;
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
-use boxoffice_raft::history::History;
 
 use super::events::check_role;
 use super::recovery::Selling;
-use super::{Service, audited, refused};
-use crate::backup::chain::{ClusterInfo, Cut, GroupHistory};
+use super::shards::RemoteHistory;
+use super::{Service, audited, context_of_system, linearizable, refused};
+use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
 use crate::backup::location::default_dir;
 use crate::backup::status::{Running, SharedStatus};
 use crate::backup::target::fresh_id;
-
-/// How long a group may take to confirm its position.
-const BARRIER_TIME: Duration = Duration::from_secs(10);
 
 /// Settings and status of this node's backups.
 pub struct BackupJobs {
@@ -139,15 +136,20 @@ impl Service {
     ///
     /// # Errors
     /// When a group has no quorum.
-    pub async fn cut_for_backup(&self) -> anyhow::Result<Cut> {
-        let until_us = self.clock().0;
-        let deadline = (Instant::now() + BARRIER_TIME).into();
-        let mut groups = std::collections::BTreeMap::new();
-        for (id, group) in &self.groups {
-            group.read_barrier(deadline).await?;
-            let end = group.applied();
-            let history: History = group.history();
-            groups.insert(*id, GroupHistory { history, end, digest: group.digest_at(end) });
+    pub async fn cut_for_backup(self: &Arc<Self>) -> anyhow::Result<Cut> {
+        let (until_us, cx) = (self.clock().0, linearizable(context_of_system()));
+        let mut groups = BTreeMap::new();
+        for group in self.counts.all() {
+            #[cfg(feature = "crash-points")]
+            if boxoffice_raft::planted::has("backup-without-group") && !self.has_group(group) {
+                continue;
+            }
+            let end = self.ask(cx, group).digest().await.map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
+            let history: Arc<dyn Source> = match self.groups.get(&group) {
+                Some(own) => Arc::new(own.history()),
+                None => Arc::new(RemoteHistory { service: Arc::clone(self), end: end.revision }),
+            };
+            groups.insert(group, GroupHistory { history, end: end.revision.index, digest: end.value.map(u128::from_le_bytes) });
         }
         Ok(Cut { until_us, read_us: self.clock().0, groups })
     }

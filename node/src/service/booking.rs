@@ -159,13 +159,6 @@ impl Service {
         self.seats(event).is_ok_and(|replica| replica.read().event(event).and_then(|sale| sale.queue()?.session(user, now)).is_some())
     }
 
-    /// The sale round of an event for new holds.
-    pub(super) fn sale_round(&self, ledger: &SeatLedger, event: EventId) -> Option<SaleRound> {
-        let group = self.event_group(event);
-        let number = ledger.sale_round(event, self.times(group))?;
-        Some(SaleRound { incarnation: self.groups.get(&group)?.incarnation(), number })
-    }
-
     /// The reply to a hold of which no copy can succeed any more, from this node's replica: without a log entry, and without a quorum.
     fn decided_hold(
         &self,
@@ -209,16 +202,19 @@ impl Service {
     pub(super) async fn hold_bounds(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<HoldBounds> {
         let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| (event.sales_end(), event.terms.currency));
         let (end, currency) = self.find(cx, &self.catalog, look).await?.ok_or(Failure::NotFound("event"))?.value;
-        let is_confirmed = self.is_confirmed(caller);
+        let is_confirmed = self.email_confirmed(cx, caller).await?;
         let origin = cx.from.filter(|_| is_confirmed.is_some()).map(|address| self.credentials.origin(address));
         Ok(HoldBounds { sales_end: Some(end), origin, is_confirmed: is_confirmed == Some(true), ..self.payable_totals(currency) })
     }
 
-    /// Whether a customer or guest has confirmed their e-mail address; `None` for staff and for accounts that this node does not know. It
-    /// knows the account of every session that writes.
-    fn is_confirmed(&self, caller: Caller) -> Option<bool> {
-        let accounts = self.accounts(self.user_group(caller.user)).ok().filter(|_| caller.role <= Role::Customer)?;
-        accounts.read().user(caller.user).map(|account| account.email_confirmed)
+    /// Whether a customer or guest has confirmed their e-mail address; `None` for staff and for accounts that do not exist. The check of a
+    /// session has found that out already.
+    async fn email_confirmed(&self, cx: Context, caller: Caller) -> BackendResult<Option<bool>> {
+        match cx.grant.and_then(|grant| grant.email_confirmed) {
+            _ if caller.role > Role::Customer => Ok(None),
+            None => Ok(Box::pin(self.ask_user(cx, caller.user).standing(caller.user, 0, None)).await?.value.1),
+            known => Ok(known),
+        }
     }
 }
 

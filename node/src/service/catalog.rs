@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleStage, SeatMap, SectionCount, VenueInput,
-    WriteContext, Written,
+    BackendResult, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound, SaleStage, SeatMap, SectionCount,
+    VenueInput, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
@@ -15,8 +15,6 @@ use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, UserId, VenueI
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::plan::Plan;
 use boxoffice_ledger::plan::encode_plan;
-use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::Timestamp;
 use parking_lot::MutexGuard;
 
 use super::events::{bad_cursor, check_role, invalid};
@@ -31,9 +29,7 @@ const CATALOG_SLOT: Slot = Slot::new(0);
 #[async_trait]
 impl Catalog for Service {
     async fn seat_map(&self, cx: Context, id: EventId) -> BackendResult<Read<SeatMap>> {
-        let end = self.catalog.read().event(id).map_or(Timestamp(u64::MAX), Event::sales_end);
-        let found = self.find_in_memory(cx, id, |ledger| self.seat_map_in(ledger, id, end)).await?;
-        found.ok_or(Failure::NotFound("event"))
+        self.seat_map_after(cx, id, None).await?.ok_or(Failure::NotFound("event"))
     }
 
     async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
@@ -232,13 +228,13 @@ impl Service {
         }
     }
 
-    fn seat_map_in(&self, ledger: &SeatLedger, id: EventId, end: Timestamp) -> Option<SeatMap> {
-        let sale = ledger.event(id)?;
-        let plan = Arc::clone(sale.plan());
+    /// The seats of an event in any shard, unless the replica that is asked has applied nothing after this index.
+    pub(super) async fn seat_map_after(&self, cx: Context, id: EventId, after: Option<u64>) -> BackendResult<Option<Read<SeatMap>>> {
+        let Read { value: Some(sale), revision, age_ms } = self.ask_event(cx, id).seat_states(id, after).await? else { return Ok(None) };
+        let plan = self.layout(Context { freshness: Freshness::Local, ..cx }, sale.layout).await?;
         let names = plan.sections.iter().map(|section| &section.name).chain(plan.areas.iter().map(|area| &area.name));
-        let counts = sale.section_counts().iter().copied().chain(sale.area_counts());
         let counts = names
-            .zip(counts)
+            .zip(sale.counts)
             .map(|(name, count)| SectionCount {
                 section: name.clone(),
                 available: count.available,
@@ -247,20 +243,20 @@ impl Service {
                 capacity: count.total(),
             })
             .collect();
-        let terms = sale.terms();
-        Some(SeatMap {
+        let value = SeatMap {
             event: id,
-            layout: sale.plan_hash(),
-            states: sale.packed_states().into(),
+            layout: sale.layout,
+            states: Vec::from(sale.states).into(),
             counts,
-            prices: sale.prices(),
-            price_versions: sale.price_versions(),
-            currency: terms.currency,
-            state: sale.state(),
-            stage: SaleStage::at(sale.state(), terms.opens_at, end, self.clock()),
-            round: self.sale_round(ledger, id),
+            prices: sale.prices,
+            price_versions: sale.price_versions,
+            currency: sale.currency,
+            state: sale.state,
+            stage: SaleStage::at(sale.state, sale.opens_at, self.sale_end(id), self.clock()),
+            round: sale.round.map(|number| SaleRound { incarnation: revision.incarnation, number }),
             plan,
-        })
+        };
+        Ok(Some(Read { value, revision, age_ms }))
     }
 }
 

@@ -1,5 +1,5 @@
-//! The change feed: which groups a client follows, from which position, and which changes it may see. The changes come from this node's
-//! journal, and the owners of events from the catalog.
+//! The change feed: which groups a client follows, from which position, and which changes it may see. The changes come from the journal
+//! of any holder, and the owners of events from the catalog.
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{After, BackendResult, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context, Failure};
@@ -12,14 +12,14 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::journal::JournalRow;
 use boxoffice_ledger::money::Currency;
+use boxoffice_raft::group::Group;
+use futures::future::try_join_all;
 use tokio::sync::watch;
 
 use super::Service;
 use super::events::{check_role, invalid};
-use crate::journal::{Batch, Gone, WHOLE};
+use crate::journal::{Gone, WHOLE};
 
-/// Bytes per read of the journal.
-const READ_BYTES: usize = 256 * 1024;
 /// Maximum number of reads per call while no change matches.
 const READS_MAX: usize = 64;
 
@@ -49,7 +49,7 @@ impl ChangeFeed for Service {
         if let Some(event) = filter.event {
             self.own_event(cx, caller, event).await?;
         }
-        let start = self.begin(filter, after)?;
+        let start = self.begin(cx, filter, after).await?;
         let owner = (caller.role < Role::Operator).then_some(caller.user);
         let scope = Scope { owner, event: filter.event, types: &filter.types };
         let mut page = ChangePage { start: start.clone(), is_end: true, ..ChangePage::default() };
@@ -69,7 +69,7 @@ impl ChangeFeed for Service {
                 Err(_) => gone = true,
             }
         }
-        if gone { Err(self.changes_gone(page.start.iter().map(|place| GroupId(place.group)))) } else { Ok(page) }
+        if gone { Err(self.changes_gone(cx, page.start.iter().map(|place| GroupId(place.group)).collect()).await) } else { Ok(page) }
     }
 
     fn subscribe_changes(&self) -> watch::Receiver<u64> {
@@ -83,26 +83,27 @@ impl Service {
         std::iter::once(CATALOG).chain(self.counts.event_groups())
     }
 
-    /// The position after the newest change of a group.
+    /// The position after the newest change of a group that this node has.
     pub fn newest_change(&self, group: GroupId) -> ChangeId {
-        self.feed.journal().newest(group, self.applied(group))
+        self.feed.journal().newest(group, self.group(group).map_or(0, Group::applied))
     }
 
-    /// The error for changes that are gone, with the oldest position that this node has for each group.
-    pub fn changes_gone(&self, groups: impl Iterator<Item = GroupId>) -> Failure {
-        Failure::ChangesGone(groups.map(|group| self.oldest_change(group)).collect())
+    /// For each group, the positions before its oldest change and after its newest.
+    pub(super) async fn change_ranges(&self, cx: Context, groups: Vec<GroupId>) -> BackendResult<Vec<(ChangeId, ChangeId)>> {
+        let ranges = try_join_all(groups.into_iter().map(|group| self.ask(cx, group).journal_range())).await?;
+        Ok(ranges.into_iter().map(|range| range.value).collect())
     }
 
-    fn oldest_change(&self, group: GroupId) -> ChangeId {
-        self.feed.journal().oldest(group).unwrap_or_else(|| self.newest_change(group))
-    }
-
-    fn applied(&self, group: GroupId) -> u64 {
-        self.groups.get(&group).map_or(0, |handle| handle.applied())
+    /// The error for changes that are gone, with the oldest position of each group.
+    pub async fn changes_gone(&self, cx: Context, groups: Vec<GroupId>) -> Failure {
+        match self.change_ranges(cx, groups).await {
+            Ok(ranges) => Failure::ChangesGone(ranges.into_iter().map(|(oldest, _)| oldest).collect()),
+            Err(failure) => failure,
+        }
     }
 
     /// The start position of each group that the filter includes.
-    fn begin(&self, filter: &ChangeFilter, after: &After) -> BackendResult<Vec<ChangeId>> {
+    async fn begin(&self, cx: Context, filter: &ChangeFilter, after: &After) -> BackendResult<Vec<ChangeId>> {
         let wanted = |group: &GroupId| {
             filter.group.is_none_or(|only| only == group.0)
                 && filter.event.is_none_or(|event| *group == CATALOG || *group == self.event_group(event))
@@ -115,12 +116,10 @@ impl Service {
         if places.iter().any(|place| !self.followable_groups().any(|group| group.0 == place.group)) {
             return Err(invalid("?after", "invalid", "there is no such group"));
         }
-        let begin = |group: GroupId| match places.iter().find(|place| place.group == group.0) {
-            Some(place) => *place,
-            None if *after == After::Newest => self.newest_change(group),
-            None => self.oldest_change(group),
-        };
-        Ok(groups.into_iter().map(begin).collect())
+        let given = |group: &GroupId| places.iter().find(|place| place.group == group.0).copied();
+        let ranges = self.change_ranges(cx, groups.iter().copied().filter(|group| given(group).is_none()).collect()).await?;
+        let mut ends = ranges.into_iter().map(|(oldest, newest)| if *after == After::Newest { newest } else { oldest });
+        Ok(groups.iter().filter_map(|group| given(group).or_else(|| ends.next())).collect())
     }
 
     /// Reads a group's changes after a position, until `limit` of them match or there are no more.
@@ -133,14 +132,11 @@ impl Service {
     ) -> BackendResult<Result<ChangeBatch, Gone>> {
         let mut stretch = ChangeBatch { items: Vec::new(), next: after, is_end: false };
         for _ in 0..READS_MAX {
-            let (place, applied, feed) = (stretch.next, self.applied(GroupId(after.group)), self.feed.clone());
-            let read = tokio::task::spawn_blocking(move || feed.journal().read(place, applied, READ_BYTES)).await;
-            let Batch { rows, is_end } = match read {
-                Ok(Ok(batch)) => batch,
+            let (rows, is_end) = match self.ask(cx, GroupId(after.group)).journal(stretch.next).await?.value {
+                Ok(batch) => batch,
                 // Return what was found so far. The next call reports the error.
-                Ok(Err(_)) if !stretch.items.is_empty() => return Ok(Ok(stretch)),
-                Ok(Err(gone)) => return Ok(Err(gone)),
-                Err(_) => return Err(Failure::Overloaded(1_000)),
+                Err(_) if !stretch.items.is_empty() => return Ok(Ok(stretch)),
+                Err(oldest) => return Ok(Err(Gone { oldest })),
             };
             for row in rows {
                 let number = self.pick(cx, &row, scope, limit, after.group, &mut stretch.items).await?;
@@ -176,16 +172,16 @@ impl Service {
                 continue;
             }
             let id = ChangeId { group, index: row.index, number: *number };
-            let currency = if matches!(change, Change::Price { .. }) { self.currency_of(event) } else { None };
+            let currency = if matches!(change, Change::Price { .. }) { self.currency_of(cx, event).await? } else { None };
             items.push(ChangeView { id, at: row.at, change: change.clone(), with_user: scope.owner.is_none(), currency });
         }
         Ok(WHOLE)
     }
 
     /// The currency of an event's sale, which never changes.
-    fn currency_of(&self, event: EventId) -> Option<Currency> {
-        let in_memory = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().currency);
-        in_memory.or_else(|| self.catalog.read().event(event).map(|event| event.terms.currency))
+    async fn currency_of(&self, cx: Context, event: EventId) -> BackendResult<Option<Currency>> {
+        let found = self.find(cx, &self.catalog, |catalog| catalog.event(event).map(|event| event.terms.currency)).await?;
+        Ok(found.map(|found| found.value))
     }
 
     /// Whether the reader may see an event's changes. An event that this node's catalog does not have yet is confirmed by a quorum.

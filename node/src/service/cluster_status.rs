@@ -8,6 +8,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Backups, ClusterStatus, Diagnostics, Failure, GroupHealth, NodeHealth, NodeReport, Verdict};
 use boxoffice_api::wire::Named;
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::members::Member;
 use boxoffice_raft::blobs::{BlobHash, Blobs, Piece};
@@ -27,7 +28,10 @@ impl Service {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
         let members: Vec<_> = self.catalog.read().members().present().cloned().collect();
         let reports = join_all(members.iter().map(|member| self.report_of(NodeId(member.node)))).await;
-        let groups = GroupHealth::of_nodes(reports.iter().flatten().map(|report| (report.status.node, report.status.groups.as_slice())));
+        let groups = GroupHealth::of_nodes(
+            self.counts,
+            reports.iter().flatten().map(|report| (report.status.node, report.status.groups.as_slice())),
+        );
         let backup = Backups::backups(self, context_of_system()).await?.value;
         Ok(ClusterStatus {
             cluster: self.cluster.0.clone(),
@@ -86,5 +90,13 @@ fn node_health(member: &Member, report: Result<NodeReport, String>) -> NodeHealt
         Ok(report) => (report.not_ready, Some(report.status.version)),
         Err(why) => (Some(why), None),
     };
-    NodeHealth { node: member.node, http: member.http.clone(), state: Named(member.state), reachable, problem, version }
+    NodeHealth {
+        node: member.node,
+        shard: Shard::from_pair(member.shard).to_string(),
+        http: member.http.clone(),
+        state: Named(member.state),
+        reachable,
+        problem,
+        version,
+    }
 }

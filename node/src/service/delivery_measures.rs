@@ -1,13 +1,15 @@
 //! The metrics of what the cluster delivers to people outside: e-mails, and the calls of organisers' webhooks. Except for requested links
-//! and the tries, they come from the ledgers. So all nodes report them, and a restart does not reset an age.
+//! and the tries, they come from the ledgers. So all holders report them, and a restart does not reset an age.
 
 use std::sync::Arc;
 
 use boxoffice_api::backend::{Measure, Sample};
 use boxoffice_ledger::command::Mail;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::webhooks::Webhook;
 
 use super::Service;
+use super::webhooks::allows_calls;
 
 /// The e-mails in a queue.
 #[derive(Default)]
@@ -77,11 +79,18 @@ impl Service {
             let catalog = self.catalog.read();
             let hooks = catalog.webhooks();
             let failing_since = |id| hooks.cursors(id).map(|cursor| cursor.failing_since).filter(|since| *since > Timestamp(0)).min();
-            hooks.all().map(|hook| (Arc::clone(hook), failing_since(hook.id))).collect()
+            hooks
+                .all()
+                .filter(|hook| self.has_group(self.user_group(hook.owner)))
+                .map(|hook| (Arc::clone(hook), failing_since(hook.id)))
+                .collect()
         };
         let (now, mut failing, mut working) = (self.clock(), Vec::new(), 0_usize);
-        // The catalog must not be locked here: see `workers/webhooks.rs`.
-        for (hook, since) in hooks.iter().filter(|(hook, _)| hook.active && self.may_call(hook)) {
+        // The catalog must not be locked here: a thread that locks accounts before the catalog would cause a deadlock.
+        let is_allowed = |hook: &Webhook| {
+            self.accounts(self.user_group(hook.owner)).is_ok_and(|accounts| allows_calls(accounts.read().user(hook.owner), hook))
+        };
+        for (hook, since) in hooks.iter().filter(|(hook, _)| hook.active && is_allowed(hook)) {
             match since {
                 Some(since) => failing.push(labelled("webhook", &hook.id.to_string(), now.since(*since).0 as f64 / 1e3)),
                 None => working += 1,

@@ -9,7 +9,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, AccountLedger, Erasure};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
-    AccountCommand, CatalogCommand, Delivery, EmailCommand, ErasureCommand, Event, EventStatus, QueueCommand, Role, SeatCommand,
+    AccountCommand, CatalogCommand, EmailCommand, ErasureCommand, Event, EventStatus, QueueCommand, Role, SeatCommand,
 };
 use boxoffice_ledger::ids::{EventId, OrderId, Request, RequestId, UserId};
 use boxoffice_ledger::machine::Machine;
@@ -22,7 +22,8 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_ledger::webhooks::WebhookCommand;
 use futures::future::try_join_all;
 
-use super::{Applied, Service, refused};
+use super::shards::by_group;
+use super::{Applied, Service, linearizable, refused};
 use crate::new_id;
 
 impl Service {
@@ -41,7 +42,7 @@ impl Service {
     /// Completes the erasure of a closed account from whichever step it has reached, or reopens the account.
     pub async fn resume_erasure(&self, cx: Context, user: UserId) -> BackendResult<Revision> {
         if let Some(account) = self.decide_erasure(cx, user).await? {
-            for guest in self.guests_of(&account) {
+            for guest in self.guests_of(cx, &account).await? {
                 match self.erase_guest(cx, &guest).await {
                     // This guest still has tickets, and is erased after their event like any other.
                     Ok(()) | Err(Failure::Rejected(..)) => {}
@@ -96,71 +97,61 @@ impl Service {
     }
 
     async fn refuse_erasure<T>(&self, cx: Context, user: UserId, obstacle: Obstacle) -> BackendResult<T> {
-        let (revision, _) = self.fresh(cx, self.user_group(user)).await?;
+        let revision = self.ask_user(cx, user).position().await?.revision;
         refused(Rejection::ErasureRefused { reason: obstacle }, revision, false)
     }
 
     /// Reads the groups in the direction in which tickets move: from guests to event groups to the account. So none can be missed.
     async fn find_obstacle(&self, cx: Context, account: &Account) -> BackendResult<Option<Obstacle>> {
         let user = account.id;
-        self.barriers(cx, self.counts.user_groups().chain([CATALOG])).await?;
-        let guests = self.guests_of(account);
-        for guest in guests.iter().filter(|guest| guest.heir == Some(user)) {
-            if self.has_coming_tickets(guest.id)? {
+        self.barrier(cx, CATALOG).await?;
+        for guest in self.guests_of(cx, account).await?.iter().filter(|guest| guest.heir == Some(user)) {
+            if self.has_coming_tickets(cx, guest.id).await? {
                 return Ok(Some(Obstacle::HandOver));
             }
         }
-        self.barriers(cx, self.counts.event_groups()).await?;
-        let mut is_changing = false;
-        for replica in self.events.values() {
-            let ledger = replica.read();
-            if ledger.events().any(|sale| sale.user_count(user).held > 0) {
-                return Ok(Some(Obstacle::Hold));
-            }
-            is_changing |= ledger.undelivered(user).iter().any(|record| matches!(record, Delivery::Ticket(_) | Delivery::Order(_)));
+        let activity = try_join_all(self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).activity(user))).await?;
+        if activity.iter().any(|read| read.value.0) {
+            return Ok(Some(Obstacle::Hold));
         }
-        self.barrier(cx, self.user_group(user)).await?;
+        let is_changing = activity.iter().any(|read| read.value.1);
         let is_open = |order: &Order| order.owed() > 0 || order.refunds.iter().any(|refund| refund.state == RefundState::Requested);
         let is_organised = |event: &Event| event.owner == user && event.status == EventStatus::Published && closes_at(event) > self.clock();
         Ok(match () {
-            () if self.has_coming_tickets(user)? => Some(Obstacle::Tickets),
-            () if !self.orders_where(user, is_open)?.is_empty() => Some(Obstacle::Refund),
+            () if self.has_coming_tickets(cx, user).await? => Some(Obstacle::Tickets),
+            () if !self.orders_where(cx, user, is_open).await?.is_empty() => Some(Obstacle::Refund),
             () if account.role != Role::Guest && self.catalog.read().events().any(is_organised) => Some(Obstacle::Events),
             () => is_changing.then_some(Obstacle::Changing),
         })
     }
 
     /// Valid tickets of a cancelled event count, too: they are about to be refunded.
-    fn has_coming_tickets(&self, user: UserId) -> BackendResult<bool> {
-        let events: BTreeSet<EventId> = {
-            let accounts = self.accounts(self.user_group(user))?.read();
-            accounts.tickets_of(user, None).filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| ticket.event).collect()
-        };
+    async fn has_coming_tickets(&self, cx: Context, user: UserId) -> BackendResult<bool> {
+        let tickets = self.ask_user(linearizable(cx), user).tickets_of(user, usize::MAX).await?.value;
+        let events: BTreeSet<EventId> = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| ticket.event).collect();
         let (catalog, now) = (self.catalog.read(), self.clock());
         let mut events = events.into_iter().filter_map(|event| catalog.event(event));
         Ok(events.any(|event| event.status == EventStatus::Cancelled || closes_at(event) > now))
     }
 
     /// A user's orders for which `fits` is true, of the events in memory.
-    fn orders_where(&self, user: UserId, fits: impl Fn(&Order) -> bool) -> BackendResult<Vec<(EventId, OrderId)>> {
-        let mut orders: Vec<_> =
-            self.accounts(self.user_group(user))?.read().orders_of(user, None).map(|order| (order.event, order.id)).collect();
-        orders.retain(|&(event, order)| {
-            self.seats(event).is_ok_and(|seats| seats.read().order(event, order).is_some_and(|view| fits(&view.order)))
-        });
-        Ok(orders)
+    async fn orders_where(&self, cx: Context, user: UserId, fits: impl Fn(&Order) -> bool) -> BackendResult<Vec<(EventId, OrderId)>> {
+        let (cx, mut found) = (linearizable(cx), Vec::new());
+        for (group, orders) in by_group(self.ask_user(cx, user).orders_of(user).await?.value, |(event, _)| self.event_group(*event)) {
+            let orders = self.ask(cx, group).orders_in_memory(orders).await?.value;
+            found.extend(orders.iter().filter(|(_, order)| fits(order)).map(|(event, order)| (*event, order.id)));
+        }
+        Ok(found)
     }
 
     /// The guests that are known to be the owner of an account: they handed their tickets over to it, or have its confirmed address.
-    fn guests_of(&self, account: &Account) -> Vec<Account> {
+    async fn guests_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<Account>> {
         if account.role == Role::Guest {
-            return Vec::new();
+            return Ok(Vec::new());
         }
-        let email = account.email_confirmed.then_some(&*account.email);
-        let of_group = |accounts: &AccountLedger| -> Vec<Account> {
-            accounts.guests_of(account.id, email).into_iter().filter_map(|guest| accounts.user(guest).cloned()).collect()
-        };
-        self.users.values().flat_map(|replica| of_group(&replica.read())).collect()
+        let email = account.email_confirmed.then(|| account.email.to_string());
+        let asked = self.counts.user_groups().map(|group| self.ask(linearizable(cx), group).guests_of(account.id, email.clone()));
+        Ok(try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect())
     }
 
     /// Ends the offers to an account's address. The senders' groups come first: otherwise they would queue an e-mail to the address.
@@ -176,8 +167,9 @@ impl Service {
         if !is_confirmed {
             return Ok(());
         }
-        self.barriers(cx, self.counts.event_groups()).await?;
-        let offered: Vec<_> = self.events.values().flat_map(|replica| replica.read().tickets_addressed_to(&email)).collect();
+        let offered =
+            try_join_all(self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).addressed_to(email.clone()))).await?;
+        let offered: Vec<_> = offered.into_iter().flat_map(|read| read.value).collect();
         let declines = offered.into_iter().map(|(event, ticket)| (event, TicketAction::Decline { ticket, email: email.clone() }));
         try_join_all(declines.map(|(event, action)| self.erase_in_event(cx, event, action))).await.map(drop)
     }
@@ -185,27 +177,22 @@ impl Service {
     /// Removes what other groups have of an account. A refusal means that it is gone already.
     async fn remove_traces(&self, cx: Context, account: &Account) -> BackendResult<()> {
         let user = account.id;
-        self.barriers(cx, self.counts.all()).await?;
-        for (event, order) in self.orders_where(user, |order| order.refunds.iter().any(Refund::has_reason_of_buyer))? {
+        self.barrier(cx, CATALOG).await?;
+        for (event, order) in self.orders_where(cx, user, |order| order.refunds.iter().any(Refund::has_reason_of_buyer)).await? {
             self.erase_in_event(cx, event, TicketAction::EraseReasons { order }).await?;
         }
         // Only an account that has changed its address, or tried to, has pointers.
-        for (&group, replica) in &self.users {
-            let pointers = if account.email_changes > 0 { replica.read().pointers_to(user) } else { Vec::new() };
-            for (email, change) in pointers {
-                let command = EmailCommand::Release { email: email.to_string(), change };
+        for group in self.counts.user_groups().filter(|_| account.email_changes > 0).collect::<Vec<_>>() {
+            for (email, change) in self.ask(linearizable(cx), group).pointers_to(user).await?.value {
+                let command = EmailCommand::Release { email, change };
                 self.write_after_reads::<AccountLedger>(cx, group, &AccountCommand::Email { user, command }).await?;
             }
         }
         if account.role == Role::Guest {
             return Ok(());
         }
-        for (&group, replica) in &self.events {
-            let listed: Vec<EventId> = {
-                let ledger = replica.read();
-                ledger.events().filter(|sale| sale.waitlist_entry(user, ledger.now()).is_some()).map(|sale| sale.id()).collect()
-            };
-            for event in listed {
+        for group in self.counts.event_groups() {
+            for (event, ..) in self.ask(linearizable(cx), group).waitlists(user).await?.value {
                 let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: new_request(), event, user });
                 self.write_after_reads::<SeatLedger>(cx, group, &command).await?;
             }
@@ -231,10 +218,6 @@ impl Service {
     async fn write_after_reads<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
         self.catch_up().await;
         self.write::<M>(cx, group, command).await
-    }
-
-    async fn barriers(&self, cx: Context, groups: impl Iterator<Item = GroupId>) -> BackendResult<()> {
-        try_join_all(groups.map(|group| self.barrier(cx, group))).await.map(drop)
     }
 }
 

@@ -1,18 +1,15 @@
 //! What happens before an event is stored: the checks that need the cluster's state, and the creation of its plan, venue and performers.
 
-use boxoffice_api::backend::{
-    BackendResult, Catalog, Context, EventInput, Failure, Freshness, PerformerInput, PerformerRef, Problem, WriteContext,
-};
+use boxoffice_api::backend::{BackendResult, Catalog, Context, EventInput, Failure, PerformerInput, PerformerRef, Problem, WriteContext};
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{Event, SaleTerms, Venue};
+use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, Request};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
 
-use super::Service;
 use super::catalog::{blank_venue, changed_venue, owner_of_new};
 use super::import::names::of_person;
+use super::{Service, linearizable};
 use crate::new_id;
 
 impl Service {
@@ -21,7 +18,7 @@ impl Service {
         let EventInput { mut event, venue, plan, performers, problems } = input;
         let WriteContext { cx, caller, request } = write;
         if let Err(refusal) = self.check_event(write, &event, performers.as_deref().unwrap_or_default(), problems).await {
-            self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         if let Some(plan) = plan {
             event.plan = self.store_plan(cx, &plan).await?;
@@ -85,8 +82,8 @@ impl Service {
 
     /// Refuses what the event's group would not take: worse refunds once it has buyers, and another opening once it has opened.
     async fn check_correction(&self, cx: Context, old: &Event, new: &Event) -> BackendResult<()> {
-        if new.sales_end() < old.sales_end() {
-            self.check_end_after_draw(old.id, new.sales_end())?;
+        if old.status != EventStatus::Draft && new.sales_end() < old.sales_end() {
+            self.check_end_after_draw(cx, old.id, new.sales_end()).await?;
         }
         let (was, is) = (&old.terms, &new.terms);
         let is_worse = !is.refunds.is_as_good_as(&was.refunds, new.expected_start());
@@ -94,10 +91,11 @@ impl Service {
         if !old.provisioned || !(is_worse || opens_otherwise) {
             return Ok(());
         }
-        let sale = self.frozen_sale(Context { freshness: Freshness::Linearizable, ..cx }, old.id).await?;
-        let (pointer, detail) = if is_worse && sale.value.has_buyers() {
+        let sale = self.ask_event(linearizable(cx), old.id).sale(old.id).await?;
+        let facts = sale.value.ok_or(Failure::NotFound("event"))?;
+        let (pointer, detail) = if is_worse && facts.has_buyers {
             ("/refunds", "seats are held or sold, so the refund policy can only improve")
-        } else if opens_otherwise && sale.value.has_opened(self.clock()) {
+        } else if opens_otherwise && facts.has_opened {
             ("/on_sale_at", "the sale has opened: pause or close it instead")
         } else {
             return Ok(());

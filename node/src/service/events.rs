@@ -5,27 +5,25 @@ use std::time::Instant;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventFilter, EventInput, EventView, Events, Failure, ManagedEvent, Page, Problem, Read, SaleStage,
-    SaleView, SavedEvent, When, WriteContext, Written,
+    BackendResult, Caller, Context, EventFilter, EventInput, EventView, Events, Failure, ManagedEvent, Page, Problem, Read, SavedEvent,
+    When, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId};
-use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
-use boxoffice_ledger::requests::{Lookup, Requests};
-use boxoffice_ledger::seats::{EventSale, SeatLedger};
+use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::crash_point;
+use futures::future::try_join_all;
 
-use super::archive_reads::archived_sale;
 use super::catalog::page_of;
-use super::{Service, audited, refused};
+use super::{Service, audited, linearizable, refused};
 use crate::event_lists::Rank;
-use crate::replica::Replica;
 
 #[async_trait]
 impl Events for Service {
@@ -56,7 +54,8 @@ impl Events for Service {
         let found = self.find(cx, &self.catalog, |catalog| self.listing(catalog, id)).await?;
         let may_see = |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| self.may_manage(caller, event));
         let visible = found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
-        Ok(visible.map(|view| self.with_sale(view)))
+        let sale = self.newest_sale(cx, id).await?;
+        Ok(visible.map(|view| EventView { sale, ..view }))
     }
 
     async fn managed_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Read<EventView>> {
@@ -81,12 +80,12 @@ impl Events for Service {
             let fits = when.is_none_or(|when| is_past == (when == When::Past)) && self.may_manage(caller, event);
             Some((if is_past { !event.starts_at.0 } else { event.starts_at.0 }, event.id)).filter(|rank| fits && Some(*rank) > after)
         };
-        let found = self.read(cx, &self.catalog, |catalog| catalog.events().filter_map(rank).collect::<Vec<_>>()).await?;
-        Ok(found.map(|mut ranks| {
-            ranks.sort_unstable();
-            let Page { items, next } = page_of(ranks, limit, |(rank, id)| format!("{rank}.{id}"));
-            Page { items: items.into_iter().filter_map(|(_, id)| self.with_figures(id)).collect(), next }
-        }))
+        let Read { value: mut ranks, revision, age_ms } =
+            self.read(cx, &self.catalog, |catalog| catalog.events().filter_map(rank).collect::<Vec<_>>()).await?;
+        ranks.sort_unstable();
+        let Page { items, next } = page_of(ranks, limit, |(rank, id)| format!("{rank}.{id}"));
+        let items = try_join_all(items.into_iter().map(|(_, id)| self.with_figures(cx, id))).await?.into_iter().flatten().collect();
+        Ok(Read { value: Page { items, next }, revision, age_ms })
     }
 
     async fn save_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>> {
@@ -98,7 +97,7 @@ impl Events for Service {
     async fn delete_draft(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
         if let Err(refusal) = self.own_event(cx, caller, event).await {
-            self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::DeleteEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
@@ -116,7 +115,7 @@ impl Events for Service {
         let mut event = self.own_event(cx, caller, id).await?;
         if event.starts_at <= self.clock() {
             let refusal = invalid("/starts_at", "in_the_past", "the event would already have started: change its start first");
-            self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         if open == Some(false) && event.terms.opens_at.is_some() {
             return Err(invalid("/open_sale", "conflict", "the event has an on_sale_at: its sale opens automatically"));
@@ -149,7 +148,7 @@ impl Events for Service {
             }
         };
         if let Some(refusal) = refusal {
-            self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         self.put_event(write, event).await.map(view_of)
     }
@@ -159,7 +158,7 @@ impl Events for Service {
         let mut event = self.own_event(cx, caller, id).await?;
         if matches!(action, SaleAction::Open | SaleAction::Resume) && event.sales_end() <= self.clock() {
             let refusal = invalid("/sales_end_at", "in_the_past", "the sale has ended: PATCH /event/{id} with a later sales_end_at first");
-            self.refuse_if_new(cx, self.seats(id)?, SeatLedger::requests, request, refusal).await?;
+            self.refuse_if_new(cx, self.event_group(id), request, refusal).await?;
         }
         let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetSale { request, event: id, action }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(id), &command).await?;
@@ -204,22 +203,6 @@ impl Events for Service {
 }
 
 impl Service {
-    /// Whether seats of an event can be held now.
-    fn can_be_held(&self, id: EventId) -> bool {
-        self.sale_view(id).is_some_and(|sale| sale.stage == SaleStage::OnSale && sale.available > 0)
-    }
-
-    /// Whether the sale of an event opens at a published time that is still to come.
-    fn is_scheduled(&self, id: EventId) -> bool {
-        self.sale_view(id).is_some_and(|sale| sale.stage == SaleStage::Scheduled)
-    }
-
-    /// An event with its venue, performers and sale, as far as this node knows.
-    pub fn event_view(&self, id: EventId) -> Option<EventView> {
-        let view = self.listing(&self.catalog.read(), id)?;
-        Some(self.with_sale(view))
-    }
-
     /// An event with its venue and performers, without its sale.
     pub(super) fn listing(&self, catalog: &CatalogLedger, id: EventId) -> Option<EventView> {
         let event = catalog.event(id)?;
@@ -228,58 +211,14 @@ impl Service {
         Some(EventView { sale: None, event: Arc::new(event.clone()), venue, performers, media_base: self.media.base() })
     }
 
-    fn with_sale(&self, view: EventView) -> EventView {
-        EventView { sale: self.sale_view(view.event.id), ..view }
-    }
-
-    /// The sale of an event, as far as this node knows.
-    pub fn sale_view(&self, id: EventId) -> Option<SaleView> {
-        let end = self.catalog.read().event(id)?.sales_end();
-        let replica = self.seats(id).ok()?;
-        let ledger = replica.read();
-        self.sale_in(&ledger, replica.index(), id, end)
-    }
-
-    /// The sale of an event in a ledger that has applied the log up to `index`. `end` is when the sale closes.
-    fn sale_in(&self, ledger: &SeatLedger, index: u64, id: EventId, end: Timestamp) -> Option<SaleView> {
-        let Some(sale) = ledger.event(id) else { return ledger.stubs().archived(id).map(|stub| archived_sale(stub, index)) };
-        let totals = sale.totals();
-        let (stage, until) = SaleStage::at(sale.state(), sale.terms().opens_at, end, self.clock());
-        Some(SaleView {
-            index,
-            stage,
-            until,
-            round: self.sale_round(ledger, id),
-            has_queue: sale.queue().is_some(),
-            available: totals.available,
-            held: totals.held,
-            sold: totals.sold,
-            capacity: totals.total(),
-            seats: sale.plan_index().seat_count(),
-            from_price: sale.from_price(),
-            prices: sale.prices(),
-            has_moving_prices: sale.has_moving_prices(),
-        })
-    }
-
-    /// An event with its revenue and its open incidents, as far as this node knows.
-    fn with_figures(&self, id: EventId) -> Option<ManagedEvent> {
-        let view = self.event_view(id)?;
-        let ledger = self.seats(id).ok()?.read();
-        let revenue = ledger.event(id).map(EventSale::revenue).or_else(|| Some(ledger.stubs().archived(id)?.revenue));
-        let (failed_refunds, open_disputes) = ledger.open_incidents(id);
-        Some(ManagedEvent { view, revenue: revenue.unwrap_or(0), failed_refunds, open_disputes })
-    }
-
-    /// Waits until the event's group has the sale with its newest terms, and this node has applied that. False when the deadline comes
-    /// first.
+    /// Waits until the event's group has the sale with its newest terms. False when the deadline comes first.
     async fn wait_for_terms(&self, cx: Context, id: EventId) -> bool {
         let Some(group) = self.groups.get(&CATALOG) else { return false };
         let is_delivered = |event: &Event| event.provisioned && event.delivered_terms == event.terms.version;
         loop {
             let applied = group.applied();
             if self.catalog.read().event(id).is_some_and(is_delivered) {
-                return self.barrier(cx, self.event_group(id)).await.is_ok();
+                return true;
             }
             if Instant::now() >= cx.deadline || group.wait_applied(applied + 1, cx.deadline.into()).await.is_err() {
                 return false;
@@ -288,17 +227,8 @@ impl Service {
     }
 
     /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request would be invalid by now.
-    pub(super) async fn refuse_if_new<M: Machine>(
-        &self,
-        cx: Context,
-        replica: &Replica<M>,
-        requests: fn(&M) -> &Requests,
-        request: Request,
-        refusal: Failure,
-    ) -> BackendResult<()> {
-        self.barrier(cx, replica.group()).await?;
-        let is_new = requests(&replica.read()).check(request) == Lookup::New;
-        if is_new { Err(refusal) } else { Ok(()) }
+    pub(super) async fn refuse_if_new(&self, cx: Context, group: GroupId, request: Request, refusal: Failure) -> BackendResult<()> {
+        if self.ask(linearizable(cx), group).request_is_new(request).await?.value { Err(refusal) } else { Ok(()) }
     }
 
     /// Why an event cannot have its new start. The end of the sale has moved with it.
@@ -336,17 +266,20 @@ impl Service {
     async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
         if let Err(refusal) = self.recall_if_running(cx, &event).await {
-            self.refuse_if_new(cx, &self.catalog, CatalogLedger::requests, request, refusal).await?;
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         let is_unchanged = |old: &Event| old.provisioned && SaleTerms { version: old.terms.version, ..event.terms.clone() } == old.terms;
         let must_wait = event.status == EventStatus::Published && !self.catalog.read().event(event.id).is_some_and(is_unchanged);
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = EventId(self.wait_for_stored(cx, &applied).await?);
-        let ready = !must_wait || self.wait_for_terms(cx, id).await;
+        let is_delivered = !must_wait || self.wait_for_terms(cx, id).await;
         // The retry of a request may come after its draft was deleted.
         let view = self.event_view(id).ok_or(Failure::NotFound("event"))?;
-        Ok(applied.written(SavedEvent { view, ready }))
+        Ok(applied.written(match self.newest_sale(if must_wait && is_delivered { linearizable(cx) } else { cx }, id).await {
+            Ok(sale) => SavedEvent { view: EventView { sale, ..view }, ready: is_delivered },
+            Err(_) => SavedEvent { view, ready: !must_wait },
+        }))
     }
 }
 

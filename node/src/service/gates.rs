@@ -1,28 +1,31 @@
 //! Gates: online and offline scans, the data that gates need offline, and the coordinator's report.
 
 use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Failure, Found, GateInput, GateView, Gates, OfflineScan, Read, RecordQuery, Revision,
-    ScanInput, ScanReport, ScanView, Shown, TicketKey, Uploaded, WriteContext, Written,
+    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, GateInput, GateView, Gates, OfflineScan, Read, RecordQuery,
+    Revision, ScanInput, ScanReport, ScanView, Shown, TicketKey, Uploaded, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Text};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::seats::{Gate, SeatLedger};
+use boxoffice_ledger::seats::Gate;
 use boxoffice_ledger::tickets::{Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome};
 use boxoffice_ledger::time::Timestamp;
 
-use super::Service;
 use super::event_input::part_of;
 use super::events::invalid;
+use super::{Service, linearizable};
 use crate::tickets::keys::from_keyboard_input;
 
 /// When a new day of an event begins at its venue, for daily entry. Concerts end after midnight.
 const DAY_BEGINS: jiff::civil::Time = jiff::civil::time(5, 0, 0, 0);
+/// How long a scan waits for the name on its ticket.
+const INITIALS_TIME: Duration = Duration::from_millis(300);
 
 #[async_trait]
 impl Gates for Service {
@@ -72,12 +75,9 @@ impl Gates for Service {
         let applied = self.ticket_write(cx, claim.event, made.request(), made.action(self.clock())).await?;
         let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else { return Err(Failure::Unknown) };
         // The seat and the type of an issued ticket never change, so this replica is good enough even if it is slightly behind.
-        let look = |ledger: &SeatLedger| {
-            let (sale, ticket) = (ledger.event(claim.event)?, ledger.ticket(claim.event, claim.ticket)?);
-            Some((ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned()), ticket))
-        };
-        let (ticket_type, ticket) = self.find(cx, self.seats(claim.event)?, look).await?.ok_or(Failure::Unknown)?.value;
-        let initials = user.map(|user| self.initials(user)).unwrap_or_default();
+        let (ticket, ticket_type) =
+            self.ask_event(cx, claim.event).ticket(claim.event, claim.ticket).await?.value.ok_or(Failure::Unknown)?;
+        let initials = self.initials(cx, user).await;
         Ok(applied.written(ScanView { ticket, ticket_type, initials, direction, entries, at }))
     }
 
@@ -193,17 +193,21 @@ impl Service {
         if self.may_manage(caller, &view.event) {
             return Ok((view, None));
         }
-        let is_registered =
-            |ledger: &SeatLedger| ledger.event(event)?.gates().iter().any(|gate| lets(gate, Some(caller.user))).then_some(());
-        self.find_in_memory(cx, event, is_registered).await?.ok_or(Failure::NotFound("event"))?;
-        Ok((view, Some(caller.user)))
+        // Another node may have just added the gate.
+        for cx in [cx, linearizable(cx)] {
+            if self.ask_event(cx, event).gates(event).await?.value.iter().any(|gate| lets(gate, Some(caller.user))) {
+                return Ok((view, Some(caller.user)));
+            }
+        }
+        Err(Failure::NotFound("event"))
     }
 
-    /// Initials of a user, if this node knows the account.
-    fn initials(&self, user: UserId) -> String {
-        let Ok(accounts) = self.accounts(self.user_group(user)) else { return String::new() };
-        let accounts = accounts.read();
-        let name = accounts.user(user).map(|account| account.name.as_str()).unwrap_or_default();
+    /// The initials of a user; none if their shard is slow, because people are waiting at the gate.
+    async fn initials(&self, cx: Context, user: Option<UserId>) -> String {
+        let Some(user) = user else { return String::new() };
+        let cx = Context { freshness: Freshness::Local, deadline: cx.deadline.min(Instant::now() + INITIALS_TIME), ..cx };
+        let found = self.ask_user(cx, user).people(vec![user]).await.ok().and_then(|mut people| people.value.pop());
+        let name = found.map(|(_, name, _)| name).unwrap_or_default();
         name.split_whitespace().filter_map(|word| word.chars().next()).take(3).flat_map(char::to_uppercase).collect()
     }
 }

@@ -2,19 +2,19 @@
 //! groups about tickets. Opening the link again continues a hand-over that was interrupted.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, Grant, Guests, OpenedSession, Transfers, Visitor, WriteContext, Written,
-};
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Grant, Guests, OpenedSession, Visitor, WriteContext, Written};
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::tickets::TicketAction;
-use boxoffice_ledger::time::Millis;
+use boxoffice_ledger::time::{Millis, Now};
+use futures::future::try_join_all;
 
 use super::accounts::account_view;
 use super::identity::done_by_link;
-use super::{Service, refused};
+use super::shards::mail_result;
+use super::{Service, linearizable, refused};
 use crate::credentials::{Kind, Named};
 use crate::mail::{Email, SendError, notices, templates};
 use crate::new_id;
@@ -78,9 +78,9 @@ impl Guests for Service {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
         let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
         let hash = self.hash_new_password(&account, password).await?;
-        let first = self.accounts(self.user_group(user))?.read().first_reply(request);
+        let is_retry = self.ask_user(linearizable(cx), user).reply_exists(request).await?.value;
         // By the time of a retry the account is not a guest any more, so only the first request checks the link.
-        if first.is_none() {
+        if !is_retry {
             let guest = self.guest_of_link(cx, token).await?;
             self.free_if_stale(cx, &guest.email).await?;
             if guest.moved {
@@ -125,25 +125,24 @@ impl Service {
         self.guest_write(cx, user, GuestCommand::Invited { orders, change }).await
     }
 
-    /// The e-mails to the guests with this address, with the links to their tickets.
-    pub(super) async fn guest_emails(&self, cx: Context, email: &str) -> BackendResult<Vec<Email>> {
-        let mut guests: Vec<Account> = Vec::new();
-        for accounts in self.users.values() {
-            guests.extend(accounts.read().guests_at(email).take(GUESTS_MAX).cloned());
-        }
+    /// Mails the guests with this address the links to their tickets. Returns whether there are any.
+    pub(super) async fn mail_guests_at(&self, cx: Context, email: &str) -> Result<bool, SendError> {
+        let asked = self.counts.user_groups().map(|group| self.ask(cx, group).guests_at(email.into(), GUESTS_MAX));
+        let mut guests: Vec<Account> = try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect();
         guests.sort_by_key(|guest| std::cmp::Reverse(guest.opened_at));
-        let mut messages = Vec::new();
-        for guest in guests.iter().take(GUESTS_MAX) {
-            messages.push(self.guest_email(cx, guest, templates::ASKED, 0).await?);
+        guests.truncate(GUESTS_MAX);
+        let has_any = !guests.is_empty();
+        for guest in guests {
+            mail_result(self.ask_user(cx, guest.id).mail_guest(guest).await)?;
         }
-        Ok(messages)
+        Ok(has_any)
     }
 
     /// The e-mail to a guest with the link to their tickets, and all orders except the first `after`.
     pub(super) async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
         let (text, orders) = self.orders_after(guest, after)?;
-        let tickets = self.mailed_tickets(guest.id, &orders).await?;
+        let tickets = self.mailed_tickets(cx, guest.id, &orders).await?;
         Ok(Email { tickets, ..templates::guest_tickets(guest.email.to_string(), reason, &link, &text) })
     }
 
@@ -188,8 +187,7 @@ impl Service {
     /// The guest of a mailed link, confirmed by a quorum.
     async fn guest_of_link(&self, cx: Context, token: &str) -> BackendResult<Account> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
-        let account = self.account_now(cx, user).await?;
-        let at = self.accounts(self.user_group(user))?.read().at();
+        let (account, Now { at, .. }) = self.ask_user(linearizable(cx), user).account(user).await?.value;
         account.filter(|account| account.is_guest_link(self.credentials.hash(token), at)).ok_or(Failure::LinkOver)
     }
 
@@ -219,18 +217,14 @@ impl Service {
 
     /// Valid tickets of a guest, from the guest's group and from the outboxes of the event groups.
     async fn tickets_of_guest(&self, cx: Context, guest: UserId) -> BackendResult<Vec<(EventId, TicketId)>> {
-        let group = self.user_group(guest);
-        self.barrier(cx, group).await?;
-        let known = |accounts: &AccountLedger| -> Vec<(EventId, TicketId)> {
-            let tickets = accounts.tickets_of(guest, None).take(TICKETS_MAX);
-            tickets.filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| (ticket.event, ticket.id)).collect()
-        };
-        let mut found = known(&self.accounts(group)?.read());
-        let (pending, complete) = self.undelivered(Context { freshness: Freshness::Linearizable, ..cx }, guest).await;
+        let cx = linearizable(cx);
+        let (pending, complete) = self.undelivered(cx, guest).await;
         if !complete {
             return Err(Failure::NoQuorum(1000));
         }
-        found.extend(pending.into_iter().filter(|record| !record.void && !record.moved).map(|record| (record.event, record.id)));
+        let delivered = self.ask_user(cx, guest).tickets_of(guest, TICKETS_MAX).await?.value;
+        let valid = delivered.into_iter().chain(pending).filter(|record| !record.void && !record.moved);
+        let mut found: Vec<_> = valid.map(|record| (record.event, record.id)).collect();
         found.sort_unstable();
         found.dedup();
         Ok(found)
@@ -239,9 +233,9 @@ impl Service {
     /// Replaces the codes that were mailed to a guest's previous address, once for each correction.
     async fn reissue_all(&self, cx: Context, guest: &Account) -> BackendResult<()> {
         let cx = Context { grant: cx.grant.map(|grant| Grant { version: Some(guest.version), ..grant }), ..cx };
-        let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(_, ticket)| {
+        let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(event, ticket)| {
             let request = new_id::request(b"boxoffice 2026 guest reissue", ticket.0, &guest.email_changes.to_le_bytes());
-            self.reissue_ticket(WriteContext { cx, caller: Caller { user: guest.id, role: guest.role }, request }, ticket)
+            self.reissue(WriteContext { cx, caller: Caller { user: guest.id, role: guest.role }, request }, event, ticket)
         });
         let mut failures = futures::future::join_all(writes).await.into_iter().filter_map(Result::err).map(Failure::first);
         // Some tickets keep their codes, such as those that were used.

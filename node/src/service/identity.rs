@@ -12,8 +12,9 @@ pub use devices::AddressLocks;
 pub(super) use passwords::done_by_link;
 
 use async_trait::async_trait;
+use boxoffice_api::backend::Freshness;
 use boxoffice_api::backend::*;
-use boxoffice_ledger::accounts::KeyEpoch;
+use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
 use boxoffice_ledger::time::Millis;
@@ -66,8 +67,8 @@ impl Identity for Service {
         self.end_sessions(write, device).await
     }
 
-    fn token_status(&self, grant: &Grant) -> TokenStatus {
-        self.token_status(grant)
+    async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<(TokenStatus, Option<bool>)> {
+        self.token_status(Context { freshness: Freshness::Local, ..cx }, grant).await
     }
 
     async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus> {
@@ -125,7 +126,7 @@ impl Identity for Service {
     }
 
     fn signing_epochs(&self) -> Vec<KeyEpoch> {
-        self.signing_epochs()
+        self.catalog.read().signing_epochs(self.clock())
     }
 
     async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {

@@ -29,15 +29,13 @@ impl Service {
     /// Mails a link. Returns false if there is no account with the address. Runs in a worker, so that its duration reveals nothing to the
     /// client.
     pub async fn mail_link(&self, cx: Context, link: &LinkRequest) -> Result<bool, SendError> {
-        let messages: Vec<Email> = match link {
-            LinkRequest::Password(email) => self.reset_email(cx, email).await?.into_iter().collect(),
-            LinkRequest::Tickets(email) => self.guest_emails(cx, email).await?,
-            LinkRequest::Written(message) => vec![message.clone()],
+        let message = match link {
+            LinkRequest::Password(email) => self.reset_email(cx, email).await?,
+            LinkRequest::Tickets(email) => return self.mail_guests_at(cx, email).await,
+            LinkRequest::Written(message) => Some(message.clone()),
         };
-        let is_known = !messages.is_empty();
-        for message in messages {
-            self.mailer.send(message).await?;
-        }
-        Ok(is_known)
+        let Some(message) = message else { return Ok(false) };
+        self.mailer.send(message).await?;
+        Ok(true)
     }
 }

@@ -60,13 +60,15 @@ impl Service {
         all.extend(self.of_workers());
         all.extend(self.of_payments());
         all.extend(self.of_levels());
+        all.extend(self.of_shards());
         all.extend(self.of_backups());
         all.extend(self.of_archive());
         all.extend(of_process());
         all.push(self.of_certificates());
         all.push(Measure::gauge("node_is_ready", "1 if `/readyz` reports this node as ready", f64::from(u8::from(self.ready().is_ok()))));
-        let version = Sample { labels: vec![("version", env!("CARGO_PKG_VERSION").to_owned())], value: 1.0 };
-        all.push(Measure::gauges("build_info", "Always 1; the labels contain the running version", vec![version]));
+        let version =
+            Sample { labels: vec![("version", env!("CARGO_PKG_VERSION").to_owned()), ("shard", self.shard.to_string())], value: 1.0 };
+        all.push(Measure::gauges("build_info", "Always 1; the labels contain the running version and the shard", vec![version]));
         all
     }
 

@@ -42,8 +42,10 @@ mod reconcile;
 mod records;
 mod recovery;
 mod refunding;
+mod sales;
 mod search;
 mod seat_map_history;
+mod shards;
 mod status;
 mod team;
 mod tickets;
@@ -57,7 +59,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{Backend, BackendResult, Caller, Context, Failure, Freshness, Read, Revision, Written};
 use boxoffice_api::cache::Cache;
-use boxoffice_cluster_config::groups::{CATALOG, GroupCounts};
+use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -70,8 +72,7 @@ use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Millis, Steady, Timestamp};
 use boxoffice_raft::error::{ProposeError, ReadError};
-use boxoffice_raft::group::{Committed, Group};
-use bytes::Bytes;
+use boxoffice_raft::group::Group;
 
 use crate::archive::Archive;
 use crate::beacon::Beacon;
@@ -103,6 +104,7 @@ pub use payment_events::{EDGE_OWNS_MS, Later};
 pub use queue::{Join, Joins};
 pub use reconcile::{StepOutcome, clip};
 pub use records::SCANS_MAX;
+pub use shards::{GroupMembers, Sharding, blocking_messages, linearizable, with_half_the_time};
 pub use webhooks::scope_of;
 
 /// How long a read waits for a revision that this node has not applied yet.
@@ -114,6 +116,9 @@ pub struct Service {
     pub cluster: ClusterName,
     /// How many groups of each kind there are.
     pub counts: GroupCounts,
+    /// Which of them this node has. The maps below have only those.
+    pub shard: Shard,
+    pub sharding: Sharding,
     /// Whether all coordinators manage all events, venues and performers; see `team.rs`.
     pub single_organiser: bool,
     /// The Raft groups.
@@ -243,18 +248,33 @@ impl Service {
         self.counts.of_user_slot(slot.number())
     }
 
-    /// The seat ledger of an event.
+    /// This node's replica of the seat ledger of an event. Only for code that runs on a holder; all other code uses [`Service::ask`].
+    #[track_caller]
     pub fn seats(&self, event: EventId) -> BackendResult<&Replica<SeatLedger>> {
-        self.events.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))
+        self.seat_ledger(self.event_group(event))
     }
 
-    /// The account ledger of a group of users.
+    /// The same by its group.
+    #[track_caller]
+    pub fn seat_ledger(&self, group: GroupId) -> BackendResult<&Replica<SeatLedger>> {
+        self.own(&self.events, group)
+    }
+
+    /// The same for the account ledger of a group of users.
+    #[track_caller]
     pub fn accounts(&self, group: GroupId) -> BackendResult<&Replica<AccountLedger>> {
-        self.users.get(&group).ok_or(Failure::NotFound("user"))
+        self.own(&self.users, group)
     }
 
+    #[track_caller]
     fn group(&self, group: GroupId) -> BackendResult<&Group> {
-        self.groups.get(&group).ok_or(Failure::NoQuorum(1000))
+        self.own(&self.groups, group)
+    }
+
+    #[track_caller]
+    fn own<'a, T>(&self, all: &'a BTreeMap<GroupId, T>, group: GroupId) -> BackendResult<&'a T> {
+        let Some(own) = all.get(&group) else { return Err(self.misrouted(group)) };
+        Ok(own)
     }
 
     /// Proposes a command to a group, and returns the ledger's reply. If the command needs an event that is archived, this brings the event
@@ -264,20 +284,18 @@ impl Service {
             let applied = self.propose::<M>(cx, group, command).await?;
             let Some(event) = M::event_to_recall(command, &applied.outcome) else { return Ok(applied) };
             // Few calls get here. Without the box, the futures of all would be large enough for it.
-            Box::pin(self.recall(cx, event)).await?;
+            Box::pin(self.ask_event(cx, event).recall(event)).await?;
         }
     }
 
     /// All commands of this node take this path. It refuses those that some members of the group do not support yet.
     async fn propose<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
-        self.check_supported(group, M::needed_level(command))?;
-        let bytes = Bytes::from(M::encode_command(command));
-        let committed = self.group(group)?.propose_for(cx.request, bytes, cx.deadline.into()).await.map_err(propose_failure)?;
-        let reply = M::decode_reply(&committed.reply).map_err(|error| {
+        let committed = self.ask(cx, group).commit(M::needed_level(command), M::encode_command(command).into()).await?;
+        let reply = M::decode_reply(&committed.value).map_err(|error| {
             tracing::error!(%group, %error, "failed to decode an answer of the ledger");
             Failure::Unknown
         })?;
-        Ok(Applied { outcome: reply.outcome, replayed: reply.replayed, revision: revision_of(&committed) })
+        Ok(Applied { outcome: reply.outcome, replayed: reply.replayed, revision: committed.revision })
     }
 
     /// Waits until this node's replica of a group is as fresh as the context requires. Returns its revision and its age in milliseconds.
@@ -287,15 +305,11 @@ impl Service {
         }
         let handle = self.group(group)?;
         for revision in cx.freshness.at_least() {
-            if revision.group != group.0 {
-                let other = self.groups.get(&GroupId(revision.group));
-                if other.is_none_or(|other| other.incarnation() != revision.incarnation) {
-                    return Err(Failure::Gone);
-                }
-                continue;
-            }
-            if revision.incarnation != handle.incarnation() {
+            if revision.incarnation != handle.incarnation() || self.counts.kind(GroupId(revision.group)).is_none() {
                 return Err(Failure::Gone);
+            }
+            if revision.group != group.0 {
+                continue;
             }
             let deadline = cx.deadline.min(Instant::now() + MIN_REVISION_WAIT);
             Box::pin(handle.wait_applied(revision.index, deadline.into())).await.map_err(read_failure)?;
@@ -364,11 +378,6 @@ fn read_at<M: Machine, T>(replica: &Replica<M>, (reached, age_ms): (Revision, u6
 fn some<T>(read: Read<Option<T>>) -> Option<Read<T>> {
     let Read { value, revision, age_ms } = read;
     value.map(|value| Read { value, revision, age_ms })
-}
-
-fn revision_of(committed: &Committed) -> Revision {
-    let position = &committed.position;
-    Revision { incarnation: position.incarnation, group: position.group.0, index: position.index }
 }
 
 /// Translates a failed proposal for the caller.

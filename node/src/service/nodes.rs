@@ -1,6 +1,7 @@
 //! The members of the cluster, as the catalog's registry stores them. `workers/members` then changes the groups accordingly.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
@@ -8,7 +9,7 @@ use boxoffice_api::backend::{
     Read, Revision, WriteContext, Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
-use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Role};
@@ -20,12 +21,15 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_raft::bootstrap::BootstrapError;
 use boxoffice_raft::group::Group;
 use boxoffice_raft::membership::MembershipError;
-use boxoffice_raft::status::{NodeStatus, Role as GroupRole};
+use futures::future::join_all;
 
 use super::events::{check_role, invalid};
-use super::{Applied, Service, audited, propose_failure, refused};
+use super::{Applied, GroupMembers, Service, audited, refused};
 use crate::credentials::{Kind, Named};
 use crate::members::{book, voters_without};
+
+/// How long the list of members waits for another shard.
+const HOLDER_TIME: Duration = Duration::from_millis(1_500);
 
 #[async_trait]
 impl Membership for Service {
@@ -41,19 +45,30 @@ impl Membership for Service {
 
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
-        let (members, status) = (self.read(cx, &self.catalog, |catalog| catalog.members().clone()).await?, self.raft.status());
-        Ok(members.map(|members| members.all().map(|member| self.member_view(&status, member)).collect()))
+        let (members, groups) =
+            (self.read(cx, &self.catalog, |catalog| catalog.members().clone()).await?, self.members_of_groups(cx).await);
+        let reachable = self.raft.status().reachable;
+        Ok(members.map(|members| {
+            members.all().map(|member| self.member_view(&groups, reachable.contains(&NodeId(member.node)), member)).collect()
+        }))
     }
 
     async fn cluster_status(&self) -> BackendResult<ClusterStatus> {
         self.survey_cluster().await
     }
 
-    async fn invite_member(&self, write: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>> {
+    async fn invite_member(
+        &self,
+        write: WriteContext,
+        peer: String,
+        http: String,
+        shard: Shard,
+        ttl: Millis,
+    ) -> BackendResult<Written<Invited>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         let token = self.credentials.of_request(Kind::Join, Named { user: caller.user, object: 0 }, request);
-        let command = MemberCommand::Invite { request, peer, http, token: self.credentials.hash(&token), ttl };
+        let command = MemberCommand::Invite { request, peer, http, token: self.credentials.hash(&token), ttl, shard: shard.into() };
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
         let invitation = self.catalog.read().members().get(node).and_then(|member| member.invitation.clone());
         // When the request is repeated after the node has joined, the invitation no longer exists.
@@ -75,7 +90,7 @@ impl Membership for Service {
             Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => return Err(Failure::LinkOver),
             reply => reply?,
         };
-        let book = book(&self.catalog.read(), &BTreeSet::new()).ok_or(Failure::Unknown)?;
+        let book = book(&self.catalog.read()).ok_or(Failure::Unknown)?;
         tracing::info!(node, "node joining");
         Ok(applied.written(Joined {
             cluster: self.cluster.0.clone(),
@@ -84,7 +99,11 @@ impl Membership for Service {
             event_groups: self.counts.events,
             user_groups: self.counts.users,
             revision: book.revision,
-            members: book.members.into_iter().map(|(member, peer)| Address { node: member.0, peer }).collect(),
+            members: book
+                .members
+                .iter()
+                .map(|(member, peer)| Address { node: member.0, peer: peer.clone(), shard: book.shard_of(*member).to_string() })
+                .collect(),
             removed: book.removed.into_iter().map(|member| member.0).collect(),
             level: book.level,
         }))
@@ -93,7 +112,11 @@ impl Membership for Service {
     async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Operator)?;
-        let command = if drain { MemberCommand::Drain { request, node } } else { MemberCommand::Undrain { request, node } };
+        let command = if drain {
+            MemberCommand::Drain { request, node, groups: self.group_count() }
+        } else {
+            MemberCommand::Undrain { request, node }
+        };
         self.moved_member(cx, caller, command).await
     }
 
@@ -104,28 +127,27 @@ impl Membership for Service {
         let known = self.catalog.read().members().get(node).map(|member| member.state);
         // A request to remove a removed node may be a retry, which gets the first reply.
         if known.is_some_and(|state| !matches!(state, MemberState::Removed | MemberState::Invited)) {
-            self.check_removable(node)?;
+            self.check_removable(cx, node).await?;
         }
-        self.moved_member(cx, caller, MemberCommand::Remove { request, node }).await
+        self.moved_member(cx, caller, MemberCommand::Remove { request, node, groups: self.group_count() }).await
     }
 
     async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()> {
         check_role(caller, Role::Operator)?;
         self.fresh(cx, CATALOG).await?;
-        let handle = self.groups.get(&GroupId(group)).ok_or(Failure::NotFound("group"))?;
+        self.counts.kind(GroupId(group)).ok_or(Failure::NotFound("group"))?;
+        let handle = self.group(GroupId(group))?;
         if !self.catalog.read().members().present().any(|member| member.node == node) {
             return Err(Failure::NotFound("member"));
         }
         handle.hand_over(NodeId(node), true).await.map_err(|error| membership_failure(handle, error))
     }
 
-    async fn rebalance(&self, _: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
+    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
         check_role(caller, Role::Operator)?;
         let mut moved = Vec::new();
-        for (id, group) in &self.groups {
-            let Some(to) = group.preferred_leader().filter(|to| group.leader() != Some(*to)) else { continue };
-            group.hand_over(to, false).await.map_err(|error| membership_failure(group, error))?;
-            moved.push((id.0, to.0));
+        for group in self.counts.all() {
+            moved.extend(self.ask(cx, group).rebalance().await?.value.map(|to| (group.0, to)));
         }
         Ok(moved)
     }
@@ -133,38 +155,48 @@ impl Membership for Service {
     async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
         check_role(caller, Role::Operator)?;
         let mut reset = Vec::new();
-        for group in self.raft.status().groups.into_iter().filter(|group| group.ahead_us > 0) {
-            let (id, ahead_ms) = (group.group, group.ahead_us / 1000);
-            self.group(id)?.reset_time(cx.request, cx.deadline.into()).await.map_err(propose_failure)?;
-            tracing::warn!(group = %id, ahead_ms, user = %caller.user, "reset the clock of a group");
-            reset.push((id.0, ahead_ms));
+        for group in self.counts.all() {
+            let ahead_us = self.ask(cx, group).reset_time().await?.value;
+            if ahead_us > 0 {
+                let ahead_ms = ahead_us / 1000;
+                tracing::warn!(%group, ahead_ms, user = %caller.user, "reset the clock of a group");
+                reset.push((group.0, ahead_ms));
+            }
         }
         Ok(reset)
     }
 }
 
 impl Service {
-    fn member_view(&self, status: &NodeStatus, member: &Member) -> MemberView {
-        let node = NodeId(member.node);
-        let count =
-            |is_in: &dyn Fn(&boxoffice_raft::status::GroupStatus) -> bool| status.groups.iter().filter(|group| is_in(group)).count() as u32;
-        let (votes, learns) = (count(&|group| group.voters.contains(&node)), count(&|group| group.learners.contains(&node)));
-        let unsettled = match member.state {
-            MemberState::Joining | MemberState::Draining => true,
-            MemberState::Removed => votes + learns > 0,
-            MemberState::Invited | MemberState::Active => false,
-        };
+    /// The number of event and user groups.
+    fn group_count(&self) -> u8 {
+        u8::try_from(self.counts.events + self.counts.users).unwrap_or(u8::MAX)
+    }
+
+    /// The members of each group of which a holder responds soon. Operators look at this during an outage.
+    async fn members_of_groups(&self, cx: Context) -> BTreeMap<GroupId, GroupMembers> {
+        let cx = Context { deadline: cx.deadline.min(Instant::now() + HOLDER_TIME), ..cx };
+        let asked = self.counts.all().map(|group| async move { Some((group, self.ask(cx, group).members().await.ok()?.value)) });
+        join_all(asked).await.into_iter().flatten().collect()
+    }
+
+    fn member_view(&self, groups: &BTreeMap<GroupId, GroupMembers>, has_responded: bool, member: &Member) -> MemberView {
+        let node = member.node;
+        let count = |is_in: &dyn Fn(&GroupMembers) -> bool| groups.values().filter(|group| is_in(group)).count() as u32;
+        let unsettled = !matches!(member.state, MemberState::Invited | MemberState::Active) && !member.is_gone;
         MemberView {
-            node: member.node,
+            node,
             peer: member.peer.clone(),
             http: member.http.clone(),
+            shard: Shard::from_pair(member.shard).to_string(),
             state: wire::Named(member.state),
+            gone: member.is_gone,
             since: Rfc3339(member.since),
             expires_at: member.invitation.as_ref().map(|invitation| Rfc3339(invitation.expires_at)),
-            reachable: node == self.node || status.reachable.contains(&node),
-            leads: count(&|group| group.leader == Some(node) && group.role != GroupRole::Stopped),
-            votes,
-            learns,
+            reachable: node == self.node.0 || has_responded,
+            leads: count(&|group| group.leader == Some(node)),
+            votes: count(&|group| group.voters.contains(&node)),
+            learns: count(&|group| group.learners.contains(&node)),
             note: self.settling.lock().clone().filter(|_| unsettled),
         }
     }
@@ -195,32 +227,33 @@ impl Service {
     async fn moved_member(&self, cx: Context, caller: Caller, command: MemberCommand) -> BackendResult<Written<MemberView>> {
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
         let member = self.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
-        Ok(applied.written(self.member_view(&self.raft.status(), &member)))
+        let has_responded = self.raft.status().reachable.contains(&NodeId(node));
+        Ok(applied.written(self.member_view(&self.members_of_groups(cx).await, has_responded, &member)))
     }
 
     /// Checks that the removal of a node leaves every group with a quorum: of its current voters, which must agree to the change, and of
     /// its future ones.
-    fn check_removable(&self, node: u64) -> BackendResult<()> {
+    async fn check_removable(&self, cx: Context, node: u64) -> BackendResult<()> {
+        let groups = self.members_of_groups(cx).await;
         let members = self.catalog.read().members().clone();
-        let status = self.raft.status();
-        let is_there = |voter: &NodeId| *voter == self.node || status.reachable.contains(voter);
-        for group in &status.groups {
-            let now: BTreeSet<NodeId> = group.voters.iter().copied().collect();
-            for voters in [now, voters_without(&members, group.group, node)] {
-                let there = voters.iter().filter(|voter| is_there(voter)).count();
-                if there * 2 > voters.len() {
-                    continue;
-                }
+        let reachable = self.raft.status().reachable;
+        let is_there = |voter: &NodeId| *voter == self.node || reachable.contains(voter);
+        let refuse = |detail| Err(wrong_state(self.groups.get(&CATALOG), detail));
+        for group in self.counts.all().filter(|group| members.get(node).is_some_and(|member| member.holds(group.0))) {
+            let Some(known) = groups.get(&group) else { return refuse(format!("{group} has no quorum: none of its nodes responds")) };
+            // The catalog refuses a removal that leaves no voter.
+            for voters in [known.voters.iter().copied().map(NodeId).collect(), voters_without(&members, group, node)] {
                 let silent: Vec<String> = voters.iter().filter(|voter| !is_there(voter)).map(ToString::to_string).collect();
-                let detail = format!("{} would have no quorum: no answer from {}", group.group, silent.join(", "));
-                return Err(wrong_state(self.groups.get(&group.group), detail));
+                if !silent.is_empty() && silent.len() * 2 >= voters.len() {
+                    return refuse(format!("{group} would have no quorum: no answer from {}", silent.join(", ")));
+                }
             }
         }
         Ok(())
     }
 }
 
-fn membership_failure(group: &Group, error: MembershipError) -> Failure {
+pub(super) fn membership_failure(group: &Group, error: MembershipError) -> Failure {
     match error {
         MembershipError::NoLeader => Failure::NoQuorum(1000),
         MembershipError::Failed(detail) => wrong_state(Some(group), detail),

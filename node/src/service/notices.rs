@@ -15,7 +15,8 @@ use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::webhooks::Webhook;
 
-use super::{Service, context_of_system};
+use super::webhooks::allows_calls;
+use super::{Service, context_of_system, linearizable};
 use crate::blocking::blocking;
 use crate::mail::notices::RefundedBy;
 use crate::mail::{Email, MailedTicket, SendError, incidents, notices, templates};
@@ -52,9 +53,9 @@ impl Service {
         self.barrier(cx, CATALOG).await?;
         let Some(event) = notice.event else { return self.email_about_account(cx, notice, &account).await };
         // The event's group cancels the sale first, and the catalog follows.
-        self.barrier(cx, self.event_group(event)).await?;
+        let sale = self.newest_sale(linearizable(cx), event).await?;
         match self.event_view(event) {
-            Some(event) => self.email_about_event(cx, group, notice, &account, &event).await,
+            Some(event) => self.email_about_event(cx, group, notice, &account, &EventView { sale, ..event }).await,
             None => Ok(None),
         }
     }
@@ -77,7 +78,7 @@ impl Service {
                 Ok(stands.then(|| templates::ticket_offered(to, &notices::facts(event), &link)))
             }
             News::SeatsHeld(hold) => {
-                let held = self.seats(event.event.id)?.read().hold(event.event.id, hold);
+                let held = self.ask_event(linearizable(cx), event.event.id).hold(event.event.id, hold).await?.value;
                 let link = format!("{}/tickets", self.links);
                 Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
             }
@@ -85,7 +86,7 @@ impl Service {
             News::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
             News::WaitlistEnded => Ok(Some(notices::waitlist_ended(to, event))),
             News::OfferWithdrawn(_) => Ok(Some(templates::offer_withdrawn(to, &notices::facts(event)))),
-            News::OfferExpired(ticket) => self.offer_expired(notice, ticket, to, event),
+            News::OfferExpired(ticket) => self.offer_expired(cx, notice, ticket, to, event).await,
             _ => {
                 let tickets = match account.role {
                     Role::Guest => self.guest_link(cx, account).await?,
@@ -94,7 +95,7 @@ impl Service {
                 let by = self.refunded_by(cx, event.event.id, notice).await?;
                 let email = notices::render(notice, &accounts.read(), event, &tickets, by);
                 let tickets = match notice.news {
-                    News::Ordered(order) => self.mailed_tickets(notice.user, &[order]).await?,
+                    News::Ordered(order) => self.mailed_tickets(cx, notice.user, &[order]).await?,
                     _ => Vec::new(),
                 };
                 Ok(email.map(|email| Email { tickets, ..email }))
@@ -105,41 +106,48 @@ impl Service {
     /// Who pays the refund of a notice. Only the event's group knows where an order was sold.
     async fn refunded_by(&self, cx: Context, event: EventId, notice: &Notice) -> BackendResult<RefundedBy> {
         let News::Refunded { order, .. } = notice.news else { return Ok(RefundedBy::Provider) };
-        let found = Box::pin(self.order_of_event(cx, event, order)).await?;
-        Ok(if found.is_some_and(|found| found.order.in_person.is_some()) { RefundedBy::BoxOffice } else { RefundedBy::Provider })
+        let found = Box::pin(self.ask_event(linearizable(cx), event).order(event, order)).await?.value;
+        Ok(if found.is_some_and(|(_, order, _)| order.in_person.is_some()) { RefundedBy::BoxOffice } else { RefundedBy::Provider })
     }
 
     /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the shop's copy before the event.
-    pub(super) async fn mailed_tickets(&self, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
+    pub(super) async fn mailed_tickets(&self, cx: Context, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
         let tickets: Vec<TicketRecord> = {
             let accounts = self.accounts(self.user_group(user))?.read();
             orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
         };
-        let views = self.views_with_plans(tickets);
+        let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
         let drawn =
             blocking(move || Ok(views.into_iter().filter_map(|(view, plan)| notices::mailed(view, plan.as_deref())).collect::<Vec<_>>()));
         drawn.await.map_err(|_| Failure::Overloaded(1_000))
     }
 
     /// The first [`MAILED_TICKETS_MAX`] tickets that have a code, each with the plan of its event.
-    fn views_with_plans(&self, tickets: Vec<TicketRecord>) -> Vec<(TicketView, Option<Arc<Plan>>)> {
+    fn views_with_plans(&self, tickets: Vec<TicketView>) -> Vec<(TicketView, Option<Arc<Plan>>)> {
         let with_plan = |view: TicketView| {
             let catalog = self.catalog.read();
             let plan = view.event.as_ref().and_then(|event| catalog.plan(event.event.plan)).map(|index| Arc::clone(index.plan()));
             (view, plan)
         };
-        let views = tickets.into_iter().map(|ticket| self.with_code(self.ticket_view(ticket, false)));
+        let views = tickets.into_iter().map(|view| self.with_code(view));
         views.filter(|view| view.code.is_some()).take(MAILED_TICKETS_MAX).map(with_plan).collect()
     }
 
     /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or offered again, or the event has started.
-    fn offer_expired(&self, notice: &Notice, ticket: TicketId, to: String, event: &EventView) -> BackendResult<Option<Email>> {
+    async fn offer_expired(
+        &self,
+        cx: Context,
+        notice: &Notice,
+        ticket: TicketId,
+        to: String,
+        event: &EventView,
+    ) -> BackendResult<Option<Email>> {
         let (id, is_to_come) = (event.event.id, event.event.expected_start() > self.clock());
         let (known, at) = {
             let accounts = self.accounts(self.user_group(notice.user))?.read();
             (accounts.ticket(notice.user, ticket), accounts.at())
         };
-        let epoch = self.seats(id)?.read().ticket(id, ticket).map(|ticket| ticket.epoch);
+        let epoch = self.ask_event(linearizable(cx), id).ticket(id, ticket).await?.value.map(|(ticket, _)| ticket.epoch);
         let unchanged = known.filter(|known| Some(known.epoch) == epoch && is_to_come);
         let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at) else { return Ok(None) };
         let (facts, tickets) = (notices::facts(event), format!("{}/tickets", self.links));
@@ -154,7 +162,7 @@ impl Service {
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.
             News::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
-            News::AccessEnded(ended) => self.access_ended(to, account, ended),
+            News::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
             News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.links)),
             News::EmailChangeAsked { email } => templates::email_changes(to, email),
             News::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
@@ -165,7 +173,7 @@ impl Service {
         }))
     }
 
-    fn access_ended(&self, to: String, account: &Account, ended: &AccessEnded) -> Email {
+    async fn access_ended(&self, cx: Context, to: String, account: &Account, ended: &AccessEnded) -> BackendResult<Email> {
         let AccessEnded { has_new_password, sessions, keys, email_change, had_reset_links, offers } = ended;
         let why = if *has_new_password { templates::PASSWORD_CHANGED } else { templates::LOGGED_OUT };
         let mut list = Vec::new();
@@ -174,20 +182,18 @@ impl Service {
         list.extend(email_change.iter().map(|email| format!("the change of your e-mail address to {email}")));
         list.extend(had_reset_links.then(|| "links to set a new password".to_owned()));
         list.extend((*offers > 0).then(|| format!("ticket offers that were not accepted yet ({offers})")));
-        list.extend(self.paused_webhooks(account.id).iter().map(|hook| format!("the webhook to {}, until you enable it again", hook.url)));
-        templates::access_ended(to, why, &list, &self.grants_of(account))
+        list.extend(self.paused_webhooks(account).iter().map(|hook| format!("the webhook to {}, until you enable it again", hook.url)));
+        Ok(templates::access_ended(to, why, &list, &self.grants_of(cx, account).await?))
     }
 
     /// An account's webhooks that may no longer be called.
-    fn paused_webhooks(&self, owner: UserId) -> Vec<Arc<Webhook>> {
-        let mut hooks: Vec<_> = self.catalog.read().webhooks().all().filter(|hook| hook.owner == owner && hook.active).cloned().collect();
-        // The catalog must not be locked here: see `workers/webhooks.rs`.
-        hooks.retain(|hook| !self.may_call(hook));
-        hooks
+    fn paused_webhooks(&self, owner: &Account) -> Vec<Arc<Webhook>> {
+        let is_paused = |hook: &&Arc<Webhook>| hook.owner == owner.id && hook.active && !allows_calls(Some(owner), hook);
+        self.catalog.read().webhooks().all().filter(is_paused).cloned().collect()
     }
 
     /// Things that a coordinator's account has set up and that give rights to others, as text. They do not end with its sessions.
-    fn grants_of(&self, account: &Account) -> Vec<String> {
+    async fn grants_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<String>> {
         let now = self.clock();
         let (mut found, events) = {
             let catalog = self.catalog.read();
@@ -197,13 +203,9 @@ impl Service {
             (invited.map(|member| format!("the invitation of a node at {}", member.peer)).collect::<Vec<_>>(), events)
         };
         for (id, name) in events {
-            let Ok(replica) = self.seats(id) else { continue };
-            let ledger = replica.read();
-            let Some(sale) = ledger.event(id) else { continue };
-            found.extend(
-                sale.promos().filter(|(promo, _)| promo.active).map(|(promo, _)| format!("the promo code {} for {name}", promo.code)),
-            );
-            let gates = sale.gates().iter().filter(|gate| !gate.is_closed && !gate.users.is_empty());
+            let (codes, gates) = self.ask_event(cx, id).grants(id).await?.value;
+            found.extend(codes.iter().map(|code| format!("the promo code {code} for {name}")));
+            let gates = gates.iter().filter(|gate| !gate.is_closed && !gate.users.is_empty());
             found.extend(gates.map(|gate| format!("the gate {} of {name}, where {} other accounts scan", gate.name, gate.users.len())));
             if found.len() > LISTED_MAX {
                 found.truncate(LISTED_MAX);
@@ -211,6 +213,6 @@ impl Service {
                 break;
             }
         }
-        found
+        Ok(found)
     }
 }

@@ -194,7 +194,7 @@ fn attempt_view(attempt: &Attempt) -> AttemptView {
     }
 }
 
-fn refund_view(order: OrderId, refund: &Refund, currency: Currency) -> RefundView {
+pub(super) fn refund_view(order: OrderId, refund: &Refund, currency: Currency) -> RefundView {
     RefundView {
         id: Text(refund.id),
         order: Text(order),

@@ -3,13 +3,13 @@
 use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Page, PaymentAmounts, PaymentRecord, PaymentRecords, Read};
 use boxoffice_ledger::ids::{EventId, OrderId};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::{Attempt, DisputeState, Order, Refund};
-use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::states::AttemptState;
 use futures::future::try_join_all;
 
-use super::Service;
 use super::events::bad_cursor;
+use super::{Service, linearizable};
 use crate::payment::{NoResponse, ProviderPayment, ProviderStatus};
 
 #[async_trait]
@@ -17,19 +17,15 @@ impl PaymentRecords for Service {
     async fn ledger_payments(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
         let parse = |cursor: &str| cursor.split_once('.').and_then(|(event, order)| Some((event.parse().ok()?, order.parse().ok()?)));
         let after: (EventId, OrderId) = cursor.map_or(Some((EventId(0), OrderId(0))), parse).ok_or_else(bad_cursor)?;
-        let mut events = Vec::new();
-        for (group, seats) in &self.events {
-            self.barrier(cx, *group).await?;
-            let ledger = seats.read();
-            let archived = ledger.stubs().all().filter(|stub| stub.is_archived && stub.has_orders()).map(|stub| stub.event);
-            events.extend(ledger.events().map(EventSale::id).chain(archived).filter(|event| *event >= after.0));
-        }
+        let asked = self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).events_with_orders(after.0));
+        let mut events: Vec<EventId> = try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect();
         events.sort_unstable();
         let mut page = Page { items: Vec::new(), next: None };
         'events: for event in events {
-            let sale = self.frozen_sale(cx, event).await?.value;
-            for order in sale.orders().filter(|order| (event, order.id) > after) {
-                page.items.extend(order.attempts.iter().map(|attempt| of_ledger(&sale, order, attempt)));
+            let from = if event == after.0 { after.1 } else { OrderId(0) };
+            let (currency, orders) = self.ask_event(cx, event).orders_after(event, from, limit - page.items.len()).await?.value;
+            for order in &orders {
+                page.items.extend(order.attempts.iter().map(|attempt| of_ledger(currency, order, attempt)));
                 if page.items.len() >= limit {
                     page.next = Some(format!("{event}.{}", order.id));
                     break 'events;
@@ -79,7 +75,7 @@ impl Service {
     }
 }
 
-fn of_ledger(sale: &EventSale, order: &Order, attempt: &Attempt) -> PaymentRecord {
+fn of_ledger(currency: Currency, order: &Order, attempt: &Attempt) -> PaymentRecord {
     let amounts = match attempt.state {
         AttemptState::Authorized => PaymentAmounts { reserved: order.total, ..PaymentAmounts::default() },
         AttemptState::Captured => PaymentAmounts {
@@ -95,7 +91,7 @@ fn of_ledger(sale: &EventSale, order: &Order, attempt: &Attempt) -> PaymentRecor
         provider_id: attempt.reference.to_string(),
         order: order.id.to_string(),
         attempt: attempt.id.to_string(),
-        currency: sale.terms().currency.code().to_owned(),
+        currency: currency.code().to_owned(),
         amounts,
         in_progress: attempt.is_open() || order.refunds.iter().any(Refund::is_unsent),
     }

@@ -11,9 +11,10 @@ use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Payment
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::{Attempt, Order, RefundReport};
 use boxoffice_ledger::states::{AttemptState, RefundState};
+use boxoffice_ledger::time::Steady;
 
 use super::reconcile::StepOutcome;
-use super::{Service, context_of_system};
+use super::{Service, context_of_system, linearizable};
 use crate::payment::events::{ProviderEvent, Subject};
 use crate::payment::signature::Refused;
 use crate::payment::{NoResponse, Origin, ProviderStatus};
@@ -44,6 +45,8 @@ pub(super) struct Known {
     order: Order,
     attempt: Attempt,
     currency: Currency,
+    /// The steady time of its group.
+    now: Steady,
 }
 
 #[async_trait]
@@ -82,7 +85,7 @@ impl Service {
         let Some(origin) = origin else { return Ok(()) };
         let Some(mut known) = self.known_attempt(origin).await? else { return Ok(()) };
         if known.attempt.reference.is_empty() {
-            let age = self.steady(self.event_group(origin.event)).since(known.attempt.begun);
+            let age = known.now.since(known.attempt.begun);
             if known.attempt.state == AttemptState::Created && age.0 <= EDGE_OWNS_MS {
                 return Err(Later::InProgress);
             }
@@ -135,35 +138,34 @@ impl Service {
 
     /// The attempt of a payment; `None` if a quorum confirms that the ledger does not have it.
     pub(super) async fn known_attempt(&self, origin: Origin) -> Result<Option<Known>, Later> {
-        for freshness in [Freshness::Local, Freshness::Linearizable] {
-            let (order, currency) =
-                match self.order_of_event(Context { freshness, ..context_of_system() }, origin.event, origin.order).await {
-                    Ok(Some(found)) => (found.order, found.currency),
-                    Ok(None) => continue,
-                    Err(Failure::ArchiveUnreadable { is_lost: true }) => return Err(Later::FileLost),
-                    Err(_) => return Err(Later::NoResponse),
-                };
-            if let Some(attempt) = order.attempt(origin.attempt).map(|place| order.attempts[place].clone()) {
-                return Ok(Some(Known { order, attempt, currency }));
-            }
+        match self.attempt_at(Freshness::Local, origin).await? {
+            None => self.attempt_at(Freshness::Linearizable, origin).await,
+            known => Ok(known),
         }
-        Ok(None)
     }
 
-    /// The attempt, once this node has applied a step.
+    async fn attempt_at(&self, freshness: Freshness, Origin { event, order, attempt }: Origin) -> Result<Option<Known>, Later> {
+        match self.ask_event(Context { freshness, ..context_of_system() }, event).order(event, order).await {
+            Ok(found) => Ok(found.value.and_then(|(currency, order, now)| {
+                let attempt = order.attempts[order.attempt(attempt)?].clone();
+                Some(Known { order, attempt, currency, now })
+            })),
+            Err(Failure::ArchiveUnreadable { is_lost: true }) => Err(Later::FileLost),
+            Err(_) => Err(Later::NoResponse),
+        }
+    }
+
+    /// The attempt, after a step.
     async fn known_after(&self, step: StepOutcome, origin: Origin) -> Result<Known, Later> {
         if step == StepOutcome::NoResponse {
             return Err(Later::NoResponse);
         }
-        self.barrier(context_of_system(), self.event_group(origin.event)).await.map_err(|_| NoResponse)?;
-        self.known_attempt(origin).await?.ok_or(Later::NoResponse)
+        self.attempt_at(Freshness::Linearizable, origin).await?.ok_or(Later::NoResponse)
     }
 
     async fn reconcile_attempt(&self, Origin { event, order, attempt }: Origin) -> StepOutcome {
-        match self.seats(event).ok().and_then(|seats| seats.read().open_attempt(event, order, attempt)) {
-            Some(open) => self.reconcile(&open).await,
-            None => StepOutcome::Moved,
-        }
+        let step = self.ask_event(linearizable(context_of_system()), event).reconcile(event, order, attempt).await;
+        step.map_or(StepOutcome::NoResponse, |step| step.value)
     }
 }
 

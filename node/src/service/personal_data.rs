@@ -2,8 +2,8 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    self, BackendResult, Caller, Context, Export, Failure, Freshness, Identity, Orders, PersonalData, Read, TicketFilter, Tickets,
-    WriteContext, Written,
+    self, BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read, TicketFilter, Tickets, WriteContext,
+    Written,
 };
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::audit::{self, AuditEntry};
@@ -12,6 +12,7 @@ use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::outcome::AccountOutcome;
 
 use super::accounts::account_view;
+use super::orders::refund_view;
 use super::{LinkRequest, Service, refused};
 use crate::mail::templates;
 
@@ -48,7 +49,9 @@ impl PersonalData for Service {
         for order in &orders {
             // Every refund raises the revision.
             if order.revision > 1 {
-                refunds.extend(Orders::order(self, cx, caller, order.id).await?.value.refunds);
+                let (currency, known, _) =
+                    self.ask_event(cx, order.event).order(order.event, order.id).await?.value.ok_or(Failure::NoQuorum(1000))?;
+                refunds.extend(known.refunds.iter().map(|refund| refund_view(order.id, refund, currency)));
             }
         }
         let former = account.former_addresses.iter().map(|former| &former.email);

@@ -21,7 +21,7 @@ impl Pricing for Service {
     }
 
     fn current_prices(&self, event: EventId) -> Vec<u64> {
-        self.seats(event).ok().and_then(|replica| replica.read().event(event).map(EventSale::prices)).unwrap_or_default()
+        self.sale_view(event).map(|sale| sale.prices).unwrap_or_default()
     }
 
     async fn price_history(

@@ -14,7 +14,7 @@ use boxoffice_api::backend::{
     Read, Revision, SaleRound, SaleStage, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
-use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::merkle::TILE;
@@ -188,10 +188,8 @@ impl Queues for Service {
     }
 
     async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> BackendResult<String> {
-        let look = |accounts: &AccountLedger| {
-            accounts.user(caller.user).map(|account| (account.email.to_string(), account.email_confirmed, account.address_since))
-        };
-        let found = self.find(cx, self.accounts(self.user_group(caller.user))?, look).await?;
+        let look = |account: Account, _| Some((account.email.to_string(), account.email_confirmed, account.address_since));
+        let found = self.find_in_account(cx, caller.user, look).await?;
         let (email, is_confirmed, since) = found.ok_or(Failure::NotFound("user"))?.value;
         if !is_confirmed {
             return Err(Failure::EmailUnconfirmed);
@@ -298,10 +296,9 @@ impl Service {
     }
 
     /// Refuses a new end of the sale that would come before the draw of the event's queue.
-    pub(super) fn check_end_after_draw(&self, event: EventId, end: Timestamp) -> BackendResult<()> {
-        let ledger = self.seats(event)?.read();
-        let joining = ledger.event(event).and_then(EventSale::queue).filter(|queue| queue.state() == QueueState::Joining);
-        joining.map_or(Ok(()), |queue| check_close(queue.terms(), end, "/sales_end_at"))
+    pub(super) async fn check_end_after_draw(&self, cx: Context, event: EventId, end: Timestamp) -> BackendResult<()> {
+        let joining = self.ask_event(cx, event).sale(event).await?.value.and_then(|sale| sale.joining);
+        joining.map_or(Ok(()), |terms| check_close(&terms, end, "/sales_end_at"))
     }
 
     async fn check_has_queue(&self, cx: &Context, event: EventId) -> BackendResult<()> {

@@ -75,7 +75,7 @@ fn of_setting(compared: &Comparison) -> Result<(), String> {
 }
 
 /// Checks that the replica of a group can be read.
-fn of_replica(status: &GroupStatus) -> Result<(), String> {
+pub(super) fn of_replica(status: &GroupStatus) -> Result<(), String> {
     let group = status.group;
     if let Some(reason) = &status.halted {
         return Err(format!("group {group} has halted on this node: {reason}"));

@@ -19,12 +19,16 @@ use super::{Service, context_of_system};
 use crate::payment::{Charge, NoResponse, Origin, ProviderAttempt, ProviderStatus};
 
 /// The result of a step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, minicbor::Encode, minicbor::Decode)]
+#[cbor(index_only)]
 pub enum StepOutcome {
     /// The ledger changed: read it again.
+    #[n(0)]
     Moved,
     /// The provider or the buyer needs more time.
+    #[n(1)]
     Waits,
+    #[n(2)]
     NoResponse,
 }
 

@@ -5,7 +5,6 @@ mod matcher;
 mod report;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -14,7 +13,6 @@ use boxoffice_api::backend::{
     TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{News, Notice};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
@@ -26,6 +24,7 @@ use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::tickets::TicketState;
 
 use self::matcher::Matcher;
+use super::shards::{by_group, mail_result};
 use super::{Service, audited, refused};
 use crate::blocking::blocking;
 use crate::new_id;
@@ -33,8 +32,8 @@ use crate::new_id;
 /// Scans that run at a time. More would take the cores from the sale.
 pub const SCANS_MAX: usize = 2;
 
-/// Accounts that are read at a time. Their group cannot apply entries meanwhile.
-const PEOPLE_BATCH: usize = 1_024;
+/// Accounts per query.
+const PEOPLE_BATCH: usize = 8_192;
 
 #[async_trait]
 impl Records for Service {
@@ -71,18 +70,10 @@ impl Records for Service {
 
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
         let mut people = People::with_capacity(users.len());
-        let mut groups: BTreeMap<GroupId, Vec<UserId>> = BTreeMap::new();
-        users.into_iter().for_each(|user| groups.entry(self.user_group(user)).or_default().push(user));
-        for (group, users) in groups {
-            self.fresh(cx, group).await?;
+        for (group, users) in by_group(users, |user| self.user_group(*user)) {
             for batch in users.chunks(PEOPLE_BATCH) {
-                {
-                    let accounts = self.accounts(group)?.read();
-                    let known = batch.iter().filter_map(|&user| accounts.user(user));
-                    people
-                        .extend(known.map(|account| (account.id, Person { name: account.name.clone(), email: account.email.to_string() })));
-                }
-                tokio::task::yield_now().await;
+                let known = self.ask(cx, group).people(batch.to_vec()).await?.value;
+                people.extend(known.into_iter().map(|(user, name, email)| (user, Person { name, email })));
             }
         }
         Ok(people)
@@ -113,7 +104,8 @@ impl Records for Service {
         let sale = self.frozen_sale(cx, found.event).await?.value;
         self.audit_export(write, found.event, &format!("printed {order}")).await?;
         let tickets = found.order.tickets().filter_map(|(id, _)| sale.ticket(id)).filter(|ticket| ticket.user == found.order.user);
-        Ok(tickets.map(|ticket| self.with_code(self.ticket_view(ticket, false))).filter(|view| view.code.is_some()).collect())
+        let views = self.ticket_views(cx, tickets.collect(), false).await;
+        Ok(views.into_iter().map(|view| self.with_code(view)).filter(|view| view.code.is_some()).collect())
     }
 
     /// The e-mail is sent before the entry is written, so that a retry sends it if that failed.
@@ -130,7 +122,7 @@ impl Records for Service {
         }
         if self.catalog.read().first_reply(write.request).is_none() {
             let notice = Notice { user, event: Some(found.event), news: News::Ordered(order), to: None };
-            let sent = self.send_notice(self.user_group(user), &notice).await;
+            let sent = mail_result(self.ask_user(cx, user).send_notice(notice).await);
             // Without an e-mail, the order is still on its way to the buyer's group.
             sent.ok().filter(|is_sent| *is_sent).ok_or(Failure::NotReady("the e-mail could not be sent".into()))?;
         }

@@ -2,20 +2,22 @@
 //! after the cut. Payments that the restored state does not have are voided or refunded. Nothing is sold until this is complete.
 
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_api::backend::{BackendResult, Context, Failure};
 use boxoffice_ledger::backups::Recovery;
 use boxoffice_ledger::orders::OpenAttempt;
+use futures::future::join_all;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::reconcile::StepOutcome;
-use super::{Later, Service, context_of_system};
+use super::{Later, Service, context_of_system, linearizable};
 use crate::payment::{NoResponse, ProviderPayment, ProviderStatus};
 
-/// Concurrent calls to the provider.
+/// Concurrent calls to the provider, for each group.
 const AT_ONCE: usize = 32;
-/// Maximum number of open payments read per group; more than any group has at once.
-const OPEN_MAX: usize = 1_000_000;
+/// How long a group may take for its open payments.
+const GROUP_TIME: Duration = Duration::from_secs(300);
 /// How far the provider's clock may be behind ours, in seconds.
 const CLOCKS_S: u64 = 300;
 
@@ -55,18 +57,20 @@ impl Service {
     /// # Errors
     /// What did not respond, as text.
     pub async fn settle_after_restore(&self, recovery: &Recovery) -> Result<Settled, &'static str> {
-        for group in self.groups.keys() {
-            self.barrier(context_of_system(), *group).await.map_err(|_| "a group has no quorum")?;
+        for group in self.counts.all() {
+            self.ask(linearizable(context_of_system()), group).position().await.map_err(|_| "a group has no quorum")?;
         }
-        let attempts = self.open_attempts();
+        let (cx, mut asked) = (Context { deadline: Instant::now() + GROUP_TIME, ..linearizable(context_of_system()) }, 0);
+        for open in join_all(self.counts.event_groups().map(|group| self.ask(cx, group).reconcile_all())).await {
+            let open = open.map_err(|_| "a group has no quorum")?.value;
+            asked += open.ok_or("the payment provider does not respond to queries about open payments")?;
+        }
         if !self.provider.takes_payments() {
-            if !attempts.is_empty() {
-                tracing::error!(open = attempts.len(), "open payments need a payment provider");
+            if asked > 0 {
+                tracing::error!(open = asked, "open payments need a payment provider");
             }
             return Ok(Settled::default());
         }
-        let asked = attempts.len() as u64;
-        self.reconcile_open(attempts).await.map_err(|NoResponse| "the payment provider does not respond to queries about open payments")?;
         let later = self.payments_after(recovery).await.map_err(|NoResponse| "the payment provider does not list its payments")?;
         let mut settled = Settled { asked: asked + later.len() as u64, returned: 0 };
         let ended: Vec<bool> = stream::iter(later.into_iter().map(|payment| self.return_if_unknown(payment)))
@@ -78,11 +82,7 @@ impl Service {
         Ok(settled)
     }
 
-    fn open_attempts(&self) -> Vec<OpenAttempt> {
-        self.events.values().flat_map(|replica| replica.read().open_attempts(OPEN_MAX, OPEN_MAX)).collect()
-    }
-
-    async fn reconcile_open(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoResponse> {
+    pub(super) async fn reconcile_open(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoResponse> {
         let responded = |step: StepOutcome| if step == StepOutcome::NoResponse { Err(NoResponse) } else { Ok(()) };
         let attempts = stream::iter(attempts.into_iter().map(|open| async move { responded(self.reconcile(&open).await) }));
         attempts.buffer_unordered(AT_ONCE).try_collect().await

@@ -56,7 +56,8 @@ impl Service {
         let (feed, applied) = (self.feed.clone(), now.index);
         let read = move || before(feed.journal(), id, group, revision.index, applied);
         let before = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?;
-        undo_changes(&mut map, &before.ok_or_else(|| self.changes_gone(std::iter::once(group)))?);
+        let Some(before) = before else { return Err(self.changes_gone(cx, vec![group]).await) };
+        undo_changes(&mut map, &before);
         Ok(Read { value: map, revision: Revision { index: revision.index, ..now }, age_ms })
     }
 }

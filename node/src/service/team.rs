@@ -2,15 +2,13 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{Account, BackendResult, Caller, Context, Failure, Page, Read, Team, WriteContext, Written};
-use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
 
-use super::Service;
 use super::accounts::account_view;
 use super::catalog::page_of;
 use super::events::{check_role, invalid};
-use crate::blocking::blocking;
+use super::{Service, linearizable};
 use crate::new_id;
 
 #[async_trait]
@@ -19,11 +17,11 @@ impl Team for Service {
         check_role(caller, Role::Admin)?;
         let mut all: Option<Read<Vec<Account>>> = None;
         for group in self.counts.user_groups() {
-            let found = self.staff_of_group(cx, group).await?;
+            let found = self.ask(cx, group).staff().await?;
             // A response has one revision: that of the first group.
             let all = all.get_or_insert(Read { value: Vec::new(), revision: found.revision, age_ms: 0 });
             all.age_ms = all.age_ms.max(found.age_ms);
-            all.value.extend(found.value.into_iter().filter(|account| after.is_none_or(|after| account.user > after)));
+            all.value.extend(found.value.iter().map(account_view).filter(|account| after.is_none_or(|after| account.user > after)));
         }
         let mut all = all.ok_or(Failure::NotFound("group"))?;
         all.value.sort_unstable_by_key(|account| account.user);
@@ -58,16 +56,9 @@ impl Service {
         caller.role >= Role::Operator || (caller.role >= Role::Coordinator && (self.single_organiser || owner == Some(caller.user)))
     }
 
-    /// The staff in one group of users. Roles have no index, so this scans a frozen copy, and the group goes on applying entries.
-    async fn staff_of_group(&self, cx: Context, group: GroupId) -> BackendResult<Read<Vec<Account>>> {
-        let Read { value: frozen, revision, age_ms } = self.read(cx, self.accounts(group)?, |ledger| ledger.clone()).await?;
-        let staff = blocking(move || Ok(frozen.staff().map(account_view).collect::<Vec<_>>())).await;
-        Ok(Read { value: staff.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
-    }
-
     /// Whether a guest has bought tickets with this address.
     async fn has_guest_at(&self, cx: Context, email: &str) -> BackendResult<bool> {
-        let accounts = self.accounts(self.user_slot_group(new_id::slot_of_email(email)))?;
-        Ok(self.read(cx, accounts, |ledger| ledger.guests_at(email).next().is_some()).await?.value)
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        Ok(!self.ask(linearizable(cx), group).guests_at(email.into(), 1).await?.value.is_empty())
     }
 }

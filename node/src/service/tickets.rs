@@ -1,5 +1,7 @@
 //! A user's tickets and orders: from the user's group, and from the event groups as long as their outboxes have not delivered them.
 
+use std::collections::BTreeMap;
+
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Catalog, Context, Drawing, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketPage, TicketView,
@@ -9,15 +11,14 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
-use boxoffice_ledger::orders::order_of;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::tickets::{TicketRecord, TicketState};
 use bytes::Bytes;
 
-use super::Service;
 use super::catalog::page_of;
 use super::events::bad_cursor;
-use crate::replica::Replica;
+use super::shards::by_group;
+use super::{Service, some, with_half_the_time};
 use crate::tickets::pass::Pass;
 use crate::tickets::{Printed, pdf, svg};
 
@@ -57,9 +58,9 @@ impl Tickets for Service {
         };
         let Page { items, next } = page_of(delivered, limit, |ticket| ticket.id.to_string());
         let newer: std::collections::BTreeSet<TicketId> = waiting.iter().map(|ticket| ticket.id).collect();
-        let items = items.into_iter().filter(|ticket| !newer.contains(&ticket.id)).map(|ticket| self.ticket_view(ticket, false));
-        let items = waiting.into_iter().map(|ticket| self.ticket_view(ticket, true)).chain(items);
-        let items = items.map(|view| self.with_code(view)).collect();
+        let items = items.into_iter().filter(|ticket| !newer.contains(&ticket.id)).collect();
+        let (waiting, items) = futures::future::join(self.ticket_views(cx, waiting, true), self.ticket_views(cx, items, false)).await;
+        let items = waiting.into_iter().chain(items).map(|view| self.with_code(view)).collect();
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
 
@@ -67,7 +68,12 @@ impl Tickets for Service {
         let mut read = self.find_own_ticket(cx, caller, id).await?;
         let view = &mut read.value;
         if view.state == TicketState::Past {
-            view.state = self.state_of_past(cx, &view.ticket).await?;
+            let past = self.ask_event(cx, view.ticket.event).past_ticket_state(view.ticket.event, id).await?.value;
+            view.state = match past {
+                Some(state) => state,
+                // The event has just come back.
+                None => self.ticket_view(cx, view.ticket.clone(), false).await?.state,
+            };
         }
         Ok(read.map(|view| self.with_code(view)))
     }
@@ -119,68 +125,56 @@ impl Service {
         let group = self.user_group(caller.user);
         let accounts = self.accounts(group)?;
         let issuing = self.counts.of_event_slot(id.slot().number());
-        let waiting = self.undelivered_in(cx, issuing, caller.user).await;
-        let found = self.find(cx, accounts, |ledger| ledger.ticket(caller.user, id)).await?;
-        match (found, newest_of(id, waiting)) {
-            (Some(Read { value: known, revision, age_ms }), waiting) => {
-                let newer = waiting.ok().flatten().filter(|ticket| ticket.epoch > known.epoch);
-                let pending = newer.is_some();
-                Ok(Read { value: self.ticket_view(newer.unwrap_or(known), pending), revision, age_ms })
-            }
-            (None, waiting) => {
-                let ticket = waiting?.ok_or(Failure::NotFound("ticket"))?;
-                let (revision, age_ms) = self.fresh(Context { freshness: Freshness::Local, ..cx }, issuing).await?;
-                Ok(Read { value: self.ticket_view(ticket, true), revision, age_ms })
-            }
-        }
+        let waiting = self.undelivered_in(cx, issuing, caller.user).await.map(|waiting| waiting.map(|tickets| newest_of(id, tickets)));
+        let (Read { value: ticket, revision, age_ms }, pending) =
+            match self.find(cx, accounts, |ledger| ledger.ticket(caller.user, id)).await? {
+                Some(known) => match waiting.ok().and_then(|waiting| waiting.value).filter(|ticket| ticket.epoch > known.value.epoch) {
+                    Some(newer) => (known.map(|_| newer), true),
+                    None => (known, false),
+                },
+                // An outbox that could not be read may have the ticket.
+                None => (some(waiting?).ok_or(Failure::NotFound("ticket"))?, true),
+            };
+        Ok(Read { value: self.ticket_view(cx, ticket, pending).await?, revision, age_ms })
     }
 
     /// The user's tickets in the outboxes of all event groups, newest first, and whether every group could be read.
     pub(super) async fn undelivered(&self, cx: Context, user: UserId) -> (Vec<TicketRecord>, bool) {
         let asked = futures::future::join_all(self.counts.event_groups().map(|group| self.undelivered_in(cx, group, user))).await;
         let complete = asked.iter().all(Result::is_ok);
-        let mut tickets: Vec<TicketRecord> = asked.into_iter().flatten().flatten().collect();
+        let mut tickets: Vec<TicketRecord> = asked.into_iter().flatten().flat_map(|read| read.value).collect();
         tickets.sort_by(|left, right| right.id.cmp(&left.id).then(right.epoch.cmp(&left.epoch)));
         tickets.dedup_by_key(|ticket| ticket.id);
         (tickets, complete)
     }
 
-    async fn undelivered_in(&self, cx: Context, group: GroupId, user: UserId) -> BackendResult<Vec<TicketRecord>> {
-        self.fresh(cx, group).await?;
-        let ledger = self.events.get(&group).ok_or(Failure::NotFound("event"))?.read();
-        let tickets = ledger.undelivered(user).into_iter().filter_map(|delivery| match delivery {
+    async fn undelivered_in(&self, cx: Context, group: GroupId, user: UserId) -> BackendResult<Read<Vec<TicketRecord>>> {
+        let ticket = |delivery| match delivery {
             Delivery::Ticket(ticket) => Some(ticket),
             Delivery::Order(_) | Delivery::SeatsHeld { .. } | Delivery::Incident { .. } | Delivery::WaitlistEnded { .. } => None,
+        };
+        Ok(self.ask(with_half_the_time(cx), group).undelivered(user).await?.map(|records| records.into_iter().filter_map(ticket).collect()))
+    }
+
+    /// Tickets with their events, and with their current states in the events' groups. Where no holder responds, a ticket has the state
+    /// that its owner's group knows.
+    pub(super) async fn ticket_views(&self, cx: Context, tickets: Vec<TicketRecord>, pending: bool) -> Vec<TicketView> {
+        let (cx, now) = (Context { freshness: Freshness::Local, ..with_half_the_time(cx) }, self.clock());
+        let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| (ticket.event, ticket.id, ticket.epoch));
+        let asked = by_group(valid, |(event, ..)| self.event_group(*event)).into_iter().map(|(group, tickets)| async move {
+            let states = self.ask(cx, group).ticket_states(tickets.clone()).await.map(|read| read.value).unwrap_or_default();
+            tickets.into_iter().zip(states).filter_map(|((_, id, _), state)| Some((id, state?))).collect::<Vec<_>>()
         });
-        Ok(tickets.collect())
+        let states: BTreeMap<TicketId, TicketState> = futures::future::join_all(asked).await.into_iter().flatten().collect();
+        let view = |ticket: TicketRecord| {
+            let state = states.get(&ticket.id).copied().unwrap_or_else(|| ticket.state(now));
+            TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None, has_pdf: false }
+        };
+        tickets.into_iter().map(view).collect()
     }
 
-    /// A ticket with its event, and with its current state in the event's group, as far as this node knows.
-    pub fn ticket_view(&self, ticket: TicketRecord, pending: bool) -> TicketView {
-        let state = self.current_state(&ticket);
-        TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None, has_pdf: false }
-    }
-
-    fn current_state(&self, ticket: &TicketRecord) -> TicketState {
-        let now = self.clock();
-        let state = ticket.state(now);
-        let Some(ledger) = self.seats(ticket.event).ok().filter(|_| admits(state)).map(Replica::read) else { return state };
-        match ledger.event(ticket.event) {
-            Some(sale) if sale.ticket(ticket.id).is_some_and(|known| known.epoch == ticket.epoch) => {
-                sale.ticket_state(ticket.id, now).unwrap_or(state)
-            }
-            None if ledger.stubs().archived(ticket.event).is_some() => TicketState::Past,
-            _ => state,
-        }
-    }
-
-    /// The state that a ticket had when its event was archived.
-    async fn state_of_past(&self, cx: Context, ticket: &TicketRecord) -> BackendResult<TicketState> {
-        let stub = self.seats(ticket.event)?.read().stubs().archived(ticket.event).cloned();
-        let (order, ordinal) = order_of(ticket.id);
-        let found = self.past_order(cx, order, stub.as_slice()).await?;
-        // Without a stub, the event has just come back.
-        Ok(found.and_then(|(_, past)| past.tickets.get(usize::from(ordinal)).copied()).unwrap_or_else(|| self.current_state(ticket)))
+    pub(super) async fn ticket_view(&self, cx: Context, ticket: TicketRecord, pending: bool) -> BackendResult<TicketView> {
+        self.ticket_views(cx, vec![ticket], pending).await.pop().ok_or(Failure::NotFound("ticket"))
     }
 
     /// Adds the code, if the ticket admits. Only its owner may see the result.
@@ -193,26 +187,11 @@ impl Service {
     }
 }
 
-/// The newest version of a ticket in an outbox. An outbox that could not be read may have the ticket, so its error is returned instead of
-/// `None`.
-fn newest_of(id: TicketId, waiting: BackendResult<Vec<TicketRecord>>) -> BackendResult<Option<TicketRecord>> {
-    Ok(waiting?.into_iter().filter(|ticket| ticket.id == id).max_by_key(|ticket| ticket.epoch))
+/// The newest version of a ticket in an outbox.
+fn newest_of(id: TicketId, waiting: Vec<TicketRecord>) -> Option<TicketRecord> {
+    waiting.into_iter().filter(|ticket| ticket.id == id).max_by_key(|ticket| ticket.epoch)
 }
 
 fn admits(state: TicketState) -> bool {
     matches!(state, TicketState::Issued | TicketState::CheckedIn | TicketState::CheckedOut)
-}
-
-#[cfg(test)]
-mod tests {
-    use boxoffice_ledger::ids::Slot;
-
-    use super::*;
-
-    #[test]
-    fn an_outbox_that_cannot_be_read_may_have_the_ticket() {
-        let id = TicketId::of_order(OrderId::for_tickets(1, Slot::new(7), 0), 1);
-        assert!(matches!(newest_of(id, Ok(Vec::new())), Ok(None)), "a quorum knows of none");
-        assert!(matches!(newest_of(id, Err(Failure::NoQuorum(1_000))), Err(Failure::NoQuorum(_))), "nobody says that there is none");
-    }
 }

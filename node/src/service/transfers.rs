@@ -13,7 +13,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::tickets::{OFFER_TTL, TicketAction, TicketOutcome, TicketRecord, TicketState};
 
 use super::events::invalid;
-use super::{Applied, Service, refused};
+use super::{Applied, Service, linearizable, refused, with_half_the_time};
 use crate::new_id;
 
 /// How many of an account's newest tickets are searched for offers.
@@ -57,33 +57,16 @@ impl Transfers for Service {
     }
 
     async fn reissue_ticket(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>> {
-        let WriteContext { cx, caller, request } = write;
-        let event = self.event_of_ticket(cx, ticket).await?;
-        let seats = self.seats(event)?;
-        let found = self.read(Context { freshness: Freshness::Linearizable, ..cx }, seats, |ledger| ledger.ticket(event, ticket)).await?;
-        let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
-        let own = found.value.filter(|record| record.user == caller.user);
-        if let Some(detail) = own.and_then(|record| self.reissue_error(&record, version)) {
-            let refusal = Failure::Rejected(Rejection::WrongState { detail: detail.into() }, found.revision);
-            self.refuse_if_new(cx, seats, SeatLedger::requests, request, refusal).await?;
-        }
-        Ok(self.ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: caller.user }).await?.written(()))
+        self.reissue(write, self.event_of_ticket(write.cx, ticket).await?, ticket).await
     }
 
     async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
         let email = self.confirmed_email(cx, caller).await?;
-        let (revision, age_ms) = self.fresh(cx, self.user_group(caller.user)).await?;
-        let asked = futures::future::join_all(self.counts.event_groups().map(|group| {
-            let email = &email;
-            async move {
-                self.fresh(cx, group).await?;
-                let ledger = self.events.get(&group).ok_or(Failure::NotFound("event"))?.read();
-                Ok::<_, Failure>(ledger.offers_to(email))
-            }
-        }))
-        .await;
+        let Read { revision, age_ms, .. } = self.ask_user(cx, caller.user).position().await?;
+        let asked = self.counts.event_groups().map(|group| self.ask(with_half_the_time(cx), group).offers(email.clone()));
+        let asked = futures::future::join_all(asked).await;
         let complete = asked.iter().all(Result::is_ok);
-        let items = asked.into_iter().flatten().flatten().map(|ticket| self.ticket_view(ticket, false)).collect();
+        let items = self.ticket_views(cx, asked.into_iter().flatten().flat_map(|read| read.value).collect(), false).await;
         Ok(Read { value: TicketPage { page: Page { items, next: None }, complete }, revision, age_ms })
     }
 
@@ -102,7 +85,7 @@ impl Transfers for Service {
         if record.user != caller.user {
             return Err(Failure::NotFound("offer")); // A late retry: the ticket has another owner by now.
         }
-        Ok(applied.written(self.ticket_view(record, true)))
+        Ok(applied.written(self.ticket_view(cx, record, true).await?))
     }
 }
 
@@ -110,19 +93,29 @@ impl Service {
     /// Withdraws all offers of an account after all access to it has ended: an attacker may have made them. Those that cannot be withdrawn
     /// now are refused when they are accepted.
     pub(super) async fn withdraw_all(&self, cx: Context, caller: Caller) {
-        let Ok(accounts) = self.accounts(self.user_group(caller.user)) else { return };
-        let now = self.clock();
-        let offered: Vec<TicketId> = {
-            let ledger = accounts.read();
-            let tickets = ledger.tickets_of(caller.user, None).take(OFFERS_MAX);
-            tickets.filter(|ticket| ticket.state(now) == TicketState::Offered).map(|ticket| ticket.id).collect()
-        };
-        for ticket in offered {
+        let (user, now) = (caller.user, self.clock());
+        let tickets = self.ask_user(cx, user).tickets_of(user, OFFERS_MAX).await.map(|read| read.value).unwrap_or_default();
+        let offered: Vec<_> =
+            tickets.iter().filter(|ticket| ticket.state(now) == TicketState::Offered).map(|ticket| (ticket.event, ticket.id)).collect();
+        for (event, ticket) in offered {
             let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
-            if self.withdraw_offer(WriteContext { cx, caller, request }, ticket).await.is_err() {
+            if self.ticket_write(cx, event, request, TicketAction::Withdraw { ticket, user }).await.is_err() {
                 tracing::debug!(%ticket, "failed to withdraw an offer from before all access to its owner's account ended");
             }
         }
+    }
+
+    /// Gives a ticket a new code.
+    pub(super) async fn reissue(&self, write: WriteContext, event: EventId, ticket: TicketId) -> BackendResult<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
+        let found = self.ask_event(linearizable(cx), event).ticket(event, ticket).await?;
+        let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
+        let own = found.value.map(|(record, _)| record).filter(|record| record.user == caller.user);
+        if let Some(detail) = own.and_then(|record| self.reissue_error(&record, version)) {
+            let refusal = Failure::Rejected(Rejection::WrongState { detail: detail.into() }, found.revision);
+            self.refuse_if_new(cx, self.event_group(event), request, refusal).await?;
+        }
+        Ok(self.ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: caller.user }).await?.written(()))
     }
 
     /// Why a ticket cannot get a new code, for an account with this version; `None` if it can.

@@ -5,6 +5,7 @@ use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Read, Wait
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::{SeatLedger, WaitlistView};
+use futures::future::try_join_all;
 
 use super::Service;
 
@@ -39,24 +40,17 @@ impl Waitlists for Service {
     async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<WaitlistView>> {
         let own = |ledger: &SeatLedger| ledger.event(event)?.waitlist_entry(caller.user, ledger.now());
         let found = self.find(cx, self.seats(event)?, own).await?;
-        found.filter(|found| self.can_get_seats(event, &found.value)).ok_or(Failure::NotFound("waiting list entry"))
+        found.filter(|found| can_get_seats(&found.value, self.is_over(event))).ok_or(Failure::NotFound("waiting list entry"))
     }
 
     async fn waitlists(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(EventId, WaitlistView)>> {
-        let mut found = Vec::new();
-        for (&group, replica) in &self.events {
-            self.fresh(cx, group).await?;
-            let ledger = replica.read();
-            found.extend(ledger.events().filter_map(|sale| Some((sale.id(), sale.waitlist_entry(caller.user, ledger.now())?))));
-        }
-        found.retain(|(event, entry)| self.can_get_seats(*event, entry));
-        Ok(found)
+        let asked = try_join_all(self.counts.event_groups().map(|group| self.ask(cx, group).waitlists(caller.user))).await?;
+        let entries = asked.into_iter().flat_map(|read| read.value).filter(|(_, entry, is_over)| can_get_seats(entry, *is_over));
+        Ok(entries.map(|(event, entry, _)| (event, entry)).collect())
     }
 }
 
-impl Service {
-    /// Whether an entry can still lead to seats. After the sale, only an open offer can.
-    fn can_get_seats(&self, event: EventId, entry: &WaitlistView) -> bool {
-        entry.offer.is_some() || !self.is_over(event)
-    }
+/// Whether an entry can still lead to seats. After the sale, only an open offer can.
+fn can_get_seats(entry: &WaitlistView, is_over: bool) -> bool {
+    entry.offer.is_some() || !is_over
 }

@@ -10,6 +10,7 @@ use boxoffice_api::backend::{
 use boxoffice_api::change_message::{message, test_message};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::command::{CatalogCommand, Role};
@@ -50,7 +51,7 @@ impl WebhookAdmin for Service {
             set_at: Timestamp(0),
             untold: None,
         };
-        let after = self.followable_groups().map(|group| self.newest_change(group)).collect();
+        let after = self.change_ranges(cx, self.followable_groups().collect()).await?.into_iter().map(|(_, newest)| newest).collect();
         let applied = self.put_webhook(cx, request, webhook, after).await?;
         self.written_webhook(cx, &applied, true).await
     }
@@ -60,8 +61,9 @@ impl WebhookAdmin for Service {
         let look = |catalog: &CatalogLedger| {
             catalog.webhooks().all().filter(|hook| may_use(hook, caller)).map(|hook| view(catalog, hook)).collect()
         };
-        let hooks: Read<Vec<WebhookView>> = self.read(cx, &self.catalog, look).await?;
-        Ok(hooks.map(|hooks| hooks.into_iter().map(|hook| self.effective_webhook(hook)).collect()))
+        let Read::<Vec<WebhookView>> { value, revision, age_ms } = self.read(cx, &self.catalog, look).await?;
+        let value = futures::future::try_join_all(value.into_iter().map(|hook| self.effective_webhook(cx, hook))).await?;
+        Ok(Read { value, revision, age_ms })
     }
 
     async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<WebhookView>> {
@@ -71,7 +73,7 @@ impl WebhookAdmin for Service {
             Some(view(catalog, hook))
         };
         let hook = self.find(cx, &self.catalog, look).await?.ok_or(Failure::NotFound("webhook"))?;
-        Ok(hook.map(|hook| self.effective_webhook(hook)))
+        Ok(Read { value: self.effective_webhook(cx, hook.value).await?, ..hook })
     }
 
     async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> BackendResult<Written<WebhookView>> {
@@ -144,22 +146,18 @@ impl Service {
         self.webhook_sender.send(&webhook.url, id, at_s, &signature, body).await
     }
 
-    /// Whether a webhook may still be called. Its owner must have the role that it was created with, and must not have ended all access to
-    /// the account since the webhook was last changed: an attacker may have changed it.
-    pub fn may_call(&self, webhook: &Webhook) -> bool {
-        let least = if webhook.all_events { Role::Operator } else { Role::Coordinator };
-        let Ok(accounts) = self.accounts(self.user_group(webhook.owner)) else { return false };
-        let set_at = webhook.set_at.max(webhook.created_at);
-        let stands = |ended: Timestamp| ended == Timestamp(0) || ended < set_at;
-        accounts.read().user(webhook.owner).is_none_or(|account| account.role >= least && stands(account.access_ended_at))
+    /// Whether a webhook may still be called; see [`allows_calls`].
+    pub async fn may_call(&self, cx: Context, webhook: &Webhook) -> BackendResult<bool> {
+        let (owner, _) = self.ask_user(Context { freshness: Freshness::Local, ..cx }, webhook.owner).account(webhook.owner).await?.value;
+        Ok(allows_calls(owner.as_ref(), webhook))
     }
 
     /// Shows a webhook that may not be called as disabled. Its owner can enable it again.
-    fn effective_webhook(&self, view: WebhookView) -> WebhookView {
-        if !view.webhook.active || self.may_call(&view.webhook) {
-            return view;
+    async fn effective_webhook(&self, cx: Context, view: WebhookView) -> BackendResult<WebhookView> {
+        if !view.webhook.active || self.may_call(cx, &view.webhook).await? {
+            return Ok(view);
         }
-        WebhookView { webhook: Arc::new(Webhook { active: false, ..Webhook::clone(&view.webhook) }), ..view }
+        Ok(WebhookView { webhook: Arc::new(Webhook { active: false, ..Webhook::clone(&view.webhook) }), ..view })
     }
 
     /// Like [`Service::call_webhook`], within the deadline of a caller who waits for the result.
@@ -227,7 +225,7 @@ impl Service {
             return Err(Failure::NotFound("change"));
         }
         let stretch = self.read_batch(cx, after, &scope_of(webhook), 1).await?;
-        let stretch = stretch.map_err(|_| self.changes_gone(std::iter::once(group)))?;
+        let Ok(stretch) = stretch else { return Err(self.changes_gone(cx, vec![group]).await) };
         Ok(stretch.items.into_iter().next())
     }
 
@@ -241,6 +239,14 @@ impl Service {
         let sent = self.call_webhook_until(cx, webhook, &name, body).await;
         Ok(Replayed::sent(name, sent.status, sent.error))
     }
+}
+
+/// Whether a webhook with this owner may be called. The owner must have the role that it was created with, and must not have ended all
+/// access to the account since the webhook was last changed: an attacker may have changed it.
+pub(super) fn allows_calls(owner: Option<&Account>, webhook: &Webhook) -> bool {
+    let least = if webhook.all_events { Role::Operator } else { Role::Coordinator };
+    let stands = |ended: Timestamp| ended == Timestamp(0) || ended < webhook.set_at.max(webhook.created_at);
+    owner.is_none_or(|account| account.role >= least && stands(account.access_ended_at))
 }
 
 /// The changes that a webhook gets.

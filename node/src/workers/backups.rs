@@ -1,27 +1,29 @@
 //! Makes full backups when they are due or requested, and extends the newest one with later log entries. This runs on the leader of the
-//! catalog, which has all groups. A slow or unreachable target delays nothing else: the backup falls behind, and an error is logged.
+//! catalog, which reads the groups of other shards from their holders. A slow or unreachable target delays nothing else: the backup falls
+//! behind, and an error is logged.
 //!
 //! After each round the catalog records how far the backup is, and every node keeps its log from there on.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::convert::Infallible;
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use boxoffice_api::backend::Context;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::backups::{BackupCommand, BackupNote, BackupStatus, FAILURE_BYTES_MAX};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::{BackupId, EventId, MediaHash};
-use boxoffice_ledger::seats::Stubs;
+use boxoffice_ledger::queue::unpack;
+use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::stamp::is_ahead;
 use futures::FutureExt;
 
-use super::join_lists::{queues, tree_of};
-use super::{leads_catalog, write};
+use super::{context, leads_catalog, write};
 use crate::backup::archive::StoredFiles;
 use crate::backup::chain::{Chain, Cut, Reading};
 use crate::backup::format::name;
@@ -29,7 +31,7 @@ use crate::backup::reading;
 use crate::backup::restore::format_time;
 use crate::backup::target::Target;
 use crate::backup::{self, chain, disk, lists, location, media};
-use crate::service::{Service, clip};
+use crate::service::{Service, blocking_messages, clip, linearizable};
 
 /// How often to check whether something is due.
 const LOOK: Duration = Duration::from_millis(500);
@@ -41,6 +43,9 @@ const RETRY: Duration = Duration::from_secs(30);
 const LIST_TRIES: u32 = 5;
 const LIST_PAUSE: Duration = Duration::from_secs(5);
 
+/// How long another shard may take to send an archive file.
+const FILE_TIME: Duration = Duration::from_secs(60);
+
 /// State of the worker while this node leads.
 #[derive(Default)]
 struct LeaderState {
@@ -51,10 +56,17 @@ struct LeaderState {
     /// The existing backup cannot be extended, so a full one is needed.
     is_broken: bool,
     images: HashSet<MediaHash>,
-    archive_files: StoredFiles,
+    archive_files: ArchiveFiles,
     /// The full backup that is being made.
     making: Option<BackupId>,
     next: Option<Instant>,
+}
+
+/// The archive files in the target, and those that each group has listed.
+#[derive(Default)]
+struct ArchiveFiles {
+    stored: StoredFiles,
+    listed: BTreeMap<GroupId, Vec<ListedFile>>,
 }
 
 pub async fn run(service: Arc<Service>) {
@@ -154,7 +166,7 @@ fn reset_status(service: &Service) {
 }
 
 impl LeaderState {
-    async fn round(&mut self, service: &Service, asked: Option<BackupId>) -> anyhow::Result<()> {
+    async fn round(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
         if self.target.is_none() {
             let (config, data_dir) = (service.backups.config.clone(), service.backups.data_dir.clone());
             let cluster_id = service.about_backups()?.cluster_id;
@@ -208,7 +220,7 @@ impl LeaderState {
         }
     }
 
-    async fn make(&mut self, service: &Service, asked: Option<BackupId>) -> anyhow::Result<()> {
+    async fn make(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
         let (begun, began_at) = (Instant::now(), service.clock());
         let backup = match asked {
@@ -230,13 +242,17 @@ impl LeaderState {
         Ok(())
     }
 
-    async fn try_make(&mut self, service: &Service, backup: BackupId) -> anyhow::Result<()> {
+    async fn try_make(&mut self, service: &Arc<Service>, backup: BackupId) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
         let previous = self.chain.take().filter(|chain| !is_ahead(chain.until_us(), service.clock().0));
         // Delete what an interrupted attempt has left.
         target.remove(backup).await?;
         // Keep the whole log until the backup is complete, so that it has the entries after each snapshot.
         service.groups.values().for_each(|group| group.keep_entries_after(Some(0)));
+        if service.counts.all().any(|group| !service.has_group(group)) {
+            let nothing = CatalogCommand::BackupStatus(BackupCommand::Shipped(Vec::new()));
+            write::<CatalogLedger>(service, CATALOG, &nothing).await.map_err(|_| anyhow::anyhow!("the catalog has no quorum"))?;
+        }
         let cut = service.cut_for_backup().await?;
         let config = &service.backups.config;
         let reading = Reading { standing: Arc::clone(&service.backups.standing), mib_per_second: config.mib_per_second };
@@ -246,8 +262,8 @@ impl LeaderState {
             begun = begin => begun?,
             never = extend(service, target, previous, &mut self.archive_files) => match never {},
         };
-        self.archive_files = intact;
-        let missing = add_lists(service, target, backup).await;
+        self.archive_files.stored = intact;
+        let missing = add_lists(service, target, backup).await?;
         let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
         add_images(service, target, &mut self.images).await?;
         (self.chain, self.is_broken, self.has_looked) = (Some(made), false, true);
@@ -258,7 +274,7 @@ impl LeaderState {
         forget_old(target, backup, config.keep as usize).await
     }
 
-    async fn add(&mut self, service: &Service) -> anyhow::Result<()> {
+    async fn add(&mut self, service: &Arc<Service>) -> anyhow::Result<()> {
         let (Some(target), Some(chain)) = (&self.target, &mut self.chain) else { return Ok(()) };
         let cut = cut_with_files(service, target, &mut self.archive_files).await?;
         chain.add(target, &cut).await?;
@@ -295,7 +311,7 @@ impl LeaderState {
 }
 
 /// Extends the previous backup for as long as the next one is not complete, so that no more than the configured time can be lost.
-async fn extend(service: &Service, target: &Target, previous: Option<Chain>, files: &mut StoredFiles) -> Infallible {
+async fn extend(service: &Arc<Service>, target: &Target, previous: Option<Chain>, files: &mut ArchiveFiles) -> Infallible {
     if let Some(mut chain) = previous {
         loop {
             tokio::time::sleep(ship_after(service)).await;
@@ -316,19 +332,32 @@ async fn extend(service: &Service, target: &Target, previous: Option<Chain>, fil
 
 /// Cuts the log, and copies the archive files that are listed up to there. A file that no node can read does not stop the backups of all
 /// other events: the alert about it is raised, and it is copied once it is repaired.
-async fn cut_with_files(service: &Service, target: &Target, stored: &mut StoredFiles) -> anyhow::Result<Cut> {
+async fn cut_with_files(service: &Arc<Service>, target: &Target, files: &mut ArchiveFiles) -> anyhow::Result<Cut> {
     let cut = service.cut_for_backup().await?;
     #[cfg(feature = "crash-points")]
     if boxoffice_raft::planted::has("backup-log-before-files") {
         return Ok(cut);
     }
-    add_archive_files(service, target, stored).await?;
+    add_archive_files(service, target, files).await?;
     Ok(cut)
 }
 
-async fn add_archive_files(service: &Service, target: &Target, stored: &mut StoredFiles) -> anyhow::Result<()> {
-    let (stubs, get) = (service.all_stubs(), |listed| async move { service.archive_file(listed).await.ok() }.boxed());
-    let missing = stored.add(target, &mut stubs.iter().flat_map(Stubs::files), &get).await?;
+async fn add_archive_files(service: &Service, target: &Target, files: &mut ArchiveFiles) -> anyhow::Result<()> {
+    for group in service.counts.event_groups() {
+        let known = files.listed.entry(group).or_default();
+        let new = service.ask(linearizable(context()), group).archive_files(known.len()).await.map_err(|_| no_quorum(group))?.value;
+        if !new.is_empty() {
+            *known = new;
+        }
+    }
+    let get = |listed: ListedFile| {
+        async move {
+            let cx = Context { deadline: (Instant::now() + FILE_TIME), ..context() };
+            Some(Vec::from(service.ask_event(cx, listed.event).archive_file(listed).await.ok()?.value).into())
+        }
+        .boxed()
+    };
+    let missing = files.stored.add(target, &mut files.listed.values().flatten().copied(), &get).await?;
     if let Some(first) = missing.iter().find(|listed| listed.is_needed) {
         tracing::warn!(missing = missing.len(), event = %first.event, "archive files missing on this node and in the backup");
     }
@@ -353,38 +382,43 @@ async fn record_result(service: &Service, note: BackupNote) {
 }
 
 /// Adds the join lists of queues. Later joins are in the log. Returns an event whose list could not be added although people still need it.
-async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> Option<EventId> {
-    let mut missing = None;
-    for (group, event) in queues(service).into_iter().filter(|(_, event)| service.keeps_list(*event)) {
+async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> anyhow::Result<Option<EventId>> {
+    let (mut queues, mut missing) = (Vec::new(), None);
+    for group in service.counts.event_groups() {
+        queues.extend(service.ask(linearizable(context()), group).queues().await.map_err(|_| no_quorum(group))?.value);
+    }
+    for (event, is_needed) in queues {
         let mut tries = 0;
-        while let Err(error) = add_list(service, target, backup, group, event).await {
+        while let Err(error) = add_list(service, target, backup, event).await {
             tries += 1;
             if tries == LIST_TRIES {
                 tracing::error!(%event, "join list missing in the backup: {error:#}");
-                // If no node has the whole list, another backup would not help.
-                if !service.is_over(event) && !service.lists().get(event).has_lost_tiles() {
-                    missing = Some(event);
-                }
+                missing = missing.or(is_needed.then_some(event));
                 break;
             }
-            // After its start, this node may still be fetching the list from others.
+            // After its start, a node may still be fetching the list from others.
             tokio::time::sleep(LIST_PAUSE).await;
         }
     }
-    missing
+    Ok(missing)
 }
 
-async fn add_list(service: &Service, target: &Target, backup: BackupId, group: GroupId, event: EventId) -> anyhow::Result<()> {
-    let Some(tree) = tree_of(service, group, event).await else { return Ok(()) };
-    let (list, count) = (service.lists().get(event), tree.count());
-    let read = move |tile| list.tile(tile, count);
+async fn add_list(service: &Service, target: &Target, backup: BackupId, event: EventId) -> anyhow::Result<()> {
+    let list =
+        service.ask_event(linearizable(context()), event).join_list(event).await.map_err(|_| no_quorum(service.event_group(event)))?;
+    let (Some(tree), mut tiles) = (list.head, blocking_messages(list.more)) else { return Ok(()) };
+    let read = move |_| Ok(tiles.next().transpose()?.and_then(|tile| unpack(&tile)).unwrap_or_default());
     lists::add(target, backup, event, tree, service.backups.config.mib_per_second, read).await
+}
+
+fn no_quorum(group: GroupId) -> anyhow::Error {
+    anyhow::anyhow!("{group} has no quorum")
 }
 
 async fn add_images(service: &Service, target: &Target, known: &mut HashSet<MediaHash>) -> anyhow::Result<()> {
     #[cfg(feature = "crash-points")]
     if boxoffice_raft::planted::has("backup-log-before-files") {
-        add_archive_files(service, target, &mut StoredFiles::default()).await?;
+        add_archive_files(service, target, &mut ArchiveFiles::default()).await?;
     }
     let images = service.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
     let get = |image| async move { service.media.stored_file(image).await.ok().flatten() }.boxed();

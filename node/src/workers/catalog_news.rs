@@ -5,20 +5,18 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Context, Freshness};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Event};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::outcome::AccountOutcome;
-use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_ledger::webhooks::{Webhook, WebhookCommand};
 
 use super::{PAUSE, context, leads_catalog, wait_for_work, write};
 use crate::new_id::request;
-use crate::service::Service;
+use crate::service::{Service, linearizable};
 
 /// Minimum time between two notices about the same event, so that a coordinator who edits it several times causes few e-mails.
 const QUIET: Duration = Duration::from_secs(600);
@@ -79,7 +77,8 @@ async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
 }
 
 async fn tell(service: &Service, event: &Event, known_start: Timestamp) -> Option<()> {
-    wait_for_deliveries(service, event.id).await?;
+    // A buyer whose ticket arrives in their group after the change would get no notice of it.
+    service.ask_event(linearizable(context()), event.id).await_deliveries().await.ok()?;
     let request = request(b"boxoffice 2026 event changed", event.id.0, &event.news.to_le_bytes());
     for group in service.counts.user_groups() {
         let command = AccountCommand::EventChanged { request, event: event.id, known_start, starts_at: event.starts_at };
@@ -87,20 +86,4 @@ async fn tell(service: &Service, event: &Event, known_start: Timestamp) -> Optio
     }
     let told = CatalogCommand::Told { event: event.id, news: event.news };
     write::<CatalogLedger>(service, CATALOG, &told).await.ok().map(drop)
-}
-
-/// Waits until the tickets sold so far have reached their buyers' groups. A buyer whose ticket arrives there after the change would get no
-/// notice of it.
-async fn wait_for_deliveries(service: &Service, event: EventId) -> Option<()> {
-    let cx = Context { freshness: Freshness::Linearizable, ..context() };
-    let seats = service.seats(event).ok()?;
-    let sold = service.read(cx, seats, |ledger| ledger.outbox().cursors().collect::<Vec<_>>()).await.ok()?.value;
-    let are_there = |ledger: &SeatLedger| sold.iter().all(|(target, _, last)| ledger.outbox().acknowledged(*target) >= *last);
-    while !are_there(&seats.read()) {
-        if Instant::now() > cx.deadline {
-            return None;
-        }
-        tokio::time::sleep(PAUSE).await;
-    }
-    Some(())
 }

@@ -25,9 +25,6 @@ const MISSES_MAX: u32 = 6;
 /// How long a node may take to send a tile.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Pause while a list gets the people of the last entries.
-const MOMENT: Duration = Duration::from_millis(10);
-
 pub async fn run(service: Arc<Service>) {
     tokio::join!(write(&service), complete_all(&service));
 }
@@ -76,26 +73,13 @@ async fn complete_all(service: &Service) {
 }
 
 /// The events that have a queue, each with its group.
-pub fn queues(service: &Service) -> Vec<(GroupId, EventId)> {
+fn queues(service: &Service) -> Vec<(GroupId, EventId)> {
     let mut all = Vec::new();
     for (&group, replica) in &service.events {
         let ledger = replica.read();
         all.extend(ledger.events().filter(|sale| sale.queue().is_some()).map(|sale| (group, sale.id())));
     }
     all
-}
-
-/// The tree over a join list. Once this returns, this node's list has the same people: it gets them a moment after the ledger.
-pub async fn tree_of(service: &Service, group: GroupId, event: EventId) -> Option<Tree> {
-    let replica = service.events.get(&group)?;
-    let (tree, index) = {
-        let ledger = replica.read();
-        (ledger.event(event)?.queue()?.list().clone(), replica.index())
-    };
-    while !replica.has_published(index) {
-        tokio::time::sleep(MOMENT).await;
-    }
-    Some(tree)
 }
 
 /// Completes a list. Once the sale is over, its memory is freed, and later the file is deleted. Returns whether nothing is left to do.
@@ -112,7 +96,7 @@ async fn complete_list(
         blocking(move || lists.remove(event)).await?;
         return Ok(true);
     }
-    let Some(tree) = tree_of(service, group, event).await else { return Ok(false) };
+    let Some(tree) = service.tree_of(group, event).await else { return Ok(false) };
     let list = lists.open(group, event, tree.count());
     if !list.is_verified() {
         complete(service, event, &list, tree, misses).await?;
@@ -147,7 +131,7 @@ async fn complete(service: &Service, event: EventId, list: &Arc<JoinList>, tree:
 /// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that were asked have responded.
 async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &Arc<Tree>, wrong: &mut BTreeSet<u64>) -> io::Result<bool> {
     let (peers, mut have_responded) = (service.raft.blob_peers(), true);
-    for peer in peers.others() {
+    for peer in service.other_replicas(service.event_group(event)) {
         for tile in wrong.clone() {
             let Ok(found) = peers.read(peer, tile_name(event, tile), 0, TIMEOUT).await else {
                 // It would not respond for the other tiles either, and each takes as long.

@@ -60,10 +60,10 @@ pub fn start(service: &Arc<Service>, links: tokio::sync::mpsc::Receiver<LinkRequ
     workers.spawn(first_admin::run(Arc::clone(service)));
     workers.spawn(certificates::watch(Arc::clone(&service.certificates)));
     workers.spawn(links::run(Arc::clone(service), links));
-    for group in service.followable_groups() {
+    for group in service.followable_groups().filter(|group| service.has_group(*group)) {
         workers.spawn(webhooks::run(Arc::clone(service), group));
     }
-    for group in service.counts.user_groups() {
+    for &group in service.users.keys() {
         workers.spawn(emails::run(Arc::clone(service), group));
         workers.spawn(erasures::resume(Arc::clone(service), group));
         workers.spawn(erasures::erase_guests(Arc::clone(service), group));
@@ -84,13 +84,13 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     workers.spawn(views::run(Arc::clone(service)));
     workers.spawn(join_lists::run(Arc::clone(service)));
     workers.spawn(archive_files::run(Arc::clone(service)));
-    for group in service.counts.user_groups() {
+    for &group in service.users.keys() {
         workers.spawn(guests::run(Arc::clone(service), group));
         for mail in [Mail::Transactional, Mail::Bulk] {
             workers.spawn(notices::run(Arc::clone(service), group, mail));
         }
     }
-    for group in service.counts.event_groups() {
+    for &group in service.events.keys() {
         workers.spawn(outbox::run(Arc::clone(service), group));
         workers.spawn(payments::run(Arc::clone(service), group));
         workers.spawn(summaries::run(Arc::clone(service), group));

@@ -1,25 +1,27 @@
-//! Copies all archive files to a node that joins, before it may vote. So every voter has had every file, however often nodes are replaced.
+//! Copies the archive files of its groups to a node that joins, before it may vote. So every voter has had every file, however often
+//! nodes are replaced.
 //!
-//! The node is a learner of all groups by then. A `Fence` in each event group separates the files: those that are listed before it are
+//! The node is a learner of all its groups by then. A `Fence` in each event group separates the files: those that are listed before it are
 //! copied here, and those after it were written with the node among the replicas.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use boxoffice_api::backend::Context;
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::command::{ArchiveCommand, SeatCommand};
-use boxoffice_ledger::seats::{ListedFile, SeatLedger, Stubs};
+use boxoffice_ledger::seats::{ListedFile, SeatLedger};
 use futures::{StreamExt, stream};
 
 use super::{context, write};
-use crate::archive::Unreadable;
-use crate::service::Service;
+use crate::service::{Service, linearizable};
 
 /// Files per call, so that other changes of the members get their turn.
 const FILES_PER_CALL: usize = 256;
 const AT_ONCE: usize = 8;
-/// How long a node may take to fetch and store a file.
-const TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a holder may take to fetch a file and to let the node store it.
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 /// The files that each joining node still needs. A new leader starts over; a node does not fetch what it has.
 #[derive(Default)]
@@ -33,7 +35,7 @@ impl NewReplicas {
     pub async fn copy_files(&mut self, service: &Service, node: NodeId) -> Result<(), String> {
         let mut left = match self.0.remove(&node) {
             Some(left) => left,
-            None => fence(service).await?,
+            None => fence(service, node).await?,
         };
         #[cfg(feature = "crash-points")]
         left.retain(|_| !boxoffice_raft::planted::has("votes-without-archive"));
@@ -54,21 +56,18 @@ impl NewReplicas {
 }
 
 /// Returns the files that were listed up to the fences.
-async fn fence(service: &Service) -> Result<Vec<ListedFile>, String> {
-    for &group in service.events.keys() {
+async fn fence(service: &Service, node: NodeId) -> Result<Vec<ListedFile>, String> {
+    let (shard, mut files) = (service.catalog.read().members().get(node.0).map(|member| Shard::from_pair(member.shard)), Vec::new());
+    for group in service.counts.event_groups().filter(|group| shard.is_some_and(|shard| shard.holds(*group))).collect::<Vec<_>>() {
         let no_quorum = |_| format!("{group} has no quorum");
         write::<SeatLedger>(service, group, &SeatCommand::Archive(ArchiveCommand::Fence)).await.map_err(no_quorum)?;
-        service.barrier(context(), group).await.map_err(no_quorum)?;
+        files.extend(service.ask(linearizable(context()), group).archive_files(0).await.map_err(no_quorum)?.value);
     }
-    Ok(service.all_stubs().iter().flat_map(Stubs::files).collect())
+    Ok(files)
 }
 
 /// Whether there is nothing left to do for a file.
 async fn copy(service: &Service, node: NodeId, listed: ListedFile) -> bool {
-    match service.archive_file(listed).await {
-        Ok(_) => service.archive.copy_to(node, listed.id, TIMEOUT).await,
-        // No node takes this file with it when it leaves.
-        Err(Unreadable::Lost) => true,
-        Err(Unreadable::NoResponse) => false,
-    }
+    let cx = Context { deadline: Instant::now() + TIMEOUT, ..context() };
+    service.ask_event(cx, listed.event).copy_file(listed, node.0).await.is_ok_and(|done| done.value)
 }

@@ -11,10 +11,11 @@ use std::time::{Duration, Instant};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
-use boxoffice_ledger::ids::RefundId;
+use boxoffice_ledger::ids::{EventId, OrderId, RefundId};
+use futures::future::join_all;
 use futures::{StreamExt, stream};
 
-use super::{PAUSE, leads_catalog, write};
+use super::{PAUSE, context, leads_catalog, write};
 use crate::payment::NoResponse;
 use crate::payment::events::ProviderEvent;
 use crate::service::{Later, Service};
@@ -112,13 +113,19 @@ impl Follower {
     }
 
     async fn poll_refund(&mut self, service: &Service) {
-        let first_from = |from| {
-            let firsts = service.events.values().filter_map(|seats| seats.read().pending_refunds(from, 1).pop());
-            firsts.min_by_key(|open| open.refund.id)
-        };
-        let Some(open) = first_from(self.next_refund).or_else(|| first_from(RefundId(0))) else { return };
-        self.next_refund = RefundId(open.refund.id.0.wrapping_add(1));
+        let mut first = first_pending(service, self.next_refund).await;
+        if first.is_none() && std::mem::replace(&mut self.next_refund, RefundId(0)) != RefundId(0) {
+            first = first_pending(service, RefundId(0)).await;
+        }
+        let Some((refund, event, order, reference)) = first else { return };
+        self.next_refund = RefundId(refund.0.wrapping_add(1));
         // After a failure, it has another turn.
-        let _ = service.sync_refunds(open.event, open.order, &open.reference).await;
+        let _ = service.sync_refunds(event, order, &reference).await;
     }
+}
+
+/// The first refund from this one on that is pending at the provider, in the groups that respond.
+async fn first_pending(service: &Service, from: RefundId) -> Option<(RefundId, EventId, OrderId, String)> {
+    let firsts = join_all(service.counts.event_groups().map(|group| service.ask(context(), group).pending_refund(from))).await;
+    firsts.into_iter().filter_map(|first| first.ok()?.value).min()
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, SaleAction, SeatCommand};
+use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, SaleAction, SaleSummary, SeatCommand};
 use boxoffice_ledger::ids::{EventId, Request, RequestId};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -13,13 +13,13 @@ use boxoffice_ledger::states::SaleState;
 use futures::{StreamExt, stream};
 
 use super::{PAUSE, context, leads_catalog, wait_for_work, write};
-use crate::replica::Replica;
-use crate::service::{Service, is_imported};
+use crate::service::{Service, is_imported, linearizable};
 
 /// Events that are set up concurrently.
 const AT_ONCE: usize = 128;
 /// Events that are read from the catalog at a time.
 const ROUND: usize = 1_024;
+const NO_QUORUM: &str = "its group has no quorum";
 
 pub async fn run(service: Arc<Service>) {
     loop {
@@ -61,29 +61,30 @@ async fn provision_or_warn(service: &Service, event: Event) -> bool {
 }
 
 async fn provision(service: &Service, event: &Event) -> Result<(), &'static str> {
-    let group = service.event_group(event.id);
-    let replica = service.events.get(&group).ok_or("no such group")?;
-    service.barrier(context(), group).await.map_err(|_| "its group has no quorum")?;
     if !event.provisioned {
-        create_sale(service, event, replica).await?;
+        create_sale(service, event).await?;
     }
     if event.terms.version > 0 {
         send(service, event, SeatCommand::SetTerms { event: event.id, terms: event.terms.clone(), start: event.expected_start() }).await?;
     }
-    let done = CatalogCommand::Provisioned { event: event.id, terms: event.terms.version };
+    let done = CatalogCommand::Provisioned { event: event.id, terms: event.terms.version, summary: summary(service, event).await? };
     write::<CatalogLedger>(service, CATALOG, &done).await.map(drop).map_err(|_| "the catalog has no quorum")
 }
 
-async fn create_sale(service: &Service, event: &Event, replica: &Replica<SeatLedger>) -> Result<(), &'static str> {
-    if !replica.read().has_plan(event.plan) {
+async fn summary(service: &Service, event: &Event) -> Result<Option<SaleSummary>, &'static str> {
+    let sale = service.ask_event(linearizable(context()), event.id).sale(event.id).await.map_err(|_| NO_QUORUM)?;
+    Ok(sale.value.map(|sale| sale.summary))
+}
+
+async fn create_sale(service: &Service, event: &Event) -> Result<(), &'static str> {
+    if !service.ask_event(linearizable(context()), event.id).plan_exists(event.plan).await.map_err(|_| NO_QUORUM)?.value {
         let bytes = service.catalog.read().plan_bytes(event.plan).ok_or("the catalog does not have its plan")?;
         for chunk in crate::service::chunks(event.plan, &bytes) {
             send(service, event, SeatCommand::PlanChunk(chunk)).await?;
         }
     }
     send(service, event, SeatCommand::CreateEvent { event: event.id, plan: event.plan, terms: event.terms.clone() }).await?;
-    let is_unopened = replica.read().event(event.id).is_none_or(|sale| sale.state() == SaleState::Published);
-    if is_unopened && !event.terms.opens_by_hand {
+    if !event.terms.opens_by_hand && summary(service, event).await?.is_none_or(|sale| sale.state == SaleState::Published) {
         let request = Request { id: RequestId(event.id.0), fingerprint: 0 };
         send(service, event, SeatCommand::SetSale { request, event: event.id, action: SaleAction::Open }).await?;
     }
@@ -92,7 +93,7 @@ async fn create_sale(service: &Service, event: &Event, replica: &Replica<SeatLed
 
 async fn send(service: &Service, event: &Event, command: SeatCommand) -> Result<(), &'static str> {
     let written = write::<SeatLedger>(service, service.event_group(event.id), &command).await;
-    match written.map_err(|_| "its group has no quorum")?.outcome {
+    match written.map_err(|_| NO_QUORUM)?.outcome {
         // The sale is open already, or its coordinator has changed its state since.
         SeatOutcome::Rejected(Rejection::SaleMove { .. }) => Ok(()),
         SeatOutcome::Rejected(_) => Err("its group refused it"),

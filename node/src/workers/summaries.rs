@@ -1,4 +1,4 @@
-//! Copies sales figures from an event group to the catalog, which sorts lists by them. At most one entry per second and group, not per
+//! Copies sales figures from an event group to the catalog, for the lists of all nodes. At most one entry per second and group, not per
 //! event.
 
 use std::collections::BTreeSet;
@@ -16,8 +16,8 @@ use crate::service::Service;
 
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Events per entry; the others wait for the next second.
-const EVENTS_MAX: usize = 500;
+/// An entry takes no more events from this size on; the others wait for the next second.
+const FULL_BYTES: usize = 48 * 1024;
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut owed: BTreeSet<EventId> = BTreeSet::new();
@@ -36,15 +36,17 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             owed.extend(replica.read().events().map(|sale| sale.id()));
             led = true;
         }
-        let batch: Vec<EventId> = owed.iter().copied().take(EVENTS_MAX).collect();
-        if batch.is_empty() {
-            continue;
+        let (mut lines, mut batch, mut bytes) = (Vec::new(), Vec::new(), 0);
+        for &event in &owed {
+            let line = replica.read().summary(event);
+            bytes += line.as_ref().map_or(0, minicbor::len);
+            lines.extend(line);
+            batch.push(event);
+            if bytes >= FULL_BYTES {
+                break;
+            }
         }
-        let lines = {
-            let ledger = replica.read();
-            batch.iter().filter_map(|id| ledger.event(*id).map(|sale| sale.summary())).collect()
-        };
-        if write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Summaries(lines)).await.is_ok() {
+        if lines.is_empty() || write::<CatalogLedger>(&service, CATALOG, &CatalogCommand::Summaries(lines)).await.is_ok() {
             for id in batch {
                 owed.remove(&id);
             }

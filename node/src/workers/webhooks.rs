@@ -65,18 +65,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// The webhooks that may be called now, with their cursors.
+/// The active webhooks whose next try is due, with their cursors.
 fn due(service: &Service, group: GroupId) -> Vec<(Arc<Webhook>, Arc<WebhookCursor>)> {
-    let now = service.clock();
-    let mut due: Vec<_> = {
-        let catalog = service.catalog.read();
-        let hooks = catalog.webhooks();
-        let cursor = |hook: &Arc<Webhook>| Some((Arc::clone(hook), Arc::clone(hooks.cursor(hook.id, group.0)?)));
-        hooks.all().filter(|hook| hook.active).filter_map(cursor).filter(|(_, cursor)| is_due(cursor.next_try, now)).collect()
-    };
-    // Do this after the lock on the catalog is released: a thread that locks accounts before the catalog would cause a deadlock.
-    due.retain(|(hook, _)| service.may_call(hook));
-    due
+    let (catalog, now) = (service.catalog.read(), service.clock());
+    let hooks = catalog.webhooks();
+    let cursor = |hook: &Arc<Webhook>| Some((Arc::clone(hook), Arc::clone(hooks.cursor(hook.id, group.0)?)));
+    hooks.all().filter(|hook| hook.active).filter_map(cursor).filter(|(_, cursor)| is_due(cursor.next_try, now)).collect()
 }
 
 /// Whether a retry is due. A time beyond the longest pause was recorded while clocks were ahead, so it is due, too.
@@ -100,6 +94,9 @@ struct SendResult {
 
 impl Dispatcher {
     async fn run(self, start: ChangeId) {
+        if self.service.may_call(context(), &self.webhook).await != Ok(true) {
+            return tokio::time::sleep(PAUSE).await;
+        }
         let stretch = self.service.read_batch(context(), start, &scope_of(&self.webhook), DELIVERIES_MAX).await;
         match stretch {
             Ok(Ok(stretch)) if stretch.items.is_empty() => {

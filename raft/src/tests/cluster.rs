@@ -160,7 +160,7 @@ pub fn book(members: &[u64], removed: &[u64]) -> AddressBook {
         revision: members.len() as u64 + 10 * removed.len() as u64,
         members,
         removed: removed.iter().copied().map(NodeId).collect(),
-        level: 0,
+        ..AddressBook::default()
     }
 }
 
@@ -194,6 +194,8 @@ impl Cluster {
 
     pub fn options(&self, node: u64) -> RaftOptions {
         RaftOptions {
+            shard: Default::default(),
+            shards: Default::default(),
             cluster: cluster_name(),
             node: NodeId(node),
             data_dir: DATA_DIR.into(),

@@ -24,6 +24,8 @@ const GROUP: GroupId = GroupId(1);
 
 fn start(dir: &Path, shown: &Arc<Mutex<State>>) -> RaftNode {
     let options = RaftOptions {
+        shard: Default::default(),
+        shards: Default::default(),
         cluster: cluster_name(),
         node: NodeId(1),
         data_dir: dir.to_owned(),

@@ -22,14 +22,20 @@ fn ids(nodes: &[u64]) -> BTreeSet<NodeId> {
 }
 
 fn shape(voters: &[u64], members: &[u64]) -> TargetMembers {
-    TargetMembers { voters: ids(voters), members: ids(members) }
+    TargetMembers { from: Default::default(), voters: ids(voters), members: ids(members) }
+}
+
+/// One step from the membership that a node knows.
+async fn step(cluster: &Cluster, via: u64, group: u32, shape: &TargetMembers) -> Result<MembershipStep, MembershipError> {
+    let group = cluster.group(via, group);
+    group.change_members(&TargetMembers { from: group.status().membership, ..shape.clone() }).await
 }
 
 /// Repeats steps on a node until a group has the target members. Returns the steps.
 async fn change_members(cluster: &Cluster, via: u64, group: u32, shape: &TargetMembers) -> Vec<String> {
     let (begun, mut done) = (Instant::now(), Vec::new());
     loop {
-        match cluster.group(via, group).change_members(shape).await {
+        match step(cluster, via, group, shape).await {
             Ok(MembershipStep::Done { .. }) => return done,
             Ok(MembershipStep::Stepped(what)) => done.push(what),
             Ok(MembershipStep::Waiting(_)) | Err(_) => tokio::time::sleep(std::time::Duration::from_millis(20)).await,
@@ -51,7 +57,10 @@ async fn a_node_joins_by_snapshot_under_load_and_replaces_another() {
     writers.progress(60).await;
     eventually("the log to forget its beginning", || cluster.group(1, 0).status().purged_index > 20).await;
     cluster.join(4);
+    let outdated = TargetMembers { from: cluster.group(1, 0).status().membership, ..shape(&[1, 2, 3], &[1, 2, 3]) };
     change_members(&cluster, 1, 0, &shape(&[1, 2, 3], &[1, 2, 3, 4])).await;
+    let late = cluster.group(1, 0).change_members(&outdated).await;
+    assert!(matches!(late, Ok(MembershipStep::Waiting(_)) | Err(_)), "a paused reconciler removes no new replica: {late:?}");
     writers.progress(20).await;
     eventually("node 4 to learn", || voters(&cluster, 4, 0) == (ids(&[1, 2, 3]), ids(&[4]))).await;
     change_members(&cluster, 4, 0, &shape(&[1, 2, 4], &[1, 2, 3, 4])).await;
@@ -116,11 +125,11 @@ async fn leaders_and_dead_nodes_are_removed() {
     cluster.kill(dead);
     cluster.leader(0).await;
     let missing = shape(&[stays, dead, 9], &[stays, dead, 9]);
-    let refused = cluster.group(stays, 0).change_members(&missing).await;
+    let refused = step(&cluster, stays, 0, &missing).await;
     assert!(!matches!(refused, Ok(MembershipStep::Done { .. })), "{refused:?}");
-    let nobody = cluster.group(stays, 0).change_members(&shape(&[], &[stays])).await;
+    let nobody = step(&cluster, stays, 0, &shape(&[], &[stays])).await;
     assert!(matches!(nobody, Err(MembershipError::Failed(_) | MembershipError::NoLeader)), "{nobody:?}");
-    let strange = cluster.group(stays, 0).change_members(&shape(&[dead], &[stays, dead])).await;
+    let strange = step(&cluster, stays, 0, &shape(&[dead], &[stays, dead])).await;
     assert!(!matches!(strange, Ok(MembershipStep::Done { .. })), "a dead node alone: {strange:?}");
     cluster.add(stays, 0, 4).await.expect("the others decide on");
 }

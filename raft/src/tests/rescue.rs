@@ -33,7 +33,7 @@ fn options(dir: &Path) -> LogOptions {
 fn node(number: u64, written: &[(u64, u64)]) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     let env = Env::real();
-    Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), &*env.random).unwrap();
+    Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), Default::default(), &*env.random).unwrap();
     let log = Log::open(Arc::new(RealDisk), options(dir.path())).unwrap();
     let group = log.group(GROUP.0);
     for &(term, index) in written {
@@ -121,13 +121,16 @@ fn directories_of_two_clusters_or_without_an_owner_are_refused() {
     let other = tempfile::tempdir().unwrap();
     let name = boxoffice_cluster_config::ids::ClusterName("another".into());
     let env = Env::real();
-    Identity::claim(&env.disk, other.path(), &name, NodeId(2), &*env.random).unwrap();
+    Identity::claim(&env.disk, other.path(), &name, NodeId(2), Default::default(), &*env.random).unwrap();
     Log::open(Arc::new(RealDisk), options(other.path())).unwrap().close().unwrap();
     assert!(matches!(together(&[&one, &other]), Err(RescueError::OtherCluster { .. })));
     let namesakes = [1, 2].map(|number| {
         let dir = node(number, &[(1, 1)]);
         let founding = Founding { cluster_id: boxoffice_cluster_config::ids::ClusterId::from_random(number), directories: Vec::new() };
-        Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), &*env.random).unwrap().enter(founding).unwrap();
+        Identity::claim(&env.disk, dir.path(), &cluster_name(), NodeId(number), Default::default(), &*env.random)
+            .unwrap()
+            .enter(founding)
+            .unwrap();
         dir
     });
     assert!(matches!(together(&[&namesakes[0], &namesakes[1]]), Err(RescueError::OtherCluster { .. })));

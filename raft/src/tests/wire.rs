@@ -30,6 +30,8 @@ async fn three_nodes_talk_over_grpc() {
     let tuning = Tuning { snapshot_every_entries: 40, keep_entries: 10, chunk_bytes: 2000, ..quick() };
     let start = |node: u64, listen: Listen| {
         let options = RaftOptions {
+            shard: Default::default(),
+            shards: Default::default(),
             cluster: cluster_name(),
             node: NodeId(node),
             data_dir: dir.path().join(node.to_string()),

@@ -96,7 +96,7 @@ impl Peers for GrpcPeers {
         let mut links = self.links.write();
         let mut old = std::mem::take(&mut *links);
         for (node, address) in book.members.iter().filter(|(node, _)| **node != self.own) {
-            for lane in [Lane::Data, Lane::Heartbeat, Lane::Snapshot] {
+            for lane in [Lane::Data, Lane::Heartbeat, Lane::Snapshot, Lane::Calls] {
                 let kept = old.remove(&(*node, lane)).filter(|link| link.connector.address == *address);
                 links.insert((*node, lane), kept.unwrap_or_else(|| Arc::new(Link::new(self.connector(*node, address)))));
             }

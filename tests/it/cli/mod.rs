@@ -8,4 +8,5 @@ mod help;
 mod operators;
 mod queues;
 pub mod run;
+mod shards;
 mod snapshot;

@@ -36,9 +36,19 @@ const REQUESTS_MIN: usize = 5000;
 
 #[tokio::test]
 async fn a_node_responds_as_documented() {
+    check_node_1(Options { nodes: 1, ..Options::default() }).await;
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_node_that_holds_only_the_catalog_responds_as_documented() {
+    check_node_1(Options::with_catalog_apart()).await;
+}
+
+async fn check_node_1(options: Options) {
     let since = Instant::now();
     let seed = std::env::var("CONTRACT_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(SEED);
-    let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
+    let cluster = Cluster::start(options).expect("the cluster starts");
     let rules = Rules::new(served(&cluster).await);
     let mut talk = Talk::new(&rules);
     let mut script = Script::new(&mut talk, &cluster);
@@ -68,6 +78,8 @@ async fn a_node_responds_as_documented() {
     let mut probes = Probes { talk: &mut talk, maker, visitor, callers };
     let mut operations: Vec<&Operation> = rules.operations.iter().collect();
     operations.sort_by_key(|operation| LAST.iter().position(|last| operation.id == *last));
+    // With shards, nothing keeps a random request from taking away the node that this test talks to.
+    operations.retain(|operation| cluster.size() == 1 || !["removeMember", "drainMember"].contains(&operation.id.as_str()));
     for operation in operations {
         if operation.id == "rotateSigningKey" {
             // A rotation ends the callers' tokens, but not that of a session.

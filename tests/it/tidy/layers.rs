@@ -11,7 +11,7 @@ const API: &str = "
     check idempotency limits metrics pass password json
     auth change_message live page_cache queue_page state refusal
     endpoint extract response export assets authenticate page_response route shop client
-    exchange middleware fast_path shedding openapi router api server
+    exchange forward middleware fast_path shedding openapi router api server
 ";
 
 const LEDGER: &str = "
@@ -27,7 +27,7 @@ const RAFT: &str = "
     disk state_machine progress files log error synced types address_book
     codec env planted queue readers entries identity log_store snapshot time transport adapter
     data_dir merged_log peer_records history peers
-    blobs bootstrap core reverts rescue batcher digests install network read status
+    blobs calls bootstrap core reverts rescue batcher digests install network read status
     group housekeeping supervise balance membership handler node
 ";
 

@@ -8,7 +8,7 @@ const HOMES: [(&str, &[&str]); 20] = [
     ("axum", &["api/", "tests/"]),
     ("hyper", &["api/", "cli/sandbox/src"]),
     ("hyper_util", &["api/", "cli/sandbox/src", "raft/src/transport"]),
-    ("http_body_util", &["cli/sandbox/src", "api/src/middleware.rs"]),
+    ("http_body_util", &["cli/sandbox/src", "api/src/middleware.rs", "api/src/forward.rs"]),
     ("reqwest", &["api/", "tests/", "jepsen/", "cli/sandbox/", "node/src/payment", "node/src/webhooks", "node/src/beacon.rs"]),
     ("jsonwebtoken", &["api/"]),
     // JSON, too. But the output of commands for scripts is JSON: the CLI, the ready line of `dev`, the load generator.
@@ -21,7 +21,7 @@ const HOMES: [(&str, &[&str]); 20] = [
     ("x509_cert", &["tls/"]),
     ("rcgen", &["tls/"]),
     ("crc32c", &["raft/"]),
-    ("prost", &["ledger/", "raft/", "node/src/backup", "tests/it/traces.rs"]),
+    ("prost", &["ledger/", "raft/", "node/src/backup", "node/src/service/shards", "tests/it/traces.rs"]),
     ("opentelemetry", &["cli/src/traces"]),
     ("tantivy", &["search/"]),
     ("sled", &["node/src/archive"]),

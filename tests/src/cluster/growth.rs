@@ -51,8 +51,14 @@ impl Cluster {
 
     /// Invites, joins and starts a new node. Returns its number.
     pub fn add_node(&mut self) -> anyhow::Result<u64> {
+        self.add_node_in("1/1")
+    }
+
+    /// The same for a node of this shard.
+    pub fn add_node_in(&mut self, shard: &str) -> anyhow::Result<u64> {
         let node = self.make_room()?;
-        let invited = self.json(&["cluster", "add", "--peer", &self.peer_address(node), "--http", &self.url(node), "-o", "json"])?;
+        let (peer, http) = (self.peer_address(node), self.url(node));
+        let invited = self.json(&["cluster", "add", "--peer", &peer, "--http", &http, "--shard", shard, "-o", "json"])?;
         ensure!(invited["node"] == node, "expected an invitation for node {node}: {invited}");
         let token = self.node(node).folder.join("token");
         fs::write(&token, invited["token"].as_str().context("the invitation has no token")?)?;

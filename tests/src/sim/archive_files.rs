@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::{ArchiveId, EventId};
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_node::archive::files::{is_file, unpack};
@@ -66,11 +67,12 @@ pub async fn check_repair(world: &World) {
     }
 }
 
-/// Deletes or damages the listed files on some nodes. One node that is never lost keeps its own.
-pub fn lose_some(world: &World, rng: &Rng) {
-    let files = world.up().first().map(|node| listed(world, *node)).unwrap_or_default();
-    let last_victim = if world.options.may_lose_a_node() { 1 } else { world.options.nodes - 1 };
-    for node in (1..=last_victim).filter(|_| !files.is_empty() && rng.per_mille(700)) {
+/// Deletes or damages the listed files on some founders that hold a group. One node that is never lost keeps its own.
+pub fn lose_some(world: &World, rng: &Rng, group: GroupId) {
+    let files = world.up_with(group).first().map(|node| listed(world, *node)).unwrap_or_default();
+    let founders: Vec<u64> = world.holders(group).into_iter().filter(|node| *node <= world.options.nodes).collect();
+    let victims = if world.options.may_lose_a_node() { 1 } else { founders.len().saturating_sub(1) };
+    for node in founders.into_iter().take(victims).filter(|_| !files.is_empty() && rng.per_mille(700)) {
         let (disk, deletes) = (&world.disks[&node], rng.per_mille(500));
         for (id, _) in &files {
             world.lost_files.lock().insert((node, Some(*id)));

@@ -1,5 +1,6 @@
 //! Simulated clients. They hold, extend, release, buy and refund contested seats through any node, read seat maps and orders, and repeat
-//! requests with the same key. Some holds are sent through several nodes, and some of these copies are late.
+//! requests with the same key. Some holds are sent through several nodes, and some of these copies are late. There is no HTTP that could
+//! forward a request, so a client picks among the holders of its group.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,7 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    Backend, BackendResult, Caller, Context, Failure, Freshness, HoldInput, Payment, RefundInput, Revision, SaleRound, WriteContext,
+    Backend, BackendResult, Caller, Context, Failure, Freshness, HoldInput, Payment, RefundInput, Revision, SaleRound, TicketFilter,
+    WriteContext,
 };
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Choice, Role};
@@ -17,7 +19,9 @@ use boxoffice_ledger::plan::SeatIndex;
 use tokio::time::sleep;
 
 use super::clock::BEGIN_US;
+use super::guest;
 use super::history::{Done, History, Intent, Op, Refund};
+use super::options::Layout;
 use super::queue::{People, Queue};
 use super::rng::Rng;
 use super::stage::coordinator;
@@ -31,6 +35,8 @@ const SEATS_MAX: u64 = 3;
 const HOLDS_MAX: usize = 3;
 /// The maximum number of further copies of a hold.
 const COPIES_MAX: u64 = 3;
+/// More tickets than a client buys in a run.
+const TICKETS_MAX: usize = 1_000;
 
 pub struct Client {
     world: Arc<World>,
@@ -93,6 +99,11 @@ impl Client {
                 people.act(&self.world, &self.rng).await;
                 continue;
             }
+            if self.world.options.layout != Layout::Whole && self.rng.per_mille(150) {
+                self.read_tickets().await;
+                guest::visit(&self.world, &self.rng).await;
+                continue;
+            }
             match self.rng.below(100) {
                 0..40 => self.hold().await,
                 40..60 => self.finish().await,
@@ -144,8 +155,12 @@ impl Client {
             4 => Op::Extend(event, hold),
             _ => Op::Pay(event, hold),
         };
-        let is_release = matches!(op, Op::Release(..));
+        let (is_release, is_payment) = (matches!(op, Op::Release(..)), matches!(op, Op::Pay(..)));
         self.write(op).await;
+        if is_payment && self.world.options.layout != Layout::Whole {
+            // Its tickets are probably still on their way.
+            self.read_tickets().await;
+        }
         if is_release {
             // Seats are back, but a hold that was refused must stay refused.
             std::mem::take(&mut self.failed).iter().for_each(|intent| self.copy(intent));
@@ -175,7 +190,8 @@ impl Client {
 
     /// Reads a seat map. It must include every write that was acknowledged before.
     async fn read(&mut self) {
-        let Some((event, node)) = self.event().zip(self.rng.pick(&self.world.up())) else { return };
+        let Some(event) = self.event() else { return };
+        let Some(node) = any_holder(&self.world, &self.rng, event.slot()) else { return };
         let (asked_us, group) = (self.world.trace.now_us(), self.world.event_group(event).0);
         let known = self.history.acknowledged(group);
         let cx = context(&self.rng, Freshness::Linearizable);
@@ -190,13 +206,27 @@ impl Client {
         self.rounds.extend(read.value.round.map(|round| (event, round)));
     }
 
+    /// Lists its tickets, which takes a query to each event group of another shard. A complete list has every acknowledged order.
+    async fn read_tickets(&self) {
+        let (world, caller) = (&self.world, self.caller);
+        let Some(node) = self.rng.pick(&world.up_with(world.user_group(caller.user))) else { return };
+        let (cx, asked_us) = (context(&self.rng, Freshness::Linearizable), world.trace.now_us());
+        let read = world.read(node, |backend| async move { backend.tickets(cx, caller, TicketFilter::default(), TICKETS_MAX, None).await });
+        let Some(Ok(read)) = read.await else { return };
+        let is_listed = |order: &OrderId| read.value.page.items.iter().any(|view| view.ticket.order == *order);
+        let missing = self.history.valid_orders(caller.user, asked_us).into_iter().find(|order| !is_listed(order));
+        if let Some(order) = missing.filter(|_| read.value.complete) {
+            world.trace.violation("ticket_not_listed", format!("{order} was acknowledged, but node {node} lists none of its tickets"));
+        }
+    }
+
     /// Repeats an acknowledged request with the same key. The result must be the same, and another request with that key must fail.
     async fn repeat(&mut self) {
         let place = self.rng.below(self.acknowledged.len() as u64) as usize;
         let Some((mut intent, first)) = self.acknowledged.get(place).cloned() else { return };
         let is_other = self.rng.per_mille(200);
         intent.request.fingerprint += u64::from(is_other);
-        let Some(node) = self.rng.pick(&self.world.up()) else { return };
+        let Some(node) = any_holder(&self.world, &self.rng, intent.op.slot()) else { return };
         let second = attempt(&self.world, &self.rng, &intent, node).await;
         let wrong = |what: String| self.world.trace.violation("key_two_outcomes", format!("{intent:?} got {first:?}, then {what}"));
         match second {
@@ -207,10 +237,15 @@ impl Client {
     }
 }
 
+/// One of the running nodes that hold the events of a slot.
+pub fn any_holder(world: &World, rng: &Rng, slot: Slot) -> Option<u64> {
+    rng.pick(&world.up_with(world.counts().of_event_slot(slot.number())))
+}
+
 /// Reads the order that a hold became, as staff. It must exist, and have every refund that was acknowledged before. Returns whether a node
 /// responded with it.
 pub async fn read_order(world: &World, history: &History, rng: &Rng, hold: HoldId, order: OrderId) -> bool {
-    let Some(node) = rng.pick(&world.up()) else { return false };
+    let Some(node) = any_holder(world, rng, order.slot()) else { return false };
     let (cx, acknowledged) = (context(rng, Freshness::Linearizable), history.refunds(hold));
     match world.read(node, |backend| async move { backend.order(cx, coordinator(), order).await }).await {
         Some(Ok(read)) => {
@@ -279,7 +314,7 @@ pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> Back
 pub async fn settle(world: &World, history: &History, rng: &Rng, intent: &Intent, tries: u32) -> Option<Done> {
     let mut is_unknown = false;
     for _ in 0..tries {
-        let response = match rng.pick(&world.up()) {
+        let response = match any_holder(world, rng, intent.op.slot()) {
             Some(node) => attempt(world, rng, intent, node).await,
             None => Some(Err(Failure::NoQuorum(0))),
         };

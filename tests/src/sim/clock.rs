@@ -38,6 +38,12 @@ impl Clock {
         self.ahead_us.store(ahead_us, Relaxed);
         self.drift_us.store(drift_us, Relaxed);
     }
+
+    /// Sets the clock to a time, in microseconds since the Unix epoch, and ends its drift.
+    pub fn show(&self, now_us: u64) {
+        self.set(0, 0);
+        self.set(now_us as i64 - self.now_us() as i64, 0);
+    }
 }
 
 impl WallClock for Clock {

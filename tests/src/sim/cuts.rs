@@ -1,14 +1,18 @@
 //! A restore can end at any time, and the state at that time must be consistent: no delivery is acknowledged that has not arrived, and no
 //! ticket is in an account that was not issued.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use anyhow::Context;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_node::inspect::check::{self, Cut};
-use boxoffice_node::inspect::machines::Machines;
+use boxoffice_node::inspect::machines::{Machines, replay};
 use boxoffice_raft::data_dir::{DataDir, DataDirError, Until};
 
 use super::world::{Crash, DATA_DIR, World};
@@ -16,31 +20,35 @@ use super::world::{Crash, DATA_DIR, World};
 /// The maximum number of checked times per run. The latest ones are chosen.
 const MOMENTS_MAX: usize = 8;
 
-/// Stops a node, and replays its log up to several times around deliveries. The log reaches back only to the last snapshots.
+/// Stops one node of each shard, and replays their logs up to several times around deliveries. Logs reach back only to the last
+/// snapshots.
 ///
 /// Does nothing when all clocks were corrected: until each node has followed, which takes seconds, groups disagree about the time.
-pub fn check(world: &World, node: u64) {
+pub fn check(world: &World) {
     if world.options.all_ahead_h != 0 {
         return;
     }
-    world.crash(node, Crash::Kill);
-    world.disks[&node].restart();
-    let opened = DataDir::open_on(Arc::new(world.disks[&node].clone()), Path::new(DATA_DIR));
-    let found = opened.map_err(anyhow::Error::from).and_then(|dir| look(world, &dir));
-    if let Err(error) = found {
-        world.trace.violation("files_unreadable", format!("node {node}: {error:#}"));
+    let nodes: BTreeSet<u64> = world.groups().filter_map(|group| world.up_with(group).first().copied()).collect();
+    let dirs: anyhow::Result<Vec<DataDir>> = nodes.iter().map(|node| stop(world, *node)).collect();
+    if let Err(error) = dirs.and_then(|dirs| look(world, &dirs)) {
+        world.trace.violation("files_unreadable", format!("nodes {nodes:?}: {error:#}"));
     }
 }
 
-fn look(world: &World, dir: &DataDir) -> anyhow::Result<()> {
-    let counts = world.counts();
-    for at_us in moments(world, dir)? {
-        let machines = match Machines::replay(dir, counts, Until::Time(at_us), |_| ()) {
+fn stop(world: &World, node: u64) -> anyhow::Result<DataDir> {
+    world.crash(node, Crash::Kill);
+    world.disks[&node].restart();
+    Ok(DataDir::open_on(Arc::new(world.disks[&node].clone()), Path::new(DATA_DIR))?)
+}
+
+fn look(world: &World, dirs: &[DataDir]) -> anyhow::Result<()> {
+    for at_us in moments(world, dirs)? {
+        let machines = match replay_all(world, dirs, Until::Time(at_us)) {
             Ok(machines) => machines,
             Err(error) if matches!(error.downcast_ref(), Some(DataDirError::Gone { .. })) => return Ok(()),
             Err(error) => return Err(error),
         };
-        for group in check::all(&machines, counts, dir.node().0, Cut::Whole) {
+        for group in check::all(&machines, world.counts(), 0, Cut::Whole) {
             for broken in group.findings.iter().filter(|finding| finding.violated > 0) {
                 world.trace.violation("effect_without_cause", format!("at {at_us}, group {}: {:?}", group.group, broken.violations));
             }
@@ -49,11 +57,26 @@ fn look(world: &World, dir: &DataDir) -> anyhow::Result<()> {
     Ok(())
 }
 
+fn replay_all(world: &World, dirs: &[DataDir], until: Until) -> anyhow::Result<Machines> {
+    let mut machines = Machines { catalog: replay(dir_with(dirs, CATALOG)?, CATALOG, until)?, ..Machines::default() };
+    for group in world.counts().event_groups() {
+        machines.events.insert(group, replay(dir_with(dirs, group)?, group, until)?);
+    }
+    for group in world.counts().user_groups() {
+        machines.users.insert(group, replay(dir_with(dirs, group)?, group, until)?);
+    }
+    Ok(machines)
+}
+
+fn dir_with(dirs: &[DataDir], group: GroupId) -> anyhow::Result<&DataDir> {
+    dirs.iter().find(|dir| dir.groups().contains(&group)).with_context(|| format!("none has {group}"))
+}
+
 /// The times when deliveries were acknowledged, latest first. Empty if clocks were ahead, because wall time then does not give the order.
-fn moments(world: &World, dir: &DataDir) -> anyhow::Result<Vec<u64>> {
+fn moments(world: &World, dirs: &[DataDir]) -> anyhow::Result<Vec<u64>> {
     let mut moments = Vec::new();
     for group in world.counts().event_groups() {
-        let mut replay = dir.replay(group, Until::Committed)?;
+        let mut replay = dir_with(dirs, group)?.replay(group, Until::Committed)?;
         while let Some(step) = replay.step()? {
             if step.stamp.clock_us() != step.stamp.at_us {
                 return Ok(Vec::new());

@@ -31,10 +31,11 @@ impl Nemesis {
     /// Loses the data of a node. There are no other faults meanwhile, so that enough nodes know what it acknowledged.
     pub(super) async fn lose_data(&mut self) {
         self.end_current_faults().await;
-        let others_of = |node: u64| (1..=self.world.options.nodes).filter(move |other| *other != node).collect::<Vec<_>>();
         let Some(node) = self.rng.pick(&self.world.up()) else { return };
-        let (mut away, loss) = (others_of(node), self.rng.pick(&[Loss::Disk, Loss::OldCopy, Loss::RolledBack]).unwrap_or(Loss::Disk));
-        let knowing = away.split_off(away.len() / 2);
+        let loss = self.rng.pick(&[Loss::Disk, Loss::OldCopy, Loss::RolledBack]).unwrap_or(Loss::Disk);
+        let mut away: Vec<u64> = self.world.shard_mates(node).into_iter().filter(|other| *other != node).collect();
+        away.truncate(away.len() / 2);
+        let knowing: Vec<u64> = self.world.nodes().into_iter().filter(|other| *other != node && !away.contains(other)).collect();
         self.world.trace.log(|| format!("{loss:?} of node {node}; nodes down: {away:?}, nodes that know its data: {knowing:?}"));
         let old = self.copy(node, loss).await;
         let before = self.world.durable(node);

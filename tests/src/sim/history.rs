@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::SaleRound;
-use boxoffice_ledger::ids::{EventId, HoldId, OrderId, RefundId, Request, RequestId, UserId};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, RefundId, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::orders::Confirmation;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::plan::SeatIndex;
@@ -26,6 +26,16 @@ pub enum Op {
     Pay(EventId, HoldId),
     /// Refunds the order that a hold became.
     Refund(HoldId, OrderId, Refund),
+}
+
+impl Op {
+    /// The slot of the event that it concerns.
+    pub fn slot(&self) -> Slot {
+        match self {
+            Self::Hold(event, ..) | Self::Extend(event, _) | Self::Release(event, _) | Self::Pay(event, _) => event.slot(),
+            Self::Refund(_, order, _) => order.slot(),
+        }
+    }
 }
 
 /// Who refunds what.
@@ -140,6 +150,13 @@ impl History {
         let inner = self.inner.lock();
         let own = inner.holds.values().filter(|held| held.info.user == user);
         own.filter_map(|held| Some((held.info.hold, held.bought.as_ref()?.0.order))).collect()
+    }
+
+    /// The orders of a user whose tickets were certainly valid from `from_us` until now.
+    pub fn valid_orders(&self, user: UserId, from_us: u64) -> Vec<OrderId> {
+        let inner = self.inner.lock();
+        let own = inner.holds.values().filter(|held| held.info.user == user && held.surely_bought(from_us));
+        own.filter_map(|held| Some(held.bought.as_ref()?.0.order)).collect()
     }
 
     /// The refunds of a hold's order that were acknowledged so far.

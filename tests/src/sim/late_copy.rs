@@ -22,8 +22,8 @@ pub async fn run(world: &World) -> Option<()> {
     let rng = Rng::new(world.options.seed, "late copy");
     let event = *timeout(STAGE_MAX, stage::put_on_sale(world, "sold out", 1, 1, 0)).await.ok()?.first()?;
     let group = world.event_group(event);
-    let leads = |node: &u64| world.inspect(*node, |live| live.raft().group(group).is_some_and(|group| group.is_leader())) == Some(true);
-    let (leader, behind) = (world.up().into_iter().find(leads)?, world.up().into_iter().find(|node| !leads(node))?);
+    let leader = world.leader(group)?;
+    let behind = world.up_with(group).into_iter().find(|node| *node != leader)?;
     let cx = context(&rng, Freshness::Linearizable);
     let round = world.ask(behind, |backend| async move { backend.seat_map(cx, event).await }).await?.ok()?.value.round;
     let buyer = || Intent {

@@ -3,9 +3,12 @@
 //! ```text
 //!  run         one seed: a phase with faults, one without, then all checks -> outcome
 //!   |  stage, client, history   events on sale; requests of clients, their responses, and immediate checks
+//!   |  guest                     a session that is opened, checked and ended through nodes of any shard
 //!   |  queue                     people who join the queue of an event and enter
 //!   |  past, races              a past event is archived and refunded, at random and then in the worst order; a node joins
 //!   |  archive_files            the archive files on the disks: where they must be, and their loss
+//!   |  growth, members           three nodes grow to two shards; nodes join, and none is refused while it votes
+//!   |  skew                      a ticket is delivered to a shard whose time differs
 //!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit; a node that loses acknowledged data
 //!   |  revert                   a running node goes back to an earlier state, with its memory
 //!   |  late_copy                a copy of a refused hold reaches a node that is behind
@@ -22,8 +25,11 @@ pub mod clock;
 pub mod cuts;
 pub mod data_loss;
 pub mod disk;
+pub mod growth;
+pub mod guest;
 pub mod history;
 pub mod late_copy;
+pub mod members;
 pub mod nemesis;
 pub mod network;
 pub mod options;
@@ -34,6 +40,7 @@ pub mod races;
 pub mod revert;
 pub mod rng;
 pub mod run;
+pub mod skew;
 pub mod stage;
 pub mod trace;
 pub mod verdict;

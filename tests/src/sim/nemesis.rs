@@ -11,12 +11,16 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::archive_files;
+use super::growth::Growth;
+use super::options::Layout;
 use super::past::Past;
 use super::rng::Rng;
 use super::world::{Crash, DATA_DIR, World};
 
 /// How often power failures may interrupt the start of a node.
 const INTERRUPTED_MAX: u32 = 4;
+/// How much longer than planned the faults may last, so that they also hit the last steps of a growth.
+const GROWTH_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fault {
@@ -33,6 +37,8 @@ enum Fault {
     DiskFull,
     ClockJumps,
     HandOver,
+    PowerShard,
+    CutShard,
 }
 
 /// More frequent faults are listed several times.
@@ -50,12 +56,15 @@ const NETWORK: [Fault; 11] = [
     Fault::HandOver,
 ];
 const DISKS: [Fault; 5] = [Fault::PowerInAWrite, Fault::PowerInAWrite, Fault::SyncFails, Fault::WritesFail, Fault::DiskFull];
+const SHARDS: [Fault; 2] = [Fault::PowerShard, Fault::CutShard];
 
 pub struct Nemesis {
     pub(super) world: Arc<World>,
     pub(super) rng: Rng,
     /// The event that is archived, if the run has one.
     pub(super) past: Option<Arc<Past>>,
+    /// The change from three nodes to two shards, if the run has one.
+    pub(super) growth: Option<Growth>,
     /// Nodes that are down, with the time of their restart.
     pub(super) down: BTreeMap<u64, Instant>,
     /// When the links and disks are repaired.
@@ -83,6 +92,7 @@ impl Nemesis {
             world,
             rng,
             past: None,
+            growth: None,
             down: BTreeMap::new(),
             mended_at: None,
             failed,
@@ -98,7 +108,7 @@ impl Nemesis {
         self.count
     }
 
-    /// Injects faults until this time.
+    /// Injects faults until this time, or longer while the cluster grows.
     pub async fn inject_faults(&mut self, until: Instant) {
         if self.world.options.clocks {
             for (node, clock) in &self.world.clocks {
@@ -106,12 +116,12 @@ impl Nemesis {
             }
         }
         let correct_at = Instant::now() + (until - Instant::now()).mul_f64(self.rng.below(700) as f64 / 1000.0);
-        while Instant::now() < until && !self.world.trace.is_broken() {
+        while Instant::now() < self.last_fault_at(until) && !self.world.trace.is_broken() {
             if Instant::now() >= correct_at {
                 self.correct_clocks();
             }
             let fault_at = Instant::now() + Duration::from_millis(self.rng.range(1, self.world.options.fault_ms * 2));
-            self.wait_until(fault_at.min(until)).await;
+            self.wait_until(fault_at.min(self.last_fault_at(until))).await;
             if self.world.options.data_loss && self.refused.is_empty() && self.rng.per_mille(250) {
                 self.count += 1;
                 self.lose_data().await;
@@ -128,16 +138,20 @@ impl Nemesis {
         }
     }
 
+    fn last_fault_at(&self, planned: Instant) -> Instant {
+        if self.growth.as_ref().is_some_and(|growth| !growth.is_done()) { planned + GROWTH_MAX } else { planned }
+    }
+
     /// Crashes nodes while the past event is on its way to the archive or back, and takes archive files away. Other faults rarely hit these
     /// few milliseconds, and they keep nodes down so that nothing is archived.
     async fn interrupt_archiving(&mut self, past: Arc<Past>) {
         self.end_current_faults().await;
         self.wait(2 * self.world.options.timers.2).await;
         if self.rng.per_mille(400) {
-            archive_files::lose_some(&self.world, &self.rng);
+            archive_files::lose_some(&self.world, &self.rng, self.world.event_group(past.event));
         }
-        let up = self.world.up();
-        let Some((asked, other)) = self.rng.pick(&up).zip(self.rng.pick(&up)) else { return };
+        let (up, holders) = (self.world.up(), past.holders());
+        let Some((asked, other)) = self.rng.pick(&holders).zip(self.rng.pick(&holders)) else { return };
         tokio::spawn(async move { past.archive_or_recall(asked).await });
         let victim = if self.rng.per_mille(500) { asked } else { other };
         self.world.trace.log(|| format!("node {asked} archives or recalls, node {victim} will crash"));
@@ -247,8 +261,9 @@ impl Nemesis {
     }
 
     async fn inject(&mut self) {
-        let faults: Vec<Fault> =
-            NETWORK.iter().chain(self.world.options.disks.then_some(&DISKS[..]).into_iter().flatten()).copied().collect();
+        let mut faults = NETWORK.to_vec();
+        faults.extend(DISKS.iter().filter(|_| self.world.options.disks));
+        faults.extend(SHARDS.iter().filter(|_| self.world.options.layout != Layout::Whole));
         let Some(fault) = (match self.world.options.clocks && self.rng.per_mille(100) {
             true => Some(Fault::ClockJumps),
             false => self.rng.pick(&faults),
@@ -263,6 +278,11 @@ impl Nemesis {
             Fault::Kill => self.bring_down(node, Crash::Kill),
             Fault::Power => self.bring_down(node, Crash::Power(self.rng.next())),
             Fault::PowerAll => up.into_iter().for_each(|node| self.bring_down(node, Crash::Power(self.rng.next()))),
+            Fault::PowerShard => {
+                let shard = self.world.shard_mates(node);
+                up.into_iter().filter(|node| shard.contains(node)).for_each(|node| self.bring_down(node, Crash::Power(self.rng.next())));
+            }
+            Fault::CutShard => self.isolate(&self.world.shard_mates(node)),
             Fault::KillLeader => {
                 let how = if self.rng.per_mille(500) { Crash::Kill } else { Crash::Power(self.rng.next()) };
                 self.bring_down(self.leader().unwrap_or(node), how);
@@ -286,13 +306,14 @@ impl Nemesis {
                 disk.set_capacity(Some(disk.used() + self.rng.below(20_000)));
             }
         }
-        if !matches!(fault, Fault::Kill | Fault::Power | Fault::PowerAll | Fault::KillLeader | Fault::ClockJumps | Fault::HandOver) {
+        let is_crash = matches!(fault, Fault::Kill | Fault::Power | Fault::PowerAll | Fault::PowerShard | Fault::KillLeader);
+        if !is_crash && !matches!(fault, Fault::ClockJumps | Fault::HandOver) {
             self.mended_at.get_or_insert(Instant::now() + Duration::from_millis(self.rng.range(100, 8000)));
         }
     }
 
     fn all(&self) -> impl Iterator<Item = u64> + use<> {
-        1..=self.world.options.nodes
+        self.world.nodes().into_iter()
     }
 
     fn isolate(&self, side: &[u64]) {
@@ -304,10 +325,7 @@ impl Nemesis {
     }
 
     fn leader(&self) -> Option<u64> {
-        let group = self.rng.pick(&self.world.groups().collect::<Vec<_>>())?;
-        let leads =
-            |node: &u64| self.world.inspect(*node, |live| live.raft().group(group).is_some_and(|group| group.is_leader())) == Some(true);
-        self.world.up().into_iter().find(leads)
+        self.world.leader(self.rng.pick(&self.world.groups().collect::<Vec<_>>())?)
     }
 
     async fn hand_over(&self, to: u64) {
@@ -349,6 +367,7 @@ impl Nemesis {
     /// Ends all faults permanently. Returns the nodes that stay down.
     pub async fn end(&mut self) -> Vec<u64> {
         self.is_over = true;
+        self.growth.iter().for_each(Growth::end_crashes);
         self.end_current_faults().await;
         self.world.net.heal(true);
         self.world.provider.heal();

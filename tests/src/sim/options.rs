@@ -4,13 +4,27 @@ use super::rng::Rng;
 
 /// A node that lost its data is started six times, which takes longer than a shorter run.
 const DATA_LOSS_SECS_MIN: u64 = 6;
+/// Seeds that are a multiple of this have two shards. Such a run costs as much as several others.
+const SHARDS_EVERY: u64 = 7;
+
+/// How the groups are spread over the nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Layout {
+    /// Every node holds all groups.
+    Whole,
+    /// Six nodes found two shards.
+    TwoShards,
+    /// Three nodes hold all groups, until the six nodes of two shards replace them.
+    Growing,
+}
 
 #[derive(Clone, Debug)]
 pub struct Options {
     pub seed: u64,
     /// Simulated seconds with faults. The time without faults at the end is not included.
     pub secs: u64,
-    /// The number of nodes: 3 or 5.
+    pub layout: Layout,
+    /// The number of founders: 3 or 5, or 6 in two shards.
     pub nodes: u64,
     /// The number of event groups.
     pub event_groups: u32,
@@ -80,6 +94,7 @@ impl Options {
         let mut options = Self {
             seed,
             secs: if is_long { secs * 4 } else { secs },
+            layout: Layout::Whole,
             nodes: of(&[3, 3, 3, 3, 5]),
             event_groups: of(&[1, 1, 2]) as u32,
             user_groups: 1,
@@ -120,7 +135,20 @@ impl Options {
         // An event that is over would be running again after a correction of the clocks.
         options.archive = options.all_ahead_h == 0 && rng.per_mille(450);
         options.join = options.archive && !options.may_lose_a_node() && rng.per_mille(500);
-        options
+        if seed.is_multiple_of(SHARDS_EVERY) { options.with_shards(&rng) } else { options }
+    }
+
+    /// Half of the runs with shards start with them, and the others grow.
+    fn with_shards(self, rng: &Rng) -> Self {
+        // Each event has users in the other shard.
+        let groups = if rng.per_mille(300) { 2 } else { 1 };
+        let sharded = Self { event_groups: groups, user_groups: groups, ..self };
+        if !sharded.seed.is_multiple_of(2 * SHARDS_EVERY) {
+            return Self { layout: Layout::TwoShards, nodes: 6, ..sharded };
+        }
+        // A growth waits for a node that is lost for good, and hardly advances if there is a new fault every second.
+        let fault_ms = sharded.fault_ms.max(1_500);
+        Self { layout: Layout::Growing, nodes: 3, fault_ms, flip: false, data_loss: false, revert: false, join: false, ..sharded }
     }
 
     /// Whether a fault can take a node away permanently.

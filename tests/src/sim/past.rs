@@ -58,7 +58,7 @@ impl Past {
         }
         past.orders = history.purchases(buyer);
         let rng = past.rng.clone();
-        stage::retry_on_any(world, |backend| move_start(backend, rng.clone(), event, in_ms(world, 500))).await;
+        stage::retry_on_holder(world, world.event_group(event), |backend| move_start(backend, rng.clone(), event, in_ms(world, 500))).await;
         past
     }
 
@@ -68,7 +68,7 @@ impl Past {
         let mut late = Vec::new();
         while !stop.load(Ordering::Relaxed) {
             sleep(Duration::from_millis(rng.range(1, world.options.think_ms))).await;
-            let Some(node) = rng.pick(&world.up()) else { continue };
+            let Some(node) = rng.pick(&self.holders()) else { continue };
             let cx = context(rng, Freshness::Local);
             match rng.below(20) {
                 0 => drop(world.ask(node, |backend| move_start(backend, rng.clone(), event, in_ms(world, 1500))).await),
@@ -97,6 +97,11 @@ impl Past {
             }
             read_order(world, history, rng, hold, order).await;
         }
+    }
+
+    /// The running nodes that hold the event's group.
+    pub fn holders(&self) -> Vec<u64> {
+        self.world.up_with(self.world.event_group(self.event))
     }
 
     /// Asks a node once to archive the event if it is in memory there, and else to recall it.

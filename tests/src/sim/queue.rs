@@ -14,7 +14,7 @@ use jepsen::queue::{Draw, Published};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
-use super::client::context;
+use super::client::{any_holder, context};
 use super::rng::Rng;
 use super::stage;
 use super::world::World;
@@ -87,8 +87,12 @@ impl Queue {
         Some(Self { event, seen: Mutex::new(QueueObservations { promised, ..QueueObservations::default() }) })
     }
 
+    fn holders(&self, world: &World) -> Vec<u64> {
+        world.up_with(world.event_group(self.event))
+    }
+
     async fn join(&self, world: &World, rng: &Rng, person: PersonId) {
-        let Some(node) = rng.pick(&world.up()) else { return };
+        let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
         let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
         let response = world.ask(node, |backend| async move { backend.join_queue(cx, event, person).await }).await;
         // The response may be lost.
@@ -102,7 +106,7 @@ impl Queue {
 
     /// Asks to enter. `None` = there is no response.
     async fn enter(&self, world: &World, rng: &Rng, person: PersonId, user: UserId) -> Option<BackendResult<()>> {
-        let node = rng.pick(&world.up())?;
+        let node = any_holder(world, rng, self.event.slot())?;
         let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
         let response = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person, Identity::Mail).await }).await;
         let response = response.filter(|_| !rng.per_mille(20));
@@ -115,7 +119,7 @@ impl Queue {
     }
 
     async fn look(&self, world: &World, rng: &Rng) {
-        let Some(node) = rng.pick(&world.up()) else { return };
+        let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
         let (cx, event) = (context(rng, Freshness::Local), self.event);
         let Some(Ok(read)) = world.ask(node, |backend| async move { backend.queue(cx, event).await }).await else { return };
         let (queue, mut seen) = (read.value, self.seen.lock());
@@ -154,7 +158,7 @@ impl Queue {
 
     /// Whether early joining has ended by the cluster's time. With a node missing and a wrong clock, that can be an hour behind.
     async fn should_be_closed(&self, world: &World, rng: &Rng) -> bool {
-        let (node, event) = (world.up().first().copied().unwrap_or(1), self.event);
+        let (node, event) = (self.holders(world).first().copied().unwrap_or(1), self.event);
         let draw = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue_draw(cx, event).await }
@@ -168,7 +172,7 @@ impl Queue {
     }
 
     async fn is_open(&self, world: &World, rng: &Rng) -> bool {
-        let (node, event) = (world.up().first().copied().unwrap_or(1), self.event);
+        let (node, event) = (self.holders(world).first().copied().unwrap_or(1), self.event);
         let queue = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue(cx, event).await }
@@ -176,11 +180,11 @@ impl Queue {
         queue.await.is_some_and(|queue| !matches!(queue.value.state, QueueState::Joining | QueueState::Drawing))
     }
 
-    /// Reads everything that is public, and the join list of each node. `None` = a node does not respond in time.
+    /// Reads everything that is public, and the join list of each holder. `None` = a node does not respond in time.
     async fn record(&self, world: &World, rng: &Rng) -> Option<Record> {
         let (event, cx) = (self.event, || context(rng, Freshness::Linearizable));
         let (mut lists, mut record) = (Vec::new(), Record::default());
-        for node in world.up() {
+        for node in self.holders(world) {
             let entries = retry(world, node, |backend| {
                 let cx = cx();
                 async move { backend.queue_entries(cx, event, ENTRIES_MAX, None).await }

@@ -1,24 +1,15 @@
 //! The races that the rules of the archive prevent. Random faults rarely produce them, so each is staged after the faults are over.
 
-use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Caller, Context, Failure, Freshness, Joined, WriteContext};
-use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
-use boxoffice_ledger::command::Role;
-use boxoffice_ledger::level::Level;
+use boxoffice_api::backend::{Context, Failure, Freshness};
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::Millis;
-use boxoffice_raft::address_book::AddressBook;
-use boxoffice_raft::bootstrap;
-use boxoffice_raft::disk::Disk;
 use tokio::time::sleep;
 
-use super::client::{context, fresh_request};
+use super::client::context;
 use super::past::{PAUSE, Past};
-use super::world::{DATA_DIR, World};
-use super::{archive_files, stage};
+use super::{archive_files, members};
 
 /// How long a node gets to write a file and to send it to the replicas that it can reach.
 const WRITING_MAX: Duration = Duration::from_millis(500);
@@ -54,11 +45,12 @@ async fn repeat_old_commands(past: &Past) {
         sleep(PAUSE).await;
     }
     refund_and_settle(past).await;
-    past.propose(any_node(past), &old).await;
+    past.propose(any_holder(past), &old).await;
     past.read().await;
     archive(past).await;
-    past.propose(any_node(past), &old).await;
-    if let Some(Err(Failure::ArchiveUnreadable { is_lost: true })) = past.recall(any_node(past), context(&past.rng, Freshness::Local)).await
+    past.propose(any_holder(past), &old).await;
+    if let Some(Err(Failure::ArchiveUnreadable { is_lost: true })) =
+        past.recall(any_holder(past), context(&past.rng, Freshness::Local)).await
     {
         world.trace.violation("archive_file_lost", "the event cannot be recalled, although a node has its file".to_owned());
     }
@@ -69,8 +61,8 @@ async fn repeat_old_commands(past: &Past) {
 async fn while_archiving(past: &Past, meanwhile: impl Future<Output = ()>) {
     let world = &past.world;
     refund_and_settle(past).await;
-    let node = past.rng.range(1, world.options.nodes);
-    world.net.stall(node, node % world.options.nodes + 1);
+    let (node, holders) = (any_holder(past), past.holders());
+    world.net.stall(node, holders.iter().chain(&holders).copied().skip_while(|holder| *holder != node).nth(1).unwrap_or(node));
     let cx = Context { deadline: std::time::Instant::now() + STALLED_MAX, ..context(&past.rng, Freshness::Local) };
     let overtake = async {
         sleep(WRITING_MAX).await;
@@ -83,12 +75,12 @@ async fn while_archiving(past: &Past, meanwhile: impl Future<Output = ()>) {
     past.read().await;
 }
 
-fn any_node(past: &Past) -> u64 {
-    past.rng.range(1, past.world.options.nodes)
+fn any_holder(past: &Past) -> u64 {
+    past.rng.pick(&past.holders()).unwrap_or(1)
 }
 
 async fn archive(past: &Past) {
-    while !past.archive(any_node(past), context(&past.rng, Freshness::Local)).await && !past.world.trace.is_broken() {
+    while !past.archive(any_holder(past), context(&past.rng, Freshness::Local)).await && !past.world.trace.is_broken() {
         sleep(4 * PAUSE).await;
     }
     archive_files::check_voters(&past.world);
@@ -100,45 +92,21 @@ async fn refund_and_settle(past: &Past) {
     let is_settled = |ledger: &SeatLedger| {
         ledger.outbox_targets().is_empty() && ledger.event(past.event).is_none_or(|sale| sale.check_settled(ledger.at()).is_ok())
     };
-    while past.world.up().into_iter().any(|node| past.inspect(node, is_settled) != Some(true)) && !past.world.trace.is_broken() {
+    while past.holders().into_iter().any(|node| past.inspect(node, is_settled) != Some(true)) && !past.world.trace.is_broken() {
         sleep(PAUSE).await;
     }
 }
 
-/// Invites, prepares and starts a node, and waits until it votes in the event's group.
+/// Adds a node to the shard of the event, and waits until it votes in the event's group.
 async fn add_node(past: &Past) {
     let (world, rng) = (&past.world, &past.rng);
-    let (node, caller) = (world.options.nodes + 1, Caller { role: Role::Admin, ..stage::coordinator() });
-    let (invitation, request) = (fresh_request(rng), fresh_request(rng));
-    let joined = stage::retry_on_any(world, |backend| {
-        let (cx, peer) = (context(rng, Freshness::Local), format!("127.0.0.1:{node}"));
-        async move {
-            let (write, http) = (WriteContext { cx, caller, request: invitation }, format!("http://{peer}"));
-            let token = backend.invite_member(write, peer, http, Millis::from_mins(60)).await?.value.token;
-            backend.join_cluster(cx, request, node, Level::newest(), &token).await
-        }
-    });
-    if let Err(error) = start(world, joined.await.value).await {
-        return world.trace.violation("refused_to_start", format!("the new node {node}: {error:#}"));
-    }
-    let group = world.event_group(past.event);
+    let (node, group) = (world.options.nodes + 1, world.event_group(past.event));
+    let token = members::invite(world, rng, node, world.shard_of(world.holders(group)[0])).await;
+    members::start(world, rng, members::join(world, rng, node, &token).await).await;
     let votes = || world.inspect(node, |live| live.raft().group(group).is_some_and(|group| group.status().voters.contains(&NodeId(node))));
-    while votes() != Some(true) {
+    while votes() != Some(true) && !world.trace.is_broken() {
         sleep(PAUSE).await;
     }
     world.trace.log(|| format!("node {node} votes"));
     archive_files::check_voters(world);
-}
-
-async fn start(world: &World, joined: Joined) -> anyhow::Result<()> {
-    let book = AddressBook {
-        revision: joined.revision,
-        members: joined.members.into_iter().map(|member| (NodeId(member.node), member.peer)).collect(),
-        removed: joined.removed.into_iter().map(NodeId).collect(),
-        level: joined.level,
-    };
-    let disk: Arc<dyn Disk> = Arc::new(world.disks[&joined.node].clone());
-    let cluster_id = joined.cluster_id.parse::<ClusterId>().map_err(anyhow::Error::msg)?;
-    bootstrap::prepare(&disk, Path::new(DATA_DIR), &ClusterName(joined.cluster), cluster_id, NodeId(joined.node), &book)?;
-    world.start(joined.node).await
 }

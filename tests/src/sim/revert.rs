@@ -36,10 +36,9 @@ impl Nemesis {
         let Ok(events) = timeout(STAGE_MAX, stage::set(&world, "revert")).await else {
             return world.trace.violation("stuck", "no new event is on sale, although there are no faults".to_owned());
         };
-        let (event, up) = (events[0], world.up());
-        let group = world.event_group(event);
-        let leads = |node: &u64| world.inspect(*node, |live| live.raft().group(group).is_some_and(|group| group.is_leader())) == Some(true);
-        let leader = up.iter().copied().find(leads).filter(|_| self.rng.per_mille(750));
+        let (event, group) = (events[0], world.event_group(events[0]));
+        let up = world.up_with(group);
+        let leader = world.leader(group).filter(|_| self.rng.per_mille(750));
         let Some(node) = leader.or(self.rng.pick(&up)) else { return };
         let away: Vec<u64> = up.iter().copied().filter(|other| *other != node).take(up.len() / 2).collect();
         world.trace.log(|| format!("node {node} will be reverted; nodes down: {away:?}"));

@@ -11,9 +11,10 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use super::client::Client;
+use super::growth::Growth;
 use super::history::History;
 use super::nemesis::Nemesis;
-use super::options::Options;
+use super::options::{Layout, Options};
 use super::past::Past;
 use super::queue::Queue;
 use super::trace::{Trace, Violation};
@@ -91,13 +92,20 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
     }
     nemesis.past.clone_from(&past);
     world.provider.set_faults(world.options.no_response, world.options.declined);
+    nemesis.growth = (world.options.layout == Layout::Growing).then(|| Growth::start(Arc::clone(world)));
     nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
     if world.trace.is_broken() {
         return;
     }
     world.trace.log(|| "no more faults".to_owned());
-    let away = nemesis.end().await;
+    let (away, growth) = (nemesis.end().await, nemesis.growth.take());
     let ending = async {
+        if let Some(growth) = growth {
+            growth.finish().await;
+        }
+        if world.trace.is_broken() {
+            return;
+        }
         // Clients continue for a while without faults.
         sleep(Duration::from_secs(6)).await;
         stop.store(true, Ordering::Relaxed);

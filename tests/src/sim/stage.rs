@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_api::backend::{Backend, BackendResult, Caller, EventInput, Freshness, VenueInput, WriteContext};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::{Event, EventStatus, RefundPolicy, RefundWho, Role, SaleTerms};
 use boxoffice_ledger::ids::{EventId, PlanHash, Slot, UserId, VenueId};
 use boxoffice_ledger::merkle::Hash;
@@ -31,8 +33,17 @@ where
     T: Send + 'static,
     F: Future<Output = BackendResult<T>> + Send + 'static,
 {
+    retry_on_holder(world, CATALOG, call).await
+}
+
+/// Repeats a call on one holder of a group after the other until it succeeds.
+pub async fn retry_on_holder<T, F>(world: &World, group: GroupId, call: impl Fn(Arc<dyn Backend>) -> F) -> T
+where
+    T: Send + 'static,
+    F: Future<Output = BackendResult<T>> + Send + 'static,
+{
     loop {
-        for node in world.up() {
+        for node in world.holders(group) {
             match world.ask(node, &call).await {
                 Some(Ok(done)) => return done,
                 Some(Err(failure)) => world.trace.log(|| format!("not yet: {failure:?}")),
@@ -85,7 +96,7 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
     }
     for event in events.clone() {
         let shared = rng.clone();
-        retry_on_any(world, move |backend| {
+        retry_on_holder(world, world.event_group(event), move |backend| {
             let cx = context(&shared, Freshness::Linearizable);
             async move { backend.seat_map(cx, event).await }
         })
@@ -100,7 +111,7 @@ pub async fn queue(world: &World, event: EventId) -> Hash {
     let rng = Rng::new(world.options.seed, "terms of the queue");
     let soon = Timestamp(BEGIN_US + world.trace.now_us() + rng.range(1_000_000, 5_000_000));
     let (request, terms) = (fresh_request(&rng), terms(if rng.per_mille(400) { Timestamp(0) } else { soon }));
-    let created = retry_on_any(world, move |backend| {
+    let created = retry_on_holder(world, world.event_group(event), move |backend| {
         let (cx, terms) = (context(&rng, Freshness::Local), terms.clone());
         async move { backend.create_queue(WriteContext { cx, caller: coordinator(), request }, event, terms).await }
     });

@@ -11,21 +11,26 @@ use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::{HoldState, OrderState, SeatState};
 use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::time::Now;
+use boxoffice_node::sim::Node;
+use boxoffice_raft::status::GroupStatus;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::client::{fresh_request, settle};
 use super::history::{Held, History, Intent, Op};
+use super::options::Layout;
 use super::past::Past;
 use super::provider::{Payment, State};
 use super::queue::Queue;
 use super::rng::Rng;
 use super::world::World;
-use super::{archive_files, cuts, races, stage};
+use super::{archive_files, cuts, races, skew, stage};
 
 /// The timeout of each step.
 const TIMEOUT: Duration = Duration::from_secs(180);
 /// How long a message may arrive after its sender gave up, including clients' late copies.
 const LATE: Duration = Duration::from_secs(11);
+/// The fewest holders and voters that a group may have in the end.
+const COPIES_MIN: usize = 3;
 
 /// Resolves unknown outcomes, waits until no work is left, and checks all invariants.
 pub async fn check(world: &World, history: &History, events: &[EventId], queue: Option<&Queue>, past: Option<&Past>, away: &[u64]) {
@@ -42,19 +47,26 @@ pub async fn check(world: &World, history: &History, events: &[EventId], queue: 
     {
         world.trace.violation("stuck", "the past event is not archived or not refunded, although there are no faults".to_owned());
     }
+    if world.options.layout != Layout::Whole
+        && away.is_empty()
+        && !world.trace.is_broken()
+        && timeout(TIMEOUT, skew::run(world, history)).await.is_err()
+    {
+        world.trace.violation("stuck", "no ticket is sold while the shards disagree about the time".to_owned());
+    }
     if world.trace.is_broken() || !wait_until_quiet(world, history, events, away).await {
         return;
     }
     if past.is_some() {
         archive_files::check_repair(world).await;
     }
-    let Some(node) = world.up().first().copied() else { return };
     for node in world.up() {
         for broken in world.inspect(node, |live| live.broken_invariants()).unwrap_or_default() {
             world.trace.violation("ledger_invariant", format!("node {node}: {broken}"));
         }
     }
     for event in events {
+        let Some(node) = world.up_with(world.event_group(*event)).first().copied() else { continue };
         let found = |ledger: &SeatLedger| archive_files::sale(world, node, ledger, *event).map(|sale| (sale, ledger.now()));
         let Some((sale, now)) = world.inspect(node, |live| live.seats(world.event_group(*event), found)).flatten().flatten() else {
             world.trace.violation("lost_ack", format!("{event:?} was on sale, but is neither in memory nor in a file"));
@@ -62,9 +74,9 @@ pub async fn check(world: &World, history: &History, events: &[EventId], queue: 
         };
         check_seats(world, history, &sale, now);
         check_money(world, &sale);
-        check_tickets(world, node, &sale);
+        check_tickets(world, &sale);
     }
-    cuts::check(world, node);
+    cuts::check(world);
 }
 
 /// If clocks were ahead, resets the time of groups as an operator would. No group may be ahead afterwards.
@@ -141,12 +153,15 @@ async fn wait_until_quiet(world: &World, history: &History, events: &[EventId], 
 /// The reason to wait, if there is one.
 fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -> Option<String> {
     let up = world.up();
-    if up.len() + away.len() < world.options.nodes as usize {
+    if up.len() + away.len() < world.nodes().len() {
         return Some(format!("only {up:?} are up"));
     }
     for group in world.groups() {
         let of = |node: &u64| world.inspect(*node, |live| live.raft().group(group).map(|group| group.status())).flatten();
         let all: Vec<_> = up.iter().filter_map(of).collect();
+        if let Some(wrong) = misplaced(world, group, &all, away) {
+            return Some(wrong);
+        }
         let (applied, leaders) = (
             all.iter().map(|status| status.applied_index).collect::<BTreeSet<_>>(),
             all.iter().map(|status| status.leader).collect::<BTreeSet<_>>(),
@@ -171,7 +186,7 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
     }
     let groups: BTreeSet<GroupId> = events.iter().map(|event| world.event_group(*event)).collect();
     groups.into_iter().find_map(|group| {
-        world.inspect(node, |live| {
+        world.inspect(*world.up_with(group).first()?, |live| {
             live.seats(group, |ledger| {
                 let (attempts, refunds) = (ledger.open_attempts(10, 10), ledger.open_refunds(10));
                 let outbox = ledger.outbox_targets();
@@ -179,6 +194,20 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
                     .then(|| format!("{group}: attempts {attempts:?}, refunds {refunds:?}, outbox {outbox:?}"))
             })
         })??
+    })
+}
+
+/// What is wrong with the places of a group, given its running replicas. It needs enough voters, and replicas on exactly its holders.
+fn misplaced(world: &World, group: GroupId, replicas: &[GroupStatus], away: &[u64]) -> Option<String> {
+    let holders = world.holders(group);
+    let expected = holders.iter().filter(|holder| !away.contains(holder)).count();
+    if replicas.len() != expected || holders.len() < COPIES_MIN {
+        return Some(format!("{group} runs on {} nodes, and its holders are {holders:?}", replicas.len()));
+    }
+    replicas.iter().find_map(|GroupStatus { voters, learners, .. }| {
+        let members: BTreeSet<u64> = voters.iter().chain(learners).map(|member| member.0).collect();
+        let is_right = voters.len() >= COPIES_MIN && members.iter().eq(&holders);
+        (!is_right).then(|| format!("{group} has voters {voters:?} and learners {learners:?}, but its holders are {holders:?}"))
     })
 }
 
@@ -257,15 +286,15 @@ fn tickets_of(sale: &EventSale) -> impl Iterator<Item = TicketRecord> {
 }
 
 /// Checks that every issued ticket is in its owner's account, and that no seat has two tickets.
-fn check_tickets(world: &World, node: u64, sale: &EventSale) {
+fn check_tickets(world: &World, sale: &EventSale) {
     let mut seats = BTreeSet::new();
     for record in tickets_of(sale).filter(|record| !record.void) {
         if !seats.insert(record.seat) {
             world.trace.violation("double_sale", format!("two tickets for seat {:?}", record.seat));
         }
-        let users = GroupId(world.options.event_groups + 1 + u32::from(record.user.slot().number()) % world.options.user_groups);
-        let there =
-            world.inspect(node, |live| live.accounts(users, |accounts| accounts.ticket(record.user, record.id).is_some())).flatten();
+        let users = world.user_group(record.user);
+        let has_it = |live: &Node| live.accounts(users, |accounts| accounts.ticket(record.user, record.id).is_some());
+        let there = world.up_with(users).first().and_then(|node| world.inspect(*node, has_it)).flatten();
         if there != Some(true) {
             world.trace.violation("ticket_not_delivered", format!("{record:?}"));
         }

@@ -1,6 +1,6 @@
-//! Checks that run during the whole simulation: replicas have equal digests at equal indexes, no state machine has halted, and
-//! voters have the archive files. Two successive leaders in one term are allowed, because a candidate with a higher node number can win in
-//! the same term.
+//! Checks that run during the whole simulation: replicas have equal digests at equal indexes, no state machine has halted, voters
+//! have the archive files, and no voter is refused. Two successive leaders in one term are allowed, because a candidate with a higher node
+//! number can win in the same term.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,8 +9,8 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::GroupId;
 use tokio::time::sleep;
 
-use super::archive_files;
 use super::world::World;
+use super::{archive_files, members};
 
 /// The interval between two checks.
 const EVERY: Duration = Duration::from_millis(400);
@@ -35,7 +35,9 @@ impl Watch {
     /// Checks once.
     pub fn check(&mut self, world: &World) {
         archive_files::check_voters(world);
+        members::check_refusals(world);
         for node in world.up() {
+            world.inspect(node, |live| world.check_routing(live));
             let Some(groups) = world.inspect(node, |live| live.raft().groups()) else { continue };
             for group in groups {
                 let status = group.status();

@@ -9,9 +9,9 @@ use std::time::Duration;
 use anyhow::Context;
 use boxoffice_api::backend::Backend;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
-use boxoffice_ledger::ids::ArchiveId;
+use boxoffice_ledger::ids::{ArchiveId, EventId, UserId};
 use boxoffice_node::sim::{Idle, Node};
 use boxoffice_raft::disk::SimDisk;
 use boxoffice_raft::env::Env;
@@ -23,8 +23,10 @@ use tokio::time::{Instant, timeout};
 
 use super::clock::{Clock, HOUR_US};
 use super::disk::SlowLoops;
+use super::growth::NEW_NODES;
+use super::members::Voters;
 use super::network::Net;
-use super::options::Options;
+use super::options::{Layout, Options};
 use super::provider::Provider;
 use super::rng::Rng;
 use super::trace::Trace;
@@ -69,6 +71,9 @@ pub struct World {
     pub provider: Arc<Provider>,
     /// The archive files that a fault has taken from a node; `None` = any of them.
     pub lost_files: Mutex<BTreeSet<(u64, Option<ArchiveId>)>>,
+    pub voters: Voters,
+    /// The machines in use, running or not, with their shards.
+    shards: Mutex<BTreeMap<u64, Shard>>,
     configs: BTreeMap<u64, Config>,
     idle: Arc<Idle>,
     live: Mutex<BTreeMap<u64, Live>>,
@@ -86,7 +91,7 @@ impl World {
     /// When the configuration of a node is not valid.
     pub fn new(options: Options, trace: Trace, idle: Arc<Idle>, dir: &Path, failed: UnboundedSender<(u64, u64)>) -> anyhow::Result<Self> {
         let rng = |purpose| Rng::new(options.seed, purpose);
-        let nodes = 1..=options.nodes + u64::from(options.join);
+        let nodes = 1..=options.nodes + if options.layout == Layout::Growing { NEW_NODES } else { u64::from(options.join) };
         let net = Net::new(rng("network"), trace.clone(), options.loss, options.repeat, options.delay_us);
         let configs = nodes.clone().map(|node| Ok((node, config(&options, node, dir)?))).collect::<anyhow::Result<_>>()?;
         let origin = Instant::now();
@@ -96,6 +101,8 @@ impl World {
             clocks: nodes.map(|node| (node, Arc::new(Clock::new(origin, options.all_ahead_h * HOUR_US)))).collect(),
             provider: Arc::new(Provider::new(rng("provider"))),
             lost_files: Mutex::default(),
+            voters: Voters::default(),
+            shards: Mutex::new((1..=options.nodes).map(|node| (node, founder_shard(&options, node))).collect()),
             configs,
             idle,
             live: Mutex::default(),
@@ -116,8 +123,64 @@ impl World {
         self.counts().all()
     }
 
-    pub fn event_group(&self, event: boxoffice_ledger::ids::EventId) -> GroupId {
+    pub fn event_group(&self, event: EventId) -> GroupId {
         self.counts().of_event_slot(event.slot().number())
+    }
+
+    pub fn user_group(&self, user: UserId) -> GroupId {
+        self.counts().of_user_slot(user.slot().number())
+    }
+
+    /// The machines in use, running or not.
+    pub fn nodes(&self) -> Vec<u64> {
+        self.shards.lock().keys().copied().collect()
+    }
+
+    /// The machines in use whose shard has a group, running or not.
+    pub fn holders(&self, group: GroupId) -> Vec<u64> {
+        self.shards.lock().iter().filter(|(_, shard)| shard.holds(group)).map(|(node, _)| *node).collect()
+    }
+
+    /// The machines in use that have the same shard as `node`, itself included.
+    pub fn shard_mates(&self, node: u64) -> Vec<u64> {
+        let shards = self.shards.lock();
+        shards.iter().filter(|(_, shard)| shards.get(&node) == Some(shard)).map(|(mate, _)| *mate).collect()
+    }
+
+    /// The shard of a machine in use.
+    pub fn shard_of(&self, node: u64) -> Shard {
+        self.shards.lock().get(&node).copied().unwrap_or_default()
+    }
+
+    /// Puts a machine to use whose data directory is prepared for this shard.
+    pub fn add(&self, node: u64, shard: Shard) {
+        self.shards.lock().insert(node, shard);
+    }
+
+    /// Switches a running machine off for good.
+    pub fn retire(&self, node: u64) {
+        self.shards.lock().remove(&node);
+        self.crash(node, Crash::Kill);
+    }
+
+    /// The running nodes that hold a group. HTTP would forward a request for that group to one of them.
+    pub fn up_with(&self, group: GroupId) -> Vec<u64> {
+        let live = self.live.lock();
+        self.holders(group).into_iter().filter(|node| live.contains_key(node)).collect()
+    }
+
+    /// A running node that leads a group, by its own account.
+    pub fn leader(&self, group: GroupId) -> Option<u64> {
+        let live = self.live.lock();
+        live.iter().find(|(_, live)| live.node.raft().group(group).is_some_and(|group| group.is_leader())).map(|(node, _)| *node)
+    }
+
+    /// Has the nemesis crash a running node, and restart it later.
+    pub fn fail(&self, node: u64) {
+        if let Some(live) = self.live.lock().get(&node) {
+            // After the run, there is no receiver any more.
+            let _ = self.failed.send((node, live.boot));
+        }
     }
 
     /// The running nodes.
@@ -237,7 +300,7 @@ impl World {
     }
 
     fn raft_options(&self, node: u64) -> RaftOptions {
-        let (options, config) = (&self.options, &self.configs[&node]);
+        let (options, config, shard) = (&self.options, &self.configs[&node], self.shard_of(node));
         let (heartbeat_ms, election_min_ms, election_max_ms) = options.timers;
         RaftOptions {
             cluster: config.cluster.clone(),
@@ -246,7 +309,9 @@ impl World {
             members: config.peers(),
             listen: Listen::Nowhere,
             tls: None,
-            groups: config.groups.all().collect(),
+            shard,
+            shards: config.shards(),
+            groups: config.groups.of_shard(shard).collect(),
             level: boxoffice_ledger::level::Level::newest().0,
             tuning: Tuning {
                 heartbeat_ms,
@@ -278,6 +343,8 @@ impl World {
     pub fn crash(&self, node: u64, how: Crash) {
         let live = self.live.lock().remove(&node);
         if let Some(live) = &live {
+            self.voters.observe(&live.node);
+            self.check_routing(&live.node);
             let mut kept = self.kept.lock();
             for group in live.node.raft().groups() {
                 kept.insert((node, group.id()), (group.durable(), group.status().snapshot_index));
@@ -293,6 +360,14 @@ impl World {
             live.node.end_workers();
         }
         self.trace.log(|| format!("node {node} is down: {how:?}"));
+    }
+
+    /// Checks that no call and no worker of a node has needed a group of another shard, even if it then ignored the failure.
+    pub fn check_routing(&self, node: &Node) {
+        if node.misrouted() > 0 && !self.trace.is_broken() {
+            let id = node.raft().id();
+            self.trace.violation("misrouted", format!("{id} expected a group of another shard; `--log error` shows where"));
+        }
     }
 
     fn compare(&self, node: u64, opened: &Node) {
@@ -316,6 +391,15 @@ impl World {
     }
 }
 
+/// One of two shards. Consecutive nodes get different ones.
+pub fn half(node: u64) -> Shard {
+    Shard::new(2 - (node % 2) as u32, 2).unwrap_or_else(|| unreachable!("it is 1/2 or 2/2"))
+}
+
+fn founder_shard(options: &Options, node: u64) -> Shard {
+    if options.layout == Layout::TwoShards { half(node) } else { Shard::WHOLE }
+}
+
 fn config(options: &Options, node: u64, dir: &Path) -> anyhow::Result<Config> {
     let dir = dir.join(format!("n{node}")).display().to_string();
     let mut text = format!(
@@ -326,6 +410,7 @@ fn config(options: &Options, node: u64, dir: &Path) -> anyhow::Result<Config> {
     text += "archive = { after_days = 0 }\n";
     for member in 1..=options.nodes {
         text += &format!("[[members]]\nnode = {member}\npeer = \"127.0.0.1:{member}\"\nhttp = \"http://127.0.0.1:{member}\"\n");
+        text += &format!("shard = \"{}\"\n", founder_shard(options, member));
     }
     Ok(Config::parse(&text)?)
 }

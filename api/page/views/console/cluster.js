@@ -12,6 +12,8 @@ import { Invalid } from "./values.js";
 /** @typedef {import("openapi").operations["getClusterStatus"]["responses"][200]["content"]["application/json"]} Status */
 
 const REFRESH_MS = 3000;
+/** The shard of a node that holds every group. */
+const WHOLE = "1/1";
 
 /** @param {{isOperator: boolean}} props */
 export function Cluster({ isOperator }) {
@@ -54,31 +56,41 @@ export function Cluster({ isOperator }) {
     }`;
 }
 
+/** Whether a shard, such as "1/2", has a group. Every shard has the catalog. @param {string} shard @param {number} group */
+function holds(shard, group) {
+  const [index, shards] = shard.split("/").map(Number);
+  return group === 0 || ((group - 1) % shards) + 1 === index;
+}
+
 /** @param {{status: Status}} props */
 function Health({ status: { verdict, nodes, groups, backup, node: asked } }) {
   const down = nodes.filter(({ reachable }) => !reachable).length;
   const names = nodes.map(({ node }) => t("c-node", { node }));
-  const nodeRows = nodes.map(({ http, reachable, problem, version }, at) => [
-    html`<b>${names[at]}</b>`,
+  const hasShards = nodes.some(({ shard }) => shard !== WHOLE);
+  const nodeRows = nodes.map(({ http, shard, reachable, problem, version }, at) => [
+    html`<b>${names[at]}</b> ${hasShards && html`<span class="soft">${t("c-shard", { shard })}</span>`}`,
     http,
     html`<span class=${problem ? "signal" : "good"}>${reachable ? (problem ?? t("c-ready")) : t("c-unreachable")}</span>`,
     version,
   ]);
   const groupRows = groups.map(({ group, kind, has_quorum: hasQuorum, replicas }) => [
-    html`${t(`c-group-${kind}`)} ${group} ${!hasQuorum && html`<span class="signal">${t("c-no-quorum")}</span>`}`,
-    ...nodes.map(({ node }) => {
+    html`${t(`c-group-${kind}`)} ${group}
+    ${" "}${!hasQuorum && html`<span class="signal">${t(replicas.length ? "c-no-quorum" : "c-no-replica")}</span>`}`,
+    ...nodes.map(({ node, shard }) => {
       const replica = replicas.find((one) => one.node === node);
-      if (!replica) return html`<span class="soft">–</span>`;
+      if (!replica) return holds(shard, group) && html`<span class="soft">–</span>`;
       const role = html`<span class=${replica.role === "leader" ? "strong" : "soft"}>${t(`c-replica-${replica.role}`)}</span>`;
       return html`${role}${replica.lag > 0 && `, ${t("c-lag", { lag: count(replica.lag) })}`}`;
     }),
   ]);
+  const lost = groups.filter(({ replicas }) => replicas.length === 0).map(({ group, kind }) => `${t(`c-group-${kind}`)} ${group}`);
   const last = backup.last?.ended_at;
   return html`<div class="stack">
     <div role="status">
       <h2 class="verdict ${verdict === "bookings_work" ? "good" : "signal"}">${t(`c-verdict-${verdict}`)}</h2>
       <p class="lead">${t("c-nodes-down", { down, all: nodes.length, node: asked })}</p>
     </div>
+    ${lost.length > 0 && html`<p class="notice error">${t("c-groups-lost", { groups: lost.join(", ") })}</p>`}
     <p>${last ? t("c-last-backup", { date: shortDate(last) }) : t(backup.enabled ? "c-no-backup-yet" : "c-no-backups")}</p>
     ${backup.failure && html`<p class="notice error">${backup.failure}</p>`}
     <${Table} label=${t("c-nodes")} main=${0} head=${[t("c-nodes"), t("c-address"), t("c-state"), t("c-version")]} rows=${nodeRows} />

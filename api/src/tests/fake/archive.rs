@@ -13,8 +13,8 @@ fn missing() -> Vec<MissingFile> {
 
 #[async_trait]
 impl ArchiveAdmin for Fake {
-    fn archive_status(&self) -> ArchiveStatus {
-        ArchiveStatus { archived: 1, files: 1, missing_count: 1, missing: missing(), ..ArchiveStatus::default() }
+    async fn archive_status(&self, _: Context) -> BackendResult<ArchiveStatus> {
+        Ok(ArchiveStatus { archived: 1, files: 1, missing_count: 1, missing: missing(), ..ArchiveStatus::default() })
     }
 
     async fn archive_now(&self, _: Context, event: EventId) -> BackendResult<Written<ArchivedEvent>> {

@@ -1,8 +1,8 @@
 //! The fake's accounts, sessions and API keys. Their text decides whether passwords, tokens and keys are valid.
 
 use async_trait::async_trait;
-use boxoffice_ledger::accounts::KeyEpoch;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
+use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, Slot, UserId};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -84,8 +84,8 @@ impl Identity for Fake {
         self.written(device.map(|_| "device-3".into()))
     }
 
-    fn token_status(&self, _: &Grant) -> TokenStatus {
-        self.inner.lock().standing.unwrap_or(TokenStatus::Good)
+    async fn token_status(&self, _: Context, _: &Grant) -> BackendResult<(TokenStatus, Option<bool>)> {
+        Ok((self.inner.lock().standing.unwrap_or(TokenStatus::Good), None))
     }
 
     async fn confirmed_token_status(&self, _: Context, _: &Grant) -> BackendResult<TokenStatus> {

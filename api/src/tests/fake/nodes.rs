@@ -17,7 +17,21 @@ fn member(node: u64, state: MemberState) -> MemberView {
     let expires_at = (state == MemberState::Invited).then_some(Rfc3339(EXPIRES));
     let (leads, votes, learns) = if node == 1 { (3, 13, 0) } else { (0, 0, 0) };
     let (state, since) = (Named(state), Rfc3339(Timestamp(7)));
-    MemberView { node, peer, http, state, since, expires_at, reachable: node == 1, leads, votes, learns, note: None }
+    MemberView {
+        node,
+        peer,
+        http,
+        state,
+        since,
+        expires_at,
+        reachable: node == 1,
+        leads,
+        votes,
+        learns,
+        note: None,
+        shard: "1/1".into(),
+        gone: false,
+    }
 }
 
 #[async_trait]
@@ -36,12 +50,19 @@ impl Membership for Fake {
         self.enter("cluster_status")?;
         let (NodeView { node, cluster, groups, version, .. }, MemberView { http, state, .. }) =
             (node_view(), member(1, MemberState::Active));
-        let nodes = vec![NodeHealth { node, http, state, reachable: true, problem: None, version: Some(version) }];
-        let groups = GroupHealth::of_nodes([(node, groups.as_slice())]);
+        let nodes = vec![NodeHealth { node, http, shard: "1/1".into(), state, reachable: true, problem: None, version: Some(version) }];
+        let groups = GroupHealth::of_nodes(Default::default(), [(node, groups.as_slice())]);
         Ok(ClusterStatus { cluster, node, verdict: Named(Verdict::BookingsWork), nodes, groups, backup: super::backup::status() })
     }
 
-    async fn invite_member(&self, _: WriteContext, peer: String, http: String, ttl: Millis) -> BackendResult<Written<Invited>> {
+    async fn invite_member(
+        &self,
+        _: WriteContext,
+        peer: String,
+        http: String,
+        _: boxoffice_cluster_config::groups::Shard,
+        ttl: Millis,
+    ) -> BackendResult<Written<Invited>> {
         self.enter(&format!("invite_member {peer} {http} {}", ttl.0))?;
         self.written(Invited { node: 4, token: TOKEN.into(), expires_at: Rfc3339(EXPIRES) })
     }
@@ -51,7 +72,7 @@ impl Membership for Fake {
         if token != TOKEN {
             return Err(Failure::LinkOver);
         }
-        let members = [1, 4].map(|node| Address { node, peer: format!("box{node}:7580") }).into();
+        let members = [1, 4].map(|node| Address { node, peer: format!("box{node}:7580"), shard: "1/1".into() }).into();
         self.written(Joined {
             cluster: "arena".into(),
             cluster_id: CLUSTER_ID.into(),

@@ -9,7 +9,10 @@ use boxoffice_ledger::states::{SaleState, SeatState};
 use bytes::Bytes;
 
 use super::{Fake, ROUND, euro, event_id, plan_hash};
-use crate::backend::{BackendResult, Context, EventAvailability, Read, ReadPosition, Reads, Revision, SaleStage, SeatMap, SectionCount};
+use crate::backend::{
+    BackendResult, Context, EventAvailability, Failure, ForwardedRequest, ForwardedResponse, Owner, Read, ReadPosition, Reads, Revision,
+    SaleStage, SeatMap, SectionCount, Shards,
+};
 
 #[async_trait]
 impl Reads for Fake {
@@ -31,11 +34,27 @@ impl Reads for Fake {
         Ok(Read { revision, ..self.read(cx, self.map(event))? })
     }
 
+    async fn newer_seat_map(&self, cx: Context, event: EventId, after: u64) -> BackendResult<Option<Read<SeatMap>>> {
+        Ok(Some(self.read(cx, self.map(event))?).filter(|map| map.revision.index > after))
+    }
+
     async fn availability(&self, _: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>> {
         self.enter("availability")?;
         let from_price = Some(Money { amount: 9_900, currency: euro() });
         let one = |event: EventId| EventAvailability { event, stage: SaleStage::OnSale, available: 5, capacity: 120, from_price };
         Ok(events.iter().copied().filter(|event| *event == event_id()).map(one).collect())
+    }
+}
+
+/// Tests with real clusters cover the other shards.
+#[async_trait]
+impl Shards for Fake {
+    fn holds(&self, _: Owner) -> bool {
+        true
+    }
+
+    async fn forward(&self, _: Context, _: Owner, _: ForwardedRequest) -> BackendResult<ForwardedResponse> {
+        Err(Failure::Misrouted)
     }
 }
 

@@ -42,6 +42,7 @@ pub fn measure(cluster: &Cluster, orders: u32) -> anyhow::Result<Figures> {
     let tally = load::run(&workload, &Arc::default())?;
     ensure!(tally.sales.len() == orders as usize, "only {} of {orders} orders were sold", tally.sales.len());
     runtime.block_on(async {
+        let (_, mut operator) = cluster.holder_of(&event).await?;
         let paths = order_paths(&mut operator, &event).await?;
         archive(&mut operator, &event).await?;
         read_and_refund(&mut operator, &paths).await

@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use boxoffice_api::client::Client as Api;
+use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::merkle::TILE;
@@ -143,29 +145,27 @@ impl Books {
     }
 }
 
-/// The digests of all groups, and the groups for which the nodes have none in common, with the reasons.
-pub async fn digests(nodes: &[Api]) -> (Vec<Digests>, Vec<String>) {
-    let (mut all, mut missing) = (Vec::new(), Vec::new());
-    let groups = match nodes.first() {
-        Some(node) => node.status().await.map(|status| status.groups),
-        None => Ok(Vec::new()),
-    };
-    match groups {
-        Err(error) => missing.push(error.to_string()),
-        Ok(groups) => {
-            for group in groups {
-                match common_digest(nodes, group.group).await {
-                    Ok(digests) => all.push(digests),
-                    Err(error) => missing.push(format!("group {}: {error}", group.group)),
-                }
-            }
+/// The digests of all configured groups, and what could not be compared, with the reasons.
+pub async fn digests(nodes: &[Api], counts: GroupCounts) -> (Vec<Digests>, Vec<String>) {
+    let (mut all, mut missing, mut holders) = (Vec::new(), Vec::new(), BTreeMap::<u32, Vec<&Api>>::new());
+    for node in nodes {
+        match node.status().await {
+            Ok(status) => status.groups.iter().for_each(|group| holders.entry(group.group).or_default().push(node)),
+            Err(error) => missing.push(error.to_string()),
+        }
+    }
+    for GroupId(group) in counts.all() {
+        match common_digest(&holders.remove(&group).unwrap_or_default(), group).await {
+            Ok(digests) => all.push(digests),
+            Err(error) => missing.push(format!("group {group}: {error}")),
         }
     }
     (all, missing)
 }
 
-/// The digests of a group at the newest index that all nodes have. It includes everything that any of them had applied before.
-async fn common_digest(nodes: &[Api], group: u32) -> anyhow::Result<Digests> {
+/// The digests of a group at the newest index that all its holders have. It includes everything that any of them had applied before.
+async fn common_digest(nodes: &[&Api], group: u32) -> anyhow::Result<Digests> {
+    ensure!(!nodes.is_empty(), "no holder responds");
     let (since, mut least) = (Instant::now(), None);
     loop {
         let mut newest = Vec::new();

@@ -71,7 +71,7 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, cours
     checks.push(touts(&crowd.tout_accounts.take(), &tickets, LIMIT));
     let waiting = u64::from(sale.people).saturating_sub(visits.len() as u64);
     checks.push(sold_out(sale.seats.into(), tickets.len() as u64, waiting));
-    let (digests, missing) = evidence::digests(nodes.clients()).await;
+    let (digests, missing) = evidence::digests(nodes.clients(), crowd.cluster.config.groups).await;
     checks.push(replicas(&digests, &missing));
     checks.push(costs(sale.early.into(), joining));
     checks.push(responses(Kind::ALL.iter().map(|&kind| crowd.tally.count(kind)).sum(), &crowd.tally.all_unexpected()));

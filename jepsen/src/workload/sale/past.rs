@@ -14,7 +14,7 @@ use crate::check::payments::PRICE;
 use crate::check::{Anomaly, Verdict};
 use crate::client::{CallResult, Reply, Request};
 use crate::draw::Draw;
-use crate::nemesis::archive::{archive, repair};
+use crate::nemesis::archive::{archive, has_file, repair};
 use crate::run::Plan;
 use crate::workload::buyer::{Buyer, Outcome, Read, Shared, Write};
 use crate::workload::setup::{self, Person};
@@ -30,6 +30,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 
 struct PastEvent {
     id: String,
+    group: u64,
     /// The id of each order, and that of its first ticket.
     orders: Vec<(String, String)>,
 }
@@ -80,14 +81,19 @@ impl PastEvents {
         buyer.read(read, |reply| Some(json!({"refunds": Value::Array(refunds(reply))}))).await;
     }
 
-    /// Archives the events once more, so that the final reads use their files. Checks that every node has all files, or can fetch them.
+    /// Archives the events once more, so that the final reads use their files. Checks that the holders of each event have its files, or can
+    /// fetch them, and that no other node does.
     pub async fn end(&self, shared: &Arc<Shared>) -> Verdict {
         let (mut verdict, since) = (Verdict::default(), Instant::now());
         let mut operator = Buyer::new(shared, Draw::new(0), 1);
+        let mut newest = Vec::new();
         for event in &self.events {
-            while archive(&mut operator, &event.id).await.is_none() && since.elapsed() < LAST_ARCHIVE_MAX {
+            let mut file = archive(&mut operator, &event.id).await;
+            while file.is_none() && since.elapsed() < LAST_ARCHIVE_MAX {
                 tokio::time::sleep(PAUSE).await;
+                file = archive(&mut operator, &event.id).await;
             }
+            newest.extend(file.map(|file| (file, event.group)));
         }
         for node in self.nodes(shared) {
             let (name, detail) = match repair(&shared.cluster, node).await {
@@ -96,6 +102,15 @@ impl PastEvents {
                 Err(error) => ("archive_file_lost", format!("{error:#}")),
             };
             verdict.anomalies.push(Anomaly::new(name, detail, Vec::new()));
+        }
+        for (file, group) in newest {
+            let (holders, mut keepers) = (shared.cluster.holders(group), self.nodes(shared));
+            keepers.retain(|node| has_file(&shared.cluster, *node, &file));
+            *verdict.counts.entry("archive files looked up on all nodes".into()).or_default() += 1;
+            if !keepers.iter().eq(holders.iter().filter(|node| shared.cluster.is_running(**node))) {
+                let detail = format!("{file} is on the nodes {keepers:?}, but {holders:?} hold group {group}");
+                verdict.anomalies.push(Anomaly::new("archive_file_misplaced", detail, Vec::new()));
+            }
         }
         verdict
     }
@@ -146,6 +161,7 @@ async fn sell_out(mut buyer: Buyer, staff: &str, venue: &str, person: &Person) -
         let ids = order["id"].as_str().zip(order["tickets"][0].as_str()).context("an order has no tickets")?;
         orders.push((ids.0.to_owned(), ids.1.to_owned()));
     }
+    let group = setup::position_of(&shared.cluster, &id).await.context("no node has the event")?.group.into();
     // The new start must not have passed when the request arrives.
     for seconds in [2, 4, 8, 16] {
         let path = format!("/event/{id}");
@@ -154,7 +170,7 @@ async fn sell_out(mut buyer: Buyer, staff: &str, venue: &str, person: &Person) -
         let moved = Write { method: Method::PATCH, token: staff.to_owned(), if_match, ..write("move", moved.clone(), path, moved) };
         let value = |reply: &Reply| if reply.status == 200 { Ok(json!({})) } else { Err((reply.code().to_owned(), Value::Null)) };
         if matches!(buyer.write(moved, value).await, Outcome::Reply(reply) if reply.status == 200) {
-            return Ok(PastEvent { id, orders });
+            return Ok(PastEvent { id, group, orders });
         }
     }
     bail!("cannot move the start of {id}")

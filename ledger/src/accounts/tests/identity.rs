@@ -10,7 +10,6 @@ use crate::audit;
 use crate::command::{ClusterCommand, Delivery, EmailCommand, GuestCommand, KeyCommand, PasswordCommand, Scope, Scopes, SessionCommand};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, RequestId, SessionId};
-use crate::time::Millis;
 
 pub(super) fn hash(name: &str) -> SecretHash {
     let mut hash = [0; 32];
@@ -65,10 +64,6 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         }
         "revoke" => AccountCommand::Key { user, command: KeyCommand::Revoke { key: KeyId(id("key")), actor: UserId(id("actor")) } },
         "claim" => AccountCommand::Cluster(ClusterCommand::Claim { user }),
-        "rotate-key" => {
-            let overlap = Millis::from_secs(line.number("overlap_s", 900));
-            AccountCommand::Cluster(ClusterCommand::RotateKey { request, actor: user, overlap })
-        }
         "set-role" => {
             let role = if line.text("role") == Some("admin") { Role::Admin } else { Role::Gate };
             AccountCommand::SetRole { request, user, role, actor: UserId(id("actor")) }
@@ -94,10 +89,6 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
         "pointer" => ledger.pointer(line.text("email")?).map_or("none".into(), |pointer| format!("{} {}", pointer.user.0, pointer.change)),
         "moving" => ledger.pending_email_changes().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" "),
         "has-key" => ledger.user(user)?.key(hash(line.text("token")?), at).map_or("none".into(), |key| format!("{:?}", key.scopes)),
-        "epochs" => {
-            let live = ledger.identity().live_epochs(at);
-            live.iter().map(|epoch| epoch.number.to_string()).collect::<Vec<_>>().join(" ")
-        }
         "audit" => audit::page(ledger.audit(), None, 100).iter().map(|entry| format!("{:?}", entry.action)).collect::<Vec<_>>().join(" "),
         "uninvited" => ledger.unmailed_guests().map(|(user, orders, _)| format!("{}:{orders}", user.0)).collect::<Vec<_>>().join(" "),
         "heir" => ledger.user(user)?.heir.map_or("none".into(), |heir| heir.0.to_string()),
@@ -188,7 +179,7 @@ fn the_old_address_can_undo_a_change() {
 }
 
 /// These lines cover all commands. The random tests choose from them.
-const IDENTITY: [&str; 38] = [
+const IDENTITY: [&str; 37] = [
     "register user=1 email=a@b",
     "register user=2 email=c@d role=coordinator",
     "open user=1 session=5 token=a",
@@ -223,7 +214,6 @@ const IDENTITY: [&str; 38] = [
     "key user=1 key=51 token=l until_s=9000",
     "revoke user=1 key=51 actor=2",
     "claim user=2",
-    "rotate-key user=2 overlap_s=900",
     "set-role user=1 role=gate actor=2",
     "set-role user=1 role=admin actor=2",
     "open user=1 session=8 token=z version=5",
@@ -242,8 +232,7 @@ pub(super) fn with_request(command: &mut AccountCommand, new: Request) {
         | AccountCommand::Password { command: PasswordCommand::Set { request, .. } | PasswordCommand::Reset { request, .. }, .. }
         | AccountCommand::Email { command: EmailCommand::Undo { request, .. }, .. }
         | AccountCommand::Key { command: KeyCommand::Create { request, .. }, .. }
-        | AccountCommand::Guest { command: GuestCommand::Claim { request, .. }, .. }
-        | AccountCommand::Cluster(ClusterCommand::RotateKey { request, .. }) => *request = new,
+        | AccountCommand::Guest { command: GuestCommand::Claim { request, .. }, .. } => *request = new,
         _ => {}
     }
 }
@@ -253,7 +242,7 @@ proptest! {
 
     #[test]
     fn random_commands_of_identity_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..38, 0_u64..60, 0_u64..400_000_000), 1..150), cut in 0_usize..150
+        steps in proptest::collection::vec((0..IDENTITY.len(), 0_u64..60, 0_u64..400_000_000), 1..150), cut in 0_usize..150
     ) {
         check_random(&commands_of_identity(), steps, cut, super::audited::wrapped);
     }

@@ -115,7 +115,7 @@ fn after_a_restore_nothing_is_sold_until_payments_are_settled() {
 #[test]
 fn a_restore_removes_the_members_of_the_previous_incarnation() {
     let mut ledger = CatalogLedger::default();
-    let founder = |node| Founder { node, peer: "box:7580".to_string(), http: "http://box:7480".to_string() };
+    let founder = |node| Founder { node, peer: "box:7580".to_string(), http: "http://box:7480".to_string(), shard: (1, 1) };
     let found = |nodes: &[u64]| CatalogCommand::Member(MemberCommand::Found(nodes.iter().map(|node| founder(*node)).collect()));
     apply(&mut ledger, &found(&[1, 2, 3]));
     apply(&mut ledger, &restored());

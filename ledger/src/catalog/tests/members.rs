@@ -22,7 +22,7 @@ fn request(number: u128) -> Request {
 }
 
 fn founder(node: u64) -> Founder {
-    Founder { node, peer: alloc::format!("box{node}:7580"), http: alloc::format!("http://box{node}:7480") }
+    Founder { node, peer: alloc::format!("box{node}:7580"), http: alloc::format!("http://box{node}:7480"), shard: (1, 1) }
 }
 
 fn found() -> CatalogCommand {
@@ -32,7 +32,7 @@ fn found() -> CatalogCommand {
 fn invite(number: u128, node: u64) -> CatalogCommand {
     let Founder { peer, http, .. } = founder(node);
     let token = SecretHash([node as u8; 32]);
-    CatalogCommand::Member(MemberCommand::Invite { request: request(number), peer, http, token, ttl: INVITATION_MIN })
+    CatalogCommand::Member(MemberCommand::Invite { request: request(number), peer, http, token, ttl: INVITATION_MIN, shard: (1, 1) })
 }
 
 fn join(number: u128, token: u8) -> CatalogCommand {
@@ -42,10 +42,11 @@ fn join(number: u128, token: u8) -> CatalogCommand {
 fn change(number: u128, what: u8, node: u64) -> CatalogCommand {
     let request = request(number);
     CatalogCommand::Member(match what {
-        0 => MemberCommand::Drain { request, node },
+        0 => MemberCommand::Drain { request, node, groups: 12 },
         1 => MemberCommand::Undrain { request, node },
-        2 => MemberCommand::Remove { request, node },
-        _ => MemberCommand::Activate { node },
+        2 => MemberCommand::Remove { request, node, groups: 12 },
+        3 => MemberCommand::Activate { node },
+        _ => MemberCommand::Gone { node },
     })
 }
 
@@ -107,6 +108,27 @@ fn an_invitation_expires_and_the_last_active_node_stays() {
 }
 
 #[test]
+fn every_group_keeps_an_active_holder_and_only_removed_nodes_are_gone() {
+    let shards = [(1, 1), (1, 2), (2, 4), (4, 4)];
+    let founders = (1..).zip(shards).map(|(node, shard)| Founder { shard, ..founder(node) }).collect();
+    let mut ledger = ledger_after(&[CatalogCommand::Member(MemberCommand::Found(founders))]);
+    assert_eq!(apply(&mut ledger, 10, &change(1, 0, 4)), "stored 4 v2");
+    assert_eq!(apply(&mut ledger, 10, &change(2, 2, 1)), "wrong state", "only a drained node would have g4");
+    assert_eq!(apply(&mut ledger, 10, &change(3, 1, 4)), "stored 4 v3");
+    assert_eq!(apply(&mut ledger, 10, &change(4, 2, 1)), "stored 1 v2");
+    for (number, what, node) in [(5, 0, 2), (6, 2, 2), (7, 2, 3), (8, 0, 4)] {
+        assert_eq!(apply(&mut ledger, 11, &change(number, what, node)), "wrong state");
+    }
+    let gone =
+        |ledger: &CatalogLedger| ledger.members().all().filter(|member| member.is_gone).map(|member| member.node).collect::<Vec<_>>();
+    assert!(gone(&ledger).is_empty());
+    for command in [change(0, 4, 1), change(0, 4, 2), invite(9, 5), change(10, 2, 5)] {
+        apply(&mut ledger, 12, &command);
+    }
+    assert_eq!(gone(&ledger), [1, 5]);
+}
+
+#[test]
 fn the_level_rises_when_all_nodes_know_it_and_applies_to_later_nodes() {
     let (mut ledger, next) = (CatalogLedger::default(), Level(2));
     let runs = |node, level| CatalogCommand::Member(MemberCommand::Runs { node, level });
@@ -152,7 +174,7 @@ fn malformed_commands_are_refused_with_a_pointer() {
         ("a", "b", Millis(INVITATION_MAX.0 + 1), "malformed /ttl"),
     ] {
         let (peer, http) = (peer.to_string(), http.to_string());
-        let bad = MemberCommand::Invite { request: request(1), peer, http, token: SecretHash([1; 32]), ttl };
+        let bad = MemberCommand::Invite { request: request(1), peer, http, token: SecretHash([1; 32]), ttl, shard: (1, 1) };
         assert_eq!(apply(&mut ledger, 3, &CatalogCommand::Member(bad)), pointer);
     }
 }

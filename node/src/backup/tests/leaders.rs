@@ -85,7 +85,7 @@ async fn each_new_leader_continues_a_backup_without_a_gap() {
         wait_for_log(&mut shops, 0..2 * LOG_BYTES, 0).await;
     }
     let state = replayed(&target, id(1), u64::MAX).await.unwrap();
-    assert!(state.catalog.progress().stamp.at_us > 0);
+    assert!(state.progress.stamp.at_us > 0);
     for shop in shops {
         shop.node.shutdown().await;
     }

@@ -1,16 +1,18 @@
-//! What exists once per cluster: the first admin and the signing keys. It is stored in the group of slot 0.
+//! What exists once per cluster: the first admin, in the group of slot 0, and the signing keys, in the catalog.
 
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, WriteContext, Written};
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written};
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{AccountLedger, KeyEpoch};
-use boxoffice_ledger::command::{AccountCommand, ClusterCommand, Role};
+use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{AccountCommand, CatalogCommand, ClusterCommand, Role};
 use boxoffice_ledger::ids::{Request, Slot, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 
 use crate::service::accounts::{account_view, derived_request};
 use crate::service::events::check_role;
-use crate::service::{Applied, Service, audited, refused};
+use crate::service::{Applied, Service, audited, linearizable, refused};
 
 impl Service {
     /// The group that stores what exists once per cluster.
@@ -20,9 +22,7 @@ impl Service {
 
     /// The account that opened the first admin's link, and whether there has been any admin since.
     async fn first_admin(&self, cx: Context) -> BackendResult<(Option<UserId>, bool)> {
-        self.barrier(cx, self.home_group()).await?;
-        let accounts = self.accounts(self.home_group())?.read();
-        let identity = accounts.identity();
+        let identity = self.ask(linearizable(cx), self.home_group()).identity().await?.value;
         Ok((identity.claimed_by, identity.has_had_admin))
     }
 
@@ -94,29 +94,14 @@ impl Service {
         Ok(applied.written(backend::Account { role: Role::Admin, ..account }))
     }
 
-    /// The valid signing keys, as far as this node knows.
-    pub(super) fn signing_epochs(&self) -> Vec<KeyEpoch> {
-        match self.users.get(&self.home_group()) {
-            Some(replica) => replica.read().identity().live_epochs(self.clock()),
-            None => vec![KeyEpoch::default()],
-        }
-    }
-
     /// Switches to a new signing key. The old one stays valid for `overlap`.
     pub(super) async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
-        let command = AccountCommand::Cluster(ClusterCommand::RotateKey { request, actor: caller.user, overlap });
-        let command = AccountCommand::Audited(audited(cx, caller, command));
-        let applied = self.write::<AccountLedger>(cx, self.home_group(), &command).await?;
-        match &applied.outcome {
-            AccountOutcome::VersionRaised { version } => {
-                // The caller's next request must see the rotation. If this node is slow to apply it, the rotation is done nevertheless.
-                let _ = self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, self.home_group()).await;
-                Ok(applied.written(*version))
-            }
-            AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
-            _ => Err(Failure::Unknown),
-        }
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::RotateKey { request, overlap }));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        // The caller's next request must see the rotation.
+        let epoch = self.wait_for_stored(cx, &applied).await?;
+        Ok(applied.written(u32::try_from(epoch).map_err(|_| Failure::Unknown)?))
     }
 }

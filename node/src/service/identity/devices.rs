@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness};
+use boxoffice_api::backend::{BackendResult, Context, Failure};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::AccountCommand;
@@ -14,7 +14,7 @@ use tokio::sync::OwnedMutexGuard;
 
 use crate::credentials::{Kind, Named};
 use crate::new_id;
-use crate::service::Service;
+use crate::service::{Service, linearizable};
 
 /// Maximum number of accounts that a device is known for: a family may share a computer.
 const ACCOUNTS_MAX: usize = 4;
@@ -87,20 +87,13 @@ impl Service {
         password: String,
     ) -> BackendResult<Account> {
         let _turn = self.turns.take(name).await;
-        let wait = {
-            let accounts = self.accounts(group)?.read();
-            accounts.guesses().waits_until(name, self.steady(group)).map(|until| accounts.now().moment(until))
-        };
-        if let Some(retry_at) = wait {
+        if let Some(retry_at) = self.ask(linearizable(cx), group).password_wait(name.into()).await?.value {
             return Err(Failure::Guessed { retry_at });
         }
         let checked = self.with_password(account, password).await;
         if let Err(Failure::BadCredentials) = checked {
             let wrong = AccountCommand::WrongPassword { email: name.to_owned() };
-            let applied = self.write::<AccountLedger>(cx, group, &wrong).await?;
-            // The next attempt at this node must see the new count.
-            let seen = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
-            self.fresh(seen, group).await?;
+            self.write::<AccountLedger>(cx, group, &wrong).await?;
         }
         checked
     }

@@ -2,10 +2,11 @@
 
 use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, KeyView, NewKey, Read, WriteContext, Written};
 use boxoffice_api::wire::Rfc3339;
-use boxoffice_ledger::accounts::{AccountLedger, Key};
+use boxoffice_ledger::accounts::{Account, Key};
 use boxoffice_ledger::command::{AccountCommand, KeyCommand, Scopes};
 use boxoffice_ledger::ids::{KeyId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
+use boxoffice_ledger::time::Now;
 
 use crate::credentials::{Kind, Named};
 use crate::new_id;
@@ -39,12 +40,10 @@ impl Service {
 
     /// The keys of an account, newest first.
     pub(super) async fn keys(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<KeyView>>> {
-        let group = self.user_group(user);
-        let look = |accounts: &AccountLedger| {
-            let keys = accounts.user(user).map(|account| account.keys.as_slice()).unwrap_or_default();
-            keys.iter().rev().filter(|key| !key.is_expired(accounts.at())).map(view).collect()
-        };
-        self.read(cx, self.accounts(group)?, look).await
+        Ok(self.ask_user(cx, user).account(user).await?.map(|(account, now)| {
+            let keys = account.map(|account| account.keys).unwrap_or_default();
+            keys.iter().rev().filter(|key| !key.is_expired(now.at)).map(view).collect()
+        }))
     }
 
     /// Revokes one of the caller's keys.
@@ -62,14 +61,11 @@ impl Service {
     pub(super) async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
         let Some(named) = self.credentials.read(Kind::Key, text) else { return Ok(None) };
         let (user, secret, now) = (named.user, self.credentials.hash(text), self.clock());
-        let group = self.user_group(user);
-        let accounts = self.accounts(group)?;
-        let look = |ledger: &AccountLedger| {
-            let account = ledger.user(user).filter(|account| account.erasure.is_none())?;
-            let key = account.key(secret, now.max(ledger.now().clock))?;
+        let look = |account: Account, applied: Now| {
+            let key = account.key(secret, now.max(applied.clock)).filter(|_| account.erasure.is_none())?;
             Some((Caller { user, role: account.role }, key.scopes))
         };
-        Ok(self.find(cx, accounts, look).await?.map(|found| found.value))
+        Ok(self.find_in_account(cx, user, look).await?.map(|found| found.value))
     }
 }
 

@@ -9,7 +9,7 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use crate::credentials::{Kind, Named};
 use crate::mail::{Email, templates};
 use crate::service::accounts::account_view;
-use crate::service::{Applied, Service, refused};
+use crate::service::{Applied, Service, linearizable, refused};
 
 impl Service {
     /// Sets a new password, given the old one.
@@ -24,8 +24,8 @@ impl Service {
         let user = caller.user;
         let account = self.account_now(cx, user).await?.ok_or(Failure::BadCredentials)?;
         // A retry may come after the change, when the old password is no longer valid. Only the first request checks it.
-        let first = self.accounts(self.user_group(user))?.read().first_reply(request);
-        let account = if first.is_some() { account } else { self.own_account(cx, caller, old).await? };
+        let is_retry = self.ask_user(linearizable(cx), user).reply_exists(request).await?.value;
+        let account = if is_retry { account } else { self.own_account(cx, caller, old).await? };
         let hash = self.hash_new_password(&account, new).await?;
         let command = PasswordCommand::Set { request, version: account.version, hash, keep };
         let applied = self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;

@@ -5,7 +5,7 @@ use boxoffice_api::backend::{
     Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
-use boxoffice_ledger::accounts::{Account, AccountLedger, SESSION_TTL, Session};
+use boxoffice_ledger::accounts::{Account, SESSION_TTL, Session};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand, SessionCommand};
 use boxoffice_ledger::ids::{SessionId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
@@ -14,7 +14,7 @@ use crate::credentials::{Kind, Named};
 use crate::new_id;
 use crate::passwords;
 use crate::service::accounts::account_view;
-use crate::service::{Applied, Service, refused};
+use crate::service::{Applied, Service, linearizable, refused};
 
 impl Service {
     /// Checks a password and opens a session. Without an account this takes as long as with a wrong password.
@@ -83,20 +83,17 @@ impl Service {
 
     /// The sessions of an account, newest first.
     pub(super) async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>> {
-        let (group, current) = (self.user_group(user), cx.grant.and_then(|grant| grant.session));
-        let look = |accounts: &AccountLedger| {
-            let sessions = accounts.user(user).map(|account| account.sessions.as_slice()).unwrap_or_default();
-            sessions.iter().rev().filter(|session| !session.is_expired(accounts.at())).map(|session| view(session, current)).collect()
-        };
-        self.read(cx, self.accounts(group)?, look).await
+        let current = cx.grant.and_then(|grant| grant.session);
+        Ok(self.ask_user(cx, user).account(user).await?.map(|(account, now)| {
+            let sessions = account.map(|account| account.sessions).unwrap_or_default();
+            sessions.iter().rev().filter(|session| !session.is_expired(now.at)).map(|session| view(session, current)).collect()
+        }))
     }
 
     /// Ends one session.
     pub(super) async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
-        let group = self.user_group(user);
-        let accounts = self.accounts(group)?;
-        let look = |ledger: &AccountLedger| ledger.user(user)?.sessions.iter().any(|known| known.id == session).then_some(());
-        self.find(cx, accounts, look).await?.ok_or(Failure::NotFound("session"))?;
+        let look = |account: Account, _| account.sessions.iter().any(|known| known.id == session).then_some(());
+        self.find_in_account(cx, user, look).await?.ok_or(Failure::NotFound("session"))?;
         let command = AccountCommand::Session { user, command: SessionCommand::End { session } };
         let applied = self.write_account(cx, user, &command).await?;
         match applied.outcome {
@@ -128,22 +125,20 @@ impl Service {
         Ok(version)
     }
 
-    /// Whether an access token is still valid, according to this node's replica.
-    pub(super) fn token_status(&self, grant: &Grant) -> TokenStatus {
-        let Some(version) = grant.version else { return TokenStatus::Good };
-        let Some(replica) = self.users.get(&self.user_group(grant.caller.user)) else { return TokenStatus::Unsure };
-        let ledger = replica.read();
-        // An account that is being erased may have been reopened since.
-        let Some(account) = ledger.user(grant.caller.user).filter(|account| account.erasure.is_none()) else {
-            return if ledger.is_erased(grant.caller.user) { TokenStatus::Over } else { TokenStatus::Unsure };
+    /// Whether an access token is still valid, and whether its account's address is confirmed. The answer is never cached.
+    pub(super) async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<(TokenStatus, Option<bool>)> {
+        let (user, Some(version)) = (grant.caller.user, grant.version) else { return Ok((TokenStatus::Good, None)) };
+        #[cfg(feature = "crash-points")]
+        if !self.has_group(self.user_group(user)) && crate::planted::is_cached(grant.session) {
+            return Ok((TokenStatus::Good, None));
+        }
+        let (is_valid, email_confirmed) = self.ask_user(cx, user).standing(user, version, grant.session).await?.value;
+        let status = match is_valid {
+            Some(true) => TokenStatus::Good,
+            Some(false) => TokenStatus::Over,
+            None => TokenStatus::Unsure,
         };
-        if account.version > version {
-            return TokenStatus::Over;
-        }
-        match grant.session {
-            Some(session) if account.session(session, ledger.at()).is_none() => TokenStatus::Unsure,
-            _ => TokenStatus::Good,
-        }
+        Ok((status, email_confirmed))
     }
 
     /// Fails if the caller's access ended during a write. The code that called this must then undo the write.
@@ -156,8 +151,8 @@ impl Service {
 
     /// The same, confirmed by a quorum. A session that is still unknown then has ended.
     pub(super) async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus> {
-        self.barrier(cx, self.user_group(grant.caller.user)).await?;
-        Ok(if self.token_status(grant) == TokenStatus::Good { TokenStatus::Good } else { TokenStatus::Over })
+        let (status, _) = self.token_status(linearizable(cx), grant).await?;
+        Ok(if status == TokenStatus::Good { status } else { TokenStatus::Over })
     }
 }
 

@@ -1,7 +1,6 @@
 //! Audit trails. Each group has one of privileged actions, and each group of users also one of denied requests.
 
 use boxoffice_api::backend::{AuditPage, BackendResult, Caller, Context, Failure, Read, Trail};
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::audit::{self, Audit};
@@ -20,10 +19,8 @@ impl Service {
         limit: usize,
     ) -> BackendResult<Read<AuditPage>> {
         let group = group.map_or_else(|| self.home_group(), GroupId);
-        let (revision, age_ms) = self.fresh(cx, group).await.map_err(|failure| match self.groups.contains_key(&group) {
-            true => failure,
-            false => Failure::NotFound("group"),
-        })?;
+        self.counts.kind(group).ok_or(Failure::NotFound("group"))?;
+        let (revision, age_ms) = self.fresh(cx, group).await?;
         let cut = |trail: &Audit| self.cut(group, trail, after, limit);
         let value = if let Some(users) = self.users.get(&group) {
             let ledger = users.read();
@@ -42,8 +39,7 @@ impl Service {
         let (first, next) = trail.range();
         let entries: Vec<_> = audit::page(trail, after, limit).into_iter().cloned().collect();
         let more = entries.last().is_some_and(|entry| entry.number + 1 < next);
-        let all = [CATALOG].into_iter().chain(self.events.keys().copied()).chain(self.users.keys().copied());
-        AuditPage { group: group.0, groups: all.map(|group| group.0).collect(), first, root: trail.root(), entries, more }
+        AuditPage { group: group.0, groups: self.counts.all().map(|group| group.0).collect(), first, root: trail.root(), entries, more }
     }
 
     /// Records a denied request in the group of the caller's account.

@@ -1,12 +1,32 @@
 //! Finds the numbers and places of people in this node's join lists.
 
+use std::time::Duration;
+
 use boxoffice_api::backend::{BackendResult, Context, Failure, QueuePlace};
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::{EventId, PersonId};
+use boxoffice_ledger::merkle::Tree;
 
 use super::{place_in, queue_in, read_list};
 use crate::service::Service;
 
+/// Pause while a list gets the people of the last entries.
+const MOMENT: Duration = Duration::from_millis(10);
+
 impl Service {
+    /// The tree over a join list. Once this returns, this node's list has the same people: it gets them a moment after the ledger.
+    pub async fn tree_of(&self, group: GroupId, event: EventId) -> Option<Tree> {
+        let replica = self.seat_ledger(group).ok()?;
+        let (tree, index) = {
+            let ledger = replica.read();
+            (ledger.event(event)?.queue()?.list().clone(), replica.index())
+        };
+        while !replica.has_published(index) {
+            tokio::time::sleep(MOMENT).await;
+        }
+        Some(tree)
+    }
+
     /// The numbers of a person in the join list, ascending. `None` if this node cannot tell yet.
     pub(super) async fn numbers_of(&self, event: EventId, person: PersonId) -> BackendResult<Option<Vec<u64>>> {
         let list = self.lists().get(event);

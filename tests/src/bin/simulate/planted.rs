@@ -6,7 +6,7 @@ use super::batch::{self, Job};
 
 /// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes. A change of the code can make it miss:
 /// the search then goes on with other seeds. `raft/src/planted` and `node/src/planted` describe the bugs.
-pub const BUGS: [(&str, u64); 34] = [
+pub const BUGS: [(&str, u64); 37] = [
     ("skip-fsync", 3),
     ("ack-before-flush", 6),
     ("snapshot-not-synced", 48),
@@ -41,6 +41,9 @@ pub const BUGS: [(&str, u64); 34] = [
     ("recall-overwrites", 2),
     ("late-refund-not-found", 2),
     ("archived-created-again", 8),
+    ("refused-before-gone", 14),
+    ("reply-without-time", 7),
+    ("lost-write-is-503", 7),
 ];
 
 /// The maximum number of seeds for each bug. Only about one seed in a hundred finds the rarest.

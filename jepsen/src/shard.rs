@@ -1,0 +1,53 @@
+//! The groups of a test cluster, and the nodes that must hold them. The checkers compare what nodes report with this, so that a group
+//! cannot be missing unnoticed.
+
+use std::fmt;
+
+/// The group that every node holds.
+pub const CATALOG: u64 = 0;
+/// The number of event groups in every test cluster. They follow the catalog.
+pub const EVENT_GROUPS: u64 = 2;
+/// The number of user groups. They follow the event groups.
+pub const USER_GROUPS: u64 = 2;
+
+/// Shard `index` of `count`, counted from 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Shard {
+    index: u64,
+    count: u64,
+}
+
+/// All configured groups, the catalog first.
+pub fn groups() -> impl Iterator<Item = u64> {
+    CATALOG..=EVENT_GROUPS + USER_GROUPS
+}
+
+impl Shard {
+    /// The shards of a cluster that has this many.
+    pub fn all(count: u64) -> impl Iterator<Item = Self> + Clone {
+        (1..=count).map(move |index| Self { index, count })
+    }
+
+    /// Parses `i/n`.
+    pub fn parse(text: &str) -> Option<Self> {
+        let (index, count) = text.split_once('/')?;
+        let (index, count) = (index.parse().ok()?, count.parse().ok()?);
+        (1..=count).contains(&index).then_some(Self { index, count })
+    }
+
+    /// Whether the nodes of this shard have a replica of a group.
+    pub fn holds(self, group: u64) -> bool {
+        group == CATALOG || (group - 1) % self.count == self.index - 1
+    }
+
+    /// The groups that its nodes hold, the catalog first.
+    pub fn groups(self) -> impl Iterator<Item = u64> {
+        groups().filter(move |group| self.holds(*group))
+    }
+}
+
+impl fmt::Display for Shard {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.index, self.count)
+    }
+}

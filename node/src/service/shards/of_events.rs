@@ -1,0 +1,330 @@
+//! The answers to the queries for event groups.
+
+use std::time::{Duration, Instant};
+
+use boxoffice_api::backend::{BackendResult, Failure, Read};
+use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_ledger::command::{Delivery, SaleSummary};
+use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId};
+use boxoffice_ledger::merkle::{TILE, Tree};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::orders::{Order, order_of};
+use boxoffice_ledger::outcome::HoldInfo;
+use boxoffice_ledger::queue::{QueueTerms, pack};
+use boxoffice_ledger::seats::{Counts, EventSale, Gate, ListedFile, QueueState, SeatLedger, Stub, WaitlistView};
+use boxoffice_ledger::states::SaleState;
+use boxoffice_ledger::ticket_types::TicketType;
+use boxoffice_ledger::tickets::{TicketRecord, TicketState};
+use boxoffice_ledger::time::{Steady, Timestamp};
+use minicbor::bytes::ByteVec;
+use minicbor::{Decode, Encode};
+
+use super::Local;
+use super::of_groups::messages;
+use super::wire::Streamed;
+use crate::archive::Unreadable;
+use crate::inspect::check::{self, Compared};
+use crate::service::archive_reads::unreadable;
+use crate::service::{StepOutcome, read_at};
+
+/// How often the outbox is checked while a query waits for it.
+const LOOK_EVERY: Duration = Duration::from_millis(100);
+/// How long a node may take to fetch and store an archive file.
+const COPY_TIME: Duration = Duration::from_secs(30);
+
+/// What the catalog's side needs to know of a sale.
+#[derive(Encode, Decode)]
+pub struct SaleFacts {
+    #[n(0)]
+    pub summary: SaleSummary,
+    /// The number of the round for new holds; `None` if the event is archived.
+    #[n(1)]
+    pub round: Option<u64>,
+    #[n(2)]
+    pub is_archived: bool,
+    /// The terms of its queue, while people can join it early.
+    #[n(3)]
+    pub joining: Option<QueueTerms>,
+    #[n(4)]
+    pub has_buyers: bool,
+    #[n(5)]
+    pub has_opened: bool,
+}
+
+/// A seat map without its plan, which is in the catalog.
+#[derive(Encode, Decode)]
+pub struct MapState {
+    #[n(0)]
+    pub layout: PlanHash,
+    #[n(1)]
+    pub states: ByteVec,
+    /// Sections in plan order, then areas.
+    #[n(2)]
+    pub counts: Vec<Counts>,
+    #[n(3)]
+    pub prices: Vec<u64>,
+    #[n(4)]
+    pub price_versions: Vec<u32>,
+    #[n(5)]
+    pub currency: Currency,
+    #[n(6)]
+    pub state: SaleState,
+    #[n(7)]
+    pub opens_at: Option<Timestamp>,
+    #[n(8)]
+    pub round: Option<u64>,
+}
+
+/// The numbers of events in memory, of archived ones and of files; the events that are due, and those that are coming back.
+pub type ArchiveCounts = ([usize; 3], Vec<EventId>, Vec<EventId>);
+
+impl Local<'_> {
+    pub(super) async fn seats<T>(self, look: impl FnOnce(&SeatLedger) -> T) -> BackendResult<Read<T>> {
+        self.service.read(self.cx, self.service.seat_ledger(self.group)?, look).await
+    }
+
+    fn round(self, ledger: &SeatLedger, event: EventId) -> Option<u64> {
+        ledger.sale_round(event, self.service.times(self.group))
+    }
+
+    pub(super) async fn sale(self, event: EventId) -> BackendResult<Read<Option<SaleFacts>>> {
+        self.seats(|ledger| {
+            let (summary, sale) = (ledger.summary(event)?, ledger.event(event));
+            let joining = sale.and_then(EventSale::queue).filter(|queue| queue.state() == QueueState::Joining);
+            Some(SaleFacts {
+                summary,
+                round: self.round(ledger, event),
+                is_archived: sale.is_none(),
+                joining: joining.map(|queue| queue.terms().clone()),
+                has_buyers: sale.map_or_else(|| ledger.stubs().get(event).is_some_and(Stub::has_orders), EventSale::has_buyers),
+                has_opened: sale.is_none_or(|sale| sale.has_opened(self.service.clock())),
+            })
+        })
+        .await
+    }
+
+    pub(super) async fn figures(self, event: EventId) -> BackendResult<Read<(Option<SaleSummary>, u64, (usize, usize))>> {
+        self.seats(|ledger| {
+            let revenue = ledger.event(event).map(EventSale::revenue).or_else(|| Some(ledger.stubs().archived(event)?.revenue));
+            (ledger.summary(event), revenue.unwrap_or(0), ledger.open_incidents(event))
+        })
+        .await
+    }
+
+    pub(super) async fn seat_states(self, event: EventId, after: Option<u64>) -> BackendResult<Read<Option<MapState>>> {
+        if Some(self.service.group(self.group)?.applied()) <= after {
+            return self.done(None);
+        }
+        let look = |ledger: &SeatLedger| {
+            let sale = ledger.event(event)?;
+            Some(Some(MapState {
+                layout: sale.plan_hash(),
+                states: sale.packed_states().into(),
+                counts: sale.section_counts().iter().copied().chain(sale.area_counts()).collect(),
+                prices: sale.prices(),
+                price_versions: sale.price_versions(),
+                currency: sale.terms().currency,
+                state: sale.state(),
+                opens_at: sale.terms().opens_at,
+                round: self.round(ledger, event),
+            }))
+        };
+        self.service.find_in_memory(self.cx, event, look).await?.ok_or(Failure::NotFound("event"))
+    }
+
+    pub(super) async fn plan_exists(self, plan: PlanHash) -> BackendResult<Read<bool>> {
+        self.seats(|ledger| ledger.has_plan(plan)).await
+    }
+
+    pub(super) async fn hold(self, event: EventId, hold: HoldId) -> BackendResult<Read<Option<HoldInfo>>> {
+        self.seats(|ledger| ledger.hold(event, hold)).await
+    }
+
+    pub(super) async fn ticket(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<(TicketRecord, Option<TicketType>)>>> {
+        let look = |ledger: &SeatLedger| {
+            let (sale, ticket) = (ledger.event(event)?, ledger.ticket(event, ticket)?);
+            let ticket_type = ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned());
+            Some((ticket, ticket_type))
+        };
+        let found = self.service.find(self.cx, self.service.seats(event)?, look).await?;
+        found.map_or_else(|| self.done(None), |found| Ok(found.map(Some)))
+    }
+
+    pub(super) async fn gates(self, event: EventId) -> BackendResult<Read<Vec<Gate>>> {
+        let found = self.service.find_in_memory(self.cx, event, |ledger| Some(ledger.event(event)?.gates().to_vec())).await?;
+        found.ok_or(Failure::NotFound("event"))
+    }
+
+    pub(super) async fn grants(self, event: EventId) -> BackendResult<Read<(Vec<String>, Vec<Gate>)>> {
+        let of_sale = |sale: &EventSale| {
+            let codes = sale.promos().filter(|(promo, _)| promo.active).map(|(promo, _)| promo.code.to_string());
+            (codes.collect(), sale.gates().to_vec())
+        };
+        self.seats(|ledger| ledger.event(event).map(of_sale).unwrap_or_default()).await
+    }
+
+    pub(super) async fn order(self, event: EventId, order: OrderId) -> BackendResult<Read<Option<(Currency, Order, Steady)>>> {
+        let found = self.service.order_of_event(self.cx, event, order).await?;
+        self.done(found.map(|found| (found.currency, found.order, self.service.steady(self.group))))
+    }
+
+    pub(super) async fn orders_in_memory(self, orders: Vec<(EventId, OrderId)>) -> BackendResult<Read<Vec<(EventId, Order)>>> {
+        self.seats(|ledger| orders.into_iter().filter_map(|(event, order)| Some((event, ledger.order(event, order)?.order))).collect())
+            .await
+    }
+
+    pub(super) async fn events_with_orders(self, from: EventId) -> BackendResult<Read<Vec<EventId>>> {
+        self.seats(|ledger| {
+            let archived = ledger.stubs().all().filter(|stub| stub.is_archived && stub.has_orders()).map(|stub| stub.event);
+            ledger.events().map(EventSale::id).chain(archived).filter(|event| *event >= from).collect()
+        })
+        .await
+    }
+
+    pub(super) async fn orders_after(self, event: EventId, after: OrderId, attempts: usize) -> BackendResult<Read<(Currency, Vec<Order>)>> {
+        let mut left = attempts;
+        let mut has_room = |order: &Order| {
+            let had_room = left > 0;
+            left = left.saturating_sub(order.attempts.len());
+            had_room
+        };
+        Ok(self.service.frozen_sale(self.cx, event).await?.map(|sale| {
+            let orders = sale.orders().filter(|order| order.id > after && !order.attempts.is_empty());
+            (sale.terms().currency, orders.take_while(|order| has_room(order)).cloned().collect())
+        }))
+    }
+
+    pub(super) async fn undelivered(self, user: UserId) -> BackendResult<Read<Vec<Delivery>>> {
+        self.seats(|ledger| ledger.undelivered(user)).await
+    }
+
+    pub(super) async fn ticket_states(self, tickets: Vec<(EventId, TicketId, u32)>) -> BackendResult<Read<Vec<Option<TicketState>>>> {
+        let now = self.service.clock();
+        let state = |ledger: &SeatLedger, (event, ticket, epoch)| match ledger.event(event) {
+            Some(sale) => sale.ticket(ticket).filter(|known| known.epoch == epoch).and_then(|_| sale.ticket_state(ticket, now)),
+            None => ledger.stubs().archived(event).map(|_| TicketState::Past),
+        };
+        self.seats(|ledger| tickets.into_iter().map(|ticket| state(ledger, ticket)).collect()).await
+    }
+
+    pub(super) async fn past_ticket_state(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<TicketState>>> {
+        let stub = self.service.seats(event)?.read().stubs().archived(event).cloned();
+        let (order, ordinal) = order_of(ticket);
+        let found = self.service.past_order(self.cx, order, stub.as_slice()).await?;
+        self.done(found.and_then(|(_, past)| past.tickets.get(usize::from(ordinal)).copied()))
+    }
+
+    pub(super) async fn offers(self, email: String) -> BackendResult<Read<Vec<TicketRecord>>> {
+        self.seats(|ledger| ledger.offers_to(&email)).await
+    }
+
+    pub(super) async fn addressed_to(self, email: String) -> BackendResult<Read<Vec<(EventId, TicketId)>>> {
+        self.seats(|ledger| ledger.tickets_addressed_to(&email)).await
+    }
+
+    pub(super) async fn waitlists(self, user: UserId) -> BackendResult<Read<Vec<(EventId, WaitlistView, bool)>>> {
+        let entries = |ledger: &SeatLedger| -> Vec<_> {
+            ledger.events().filter_map(|sale| Some((sale.id(), sale.waitlist_entry(user, ledger.now())?))).collect()
+        };
+        let found = self.seats(entries).await?;
+        Ok(found.map(|entries| entries.into_iter().map(|(event, entry)| (event, entry, self.service.is_over(event))).collect()))
+    }
+
+    pub(super) async fn activity(self, user: UserId) -> BackendResult<Read<(bool, bool)>> {
+        self.seats(|ledger| {
+            let is_changing = ledger.undelivered(user).iter().any(|record| matches!(record, Delivery::Ticket(_) | Delivery::Order(_)));
+            (ledger.events().any(|sale| sale.user_count(user).held > 0), is_changing)
+        })
+        .await
+    }
+
+    pub(super) async fn recall(self, event: EventId) -> BackendResult<Read<()>> {
+        Ok(Read { value: (), revision: self.service.recall(self.cx, event).await?, age_ms: 0 })
+    }
+
+    pub(super) async fn await_deliveries(self) -> BackendResult<Read<()>> {
+        let Read { value: sent, revision, age_ms } = self.seats(|ledger| ledger.outbox().cursors().collect::<Vec<_>>()).await?;
+        let are_there = |ledger: &SeatLedger| sent.iter().all(|(target, _, last)| ledger.outbox().acknowledged(*target) >= *last);
+        loop {
+            let Read { value: are_there, revision, age_ms } = read_at(self.service.seat_ledger(self.group)?, (revision, age_ms), are_there);
+            if are_there {
+                return Ok(Read { value: (), revision, age_ms });
+            }
+            if Instant::now() > self.cx.deadline {
+                return Err(Failure::Overloaded(1_000));
+            }
+            tokio::time::sleep(LOOK_EVERY).await;
+        }
+    }
+
+    pub(super) async fn reconcile(self, event: EventId, order: OrderId, attempt: AttemptId) -> BackendResult<Read<StepOutcome>> {
+        match self.seats(|ledger| ledger.open_attempt(event, order, attempt)).await?.value {
+            Some(open) => self.done(self.service.reconcile(&open).await),
+            None => self.done(StepOutcome::Moved),
+        }
+    }
+
+    pub(super) async fn reconcile_all(self) -> BackendResult<Read<Option<u64>>> {
+        let attempts = self.seats(|ledger| ledger.open_attempts(usize::MAX, usize::MAX)).await?.value;
+        let count = attempts.len() as u64;
+        self.done((!self.service.provider.takes_payments() || self.service.reconcile_open(attempts).await.is_ok()).then_some(count))
+    }
+
+    pub(super) async fn pending_refund(self, from: RefundId) -> BackendResult<Read<Option<(RefundId, EventId, OrderId, String)>>> {
+        let first = self.seats(|ledger| ledger.pending_refunds(from, 1).pop()).await?;
+        Ok(first.map(|open| open.map(|open| (open.refund.id, open.event, open.order, open.reference.to_string()))))
+    }
+
+    /// If no node has the whole list, nobody can use it any more.
+    pub(super) async fn queues(self) -> BackendResult<Read<Vec<(EventId, bool)>>> {
+        let service = self.service;
+        let events =
+            self.seats(|ledger| ledger.events().filter(|sale| sale.queue().is_some()).map(EventSale::id).collect::<Vec<_>>()).await?;
+        let is_needed = |event| !service.is_over(event) && !service.lists().get(event).has_lost_tiles();
+        Ok(events
+            .map(|events| events.into_iter().filter(|event| service.keeps_list(*event)).map(|event| (event, is_needed(event))).collect()))
+    }
+
+    pub(super) async fn join_list(self, event: EventId) -> BackendResult<Streamed<Option<Tree>>> {
+        self.position().await?;
+        let tree = self.service.tree_of(self.group, event).await;
+        let (list, count) = (self.service.lists().get(event), tree.as_ref().map_or(0, Tree::count));
+        let tiles = (0..count.div_ceil(TILE)).map(move |tile| list.tile(tile, count).map(|ids| pack(&ids)));
+        Ok(Streamed { head: tree, more: Some(messages(tiles)) })
+    }
+
+    pub(super) async fn archive_counts(self) -> BackendResult<Read<ArchiveCounts>> {
+        let (found, due) =
+            (self.seats(|ledger| (ledger.events().count(), ledger.stubs().clone())).await?, self.service.due_for_archive(self.group));
+        Ok(found.map(|(in_memory, stubs)| {
+            let archived = stubs.all().filter(|stub: &&Stub| stub.is_archived).count();
+            ([in_memory, archived, stubs.files().count()], due, stubs.recalls().collect())
+        }))
+    }
+
+    pub(super) async fn archive_files(self, known: usize) -> BackendResult<Read<Vec<ListedFile>>> {
+        let stubs = self.seats(|ledger| ledger.stubs().clone()).await?;
+        Ok(stubs.map(|stubs| if stubs.files().count() == known { Vec::new() } else { stubs.files().collect() }))
+    }
+
+    pub(super) async fn archive_file(self, file: ListedFile) -> BackendResult<Read<ByteVec>> {
+        self.done(Vec::from(self.service.archive_file(file).await.map_err(unreadable)?).into())
+    }
+
+    pub(super) async fn copy_file(self, file: ListedFile, to: u64) -> BackendResult<Read<bool>> {
+        self.done(match self.service.archive_file(file).await {
+            Ok(_) => self.service.archive.copy_to(NodeId(to), file.id, COPY_TIME).await,
+            // No node takes this file with it when it leaves.
+            Err(Unreadable::Lost) => true,
+            Err(Unreadable::NoResponse) => false,
+        })
+    }
+
+    pub(super) async fn check_issued(self, records: Vec<Delivery>) -> BackendResult<Read<Compared>> {
+        self.seats(|ledger| records.iter().filter_map(|record| check::compare_issued(record, ledger)).collect()).await
+    }
+
+    pub(super) async fn check_provisioned(self, events: Vec<EventId>) -> BackendResult<Read<Compared>> {
+        self.seats(|ledger| events.iter().map(|event| check::compare_provisioned(*event, ledger)).collect()).await
+    }
+}

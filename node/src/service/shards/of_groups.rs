@@ -1,0 +1,224 @@
+//! The answers to the queries that every group takes: commands, members, the change journal, and the history for backups.
+
+use std::io;
+use std::ops::Range;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision};
+use boxoffice_cluster_config::groups::GroupKind;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_ledger::change::ChangeId;
+use boxoffice_ledger::ids::Request;
+use boxoffice_ledger::journal::JournalRow;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::requests::{Lookup, Requests};
+use boxoffice_raft::calls::{CallFailure, Messages};
+use boxoffice_raft::log::{Entry, EntryId};
+use boxoffice_raft::membership::{MembershipStep, TargetMembers};
+use boxoffice_raft::stamp::Stamp;
+use boxoffice_raft::status::Role;
+use bytes::Bytes;
+use futures::{StreamExt, stream};
+use minicbor::bytes::ByteVec;
+use minicbor::{Decode, Encode};
+use prost::Message;
+
+use super::Local;
+use super::wire::Streamed;
+use crate::backup::chain::{Snapshot, Source};
+use crate::blocking::blocking;
+use crate::service::nodes::membership_failure;
+use crate::service::{Service, context_of_system, propose_failure};
+
+/// Bytes per read of the journal.
+const JOURNAL_BYTES: usize = 256 * 1024;
+
+/// The members of a group.
+#[derive(Clone, Debug, Encode, Decode)]
+pub struct GroupMembers {
+    /// Term, node and index of the entry that has set them.
+    #[n(0)]
+    pub id: (u64, u64, u64),
+    #[n(1)]
+    pub voters: Vec<u64>,
+    #[n(2)]
+    pub learners: Vec<u64>,
+    /// Whether the voters are being changed.
+    #[n(3)]
+    pub is_joint: bool,
+    #[n(4)]
+    pub leader: Option<u64>,
+}
+
+/// The last index, the incarnation, the digest and the encoded stamp of a snapshot.
+pub type SnapshotHead = (u64, u64, [u8; 16], ByteVec);
+
+impl Local<'_> {
+    /// An answer that needs no particular state.
+    pub(super) fn done<T>(self, value: T) -> BackendResult<Read<T>> {
+        let (revision, age_ms) = self.service.applied_revision(self.group);
+        Ok(Read { value, revision, age_ms })
+    }
+
+    pub(super) async fn commit(self, needed: Level, command: ByteVec) -> BackendResult<Read<ByteVec>> {
+        self.service.check_supported(self.group, needed)?;
+        let proposed = self.service.group(self.group)?.propose_for(self.cx.request, Vec::from(command).into(), self.cx.deadline.into());
+        let committed = proposed.await.map_err(propose_failure)?;
+        let revision = Revision { incarnation: committed.position.incarnation, group: self.group.0, index: committed.position.index };
+        Ok(Read { value: Vec::from(committed.reply).into(), revision, age_ms: 0 })
+    }
+
+    pub(super) async fn position(self) -> BackendResult<Read<()>> {
+        let (revision, age_ms) = self.service.fresh(self.cx, self.group).await?;
+        Ok(Read { value: (), revision, age_ms })
+    }
+
+    pub(super) async fn request_is_new(self, request: Request) -> BackendResult<Read<bool>> {
+        let is_new = |requests: &Requests| requests.check(request) == Lookup::New;
+        match self.service.counts.kind(self.group) {
+            Some(GroupKind::Events) => self.seats(|ledger| is_new(ledger.requests())).await,
+            Some(GroupKind::Users) => self.accounts(|ledger| is_new(ledger.requests())).await,
+            _ => self.service.read(self.cx, &self.service.catalog, |catalog| is_new(catalog.requests())).await,
+        }
+    }
+
+    pub(super) async fn members(self) -> BackendResult<Read<GroupMembers>> {
+        let status = self.service.group(self.group)?.status();
+        let (EntryId { term, node, index }, numbers) = (status.membership, |nodes: Vec<NodeId>| nodes.iter().map(|node| node.0).collect());
+        let leader = status.leader.filter(|_| status.role != Role::Stopped).map(|leader| leader.0);
+        let (voters, learners) = (numbers(status.voters), numbers(status.learners));
+        self.done(GroupMembers { id: (term, node, index), voters, learners, is_joint: status.is_joint, leader })
+    }
+
+    pub(super) async fn change_members(
+        self,
+        (term, node, index): (u64, u64, u64),
+        voters: Vec<u64>,
+        members: Vec<u64>,
+    ) -> BackendResult<Read<Result<Option<Vec<u64>>, String>>> {
+        let ids = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
+        let target = TargetMembers { from: EntryId { term, node, index }, voters: ids(voters), members: ids(members) };
+        let handle = self.service.group(self.group)?;
+        self.done(match handle.change_members(&target).await {
+            Ok(MembershipStep::Done { behind }) => Ok(Some(behind.into_iter().map(|node| node.0).collect())),
+            Ok(MembershipStep::Stepped(what)) => {
+                tracing::info!(group = %self.group, what, "group membership changing");
+                // The next step starts from what this replica knows. If that is outdated, it is only refused.
+                let _ = handle.read_barrier((Instant::now() + Duration::from_secs(1)).into()).await;
+                Ok(None)
+            }
+            Ok(MembershipStep::Waiting(why)) => Err(why),
+            Err(error) => Err(error.to_string()),
+        })
+    }
+
+    pub(super) async fn rebalance(self) -> BackendResult<Read<Option<u64>>> {
+        let group = self.service.group(self.group)?;
+        let Some(to) = group.preferred_leader().filter(|to| group.leader() != Some(*to)) else { return self.done(None) };
+        group.hand_over(to, false).await.map_err(|error| membership_failure(group, error))?;
+        self.done(Some(to.0))
+    }
+
+    pub(super) async fn reset_time(self) -> BackendResult<Read<u64>> {
+        let group = self.service.group(self.group)?;
+        let ahead_us = group.status().ahead_us;
+        if ahead_us > 0 {
+            group.reset_time(self.cx.request, self.cx.deadline.into()).await.map_err(propose_failure)?;
+        }
+        self.done(ahead_us)
+    }
+
+    pub(super) async fn journal(self, after: ChangeId) -> BackendResult<Read<Result<(Vec<JournalRow>, bool), Option<ChangeId>>>> {
+        let (applied, feed) = (self.service.group(self.group)?.applied(), Arc::clone(&self.service.feed));
+        let read = tokio::task::spawn_blocking(move || feed.journal().read(after, applied, JOURNAL_BYTES)).await;
+        self.done(read.map_err(|_| Failure::Overloaded(1_000))?.map(|batch| (batch.rows, batch.is_end)).map_err(|gone| gone.oldest))
+    }
+
+    pub(super) async fn journal_range(self) -> BackendResult<Read<(ChangeId, ChangeId)>> {
+        let newest = self.service.newest_change(self.group);
+        self.done((self.service.feed.journal().oldest(self.group).unwrap_or(newest), newest))
+    }
+
+    pub(super) async fn digest(self) -> BackendResult<Read<Option<[u8; 16]>>> {
+        let (position, group) = (self.position().await?, self.service.group(self.group)?);
+        let digest = group.digest_at(position.revision.index);
+        Ok(position.map(|()| digest.map(u128::to_le_bytes)))
+    }
+
+    pub(super) async fn snapshot(self) -> BackendResult<Streamed<Option<SnapshotHead>>> {
+        let snapshot = self.service.group(self.group)?.history().snapshot().await.map_err(|error| Failure::NotReady(error.to_string()))?;
+        let Some(Snapshot { index, incarnation, digest, stamp, frames }) = snapshot else { return Ok(Streamed { head: None, more: None }) };
+        Ok(Streamed { head: Some((index, incarnation, digest.to_le_bytes(), stamp.encode_to_vec().into())), more: Some(messages(frames)) })
+    }
+
+    pub(super) async fn entries(
+        self,
+        first: u64,
+        end: u64,
+        bytes_max: usize,
+    ) -> BackendResult<Read<Option<Vec<(u64, u64, u64, ByteVec)>>>> {
+        // Entries that are not applied may still be replaced.
+        let (position, history) = (self.position().await?, self.service.group(self.group)?.history());
+        let end = end.min(position.revision.index + 1);
+        let entries = match blocking(move || history.entries(first..end, bytes_max)).await {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(position.map(|()| None)),
+            read => read.map_err(|error| Failure::NotReady(error.to_string()))?,
+        };
+        let entries = entries.into_iter().map(|Entry { id, payload }| (id.index, id.term, id.node, Vec::from(payload).into()));
+        Ok(position.map(|()| Some(entries.collect())))
+    }
+}
+
+/// Messages that are read from files, one at a time.
+pub(super) fn messages(items: impl Iterator<Item = io::Result<Vec<u8>>> + Send + 'static) -> Messages {
+    let next = stream::try_unfold(items, async |mut items| {
+        let next = blocking(move || Ok(items.next().transpose()?.map(|item| (Bytes::from(item), items)))).await;
+        next.inspect_err(|error| tracing::warn!(%error, "failed to read a file for a backup")).map_err(|_| CallFailure::Lost)
+    });
+    next.boxed()
+}
+
+/// The messages of an answer, for a thread that may block.
+pub fn blocking_messages(more: Option<Messages>) -> impl Iterator<Item = io::Result<Vec<u8>>> + Send + use<> {
+    let (runtime, mut more) = (tokio::runtime::Handle::current(), more.unwrap_or_else(|| stream::empty().boxed()));
+    std::iter::from_fn(move || Some(runtime.block_on(more.next())?.map(Vec::from).map_err(io::Error::other)))
+}
+
+/// The history of a group in another shard, up to a revision.
+pub struct RemoteHistory {
+    pub service: Arc<Service>,
+    pub end: Revision,
+}
+
+impl RemoteHistory {
+    fn ask(&self) -> super::Ask<'_> {
+        self.service.ask(Context { freshness: Freshness::AtLeast(self.end), ..context_of_system() }, GroupId(self.end.group))
+    }
+
+    fn error(&self, failure: &Failure) -> io::Error {
+        io::Error::other(format!("no holder of g{} sends its history: {failure:?}", self.end.group))
+    }
+}
+
+#[async_trait]
+impl Source for RemoteHistory {
+    async fn snapshot(&self) -> io::Result<Option<Snapshot>> {
+        let Streamed { head, more } = self.ask().snapshot().await.map_err(|failure| self.error(&failure))?;
+        let Some((index, incarnation, digest, stamp)) = head else { return Ok(None) };
+        let (stamp, frames) = (Stamp::decode(&stamp[..]).map_err(io::Error::other)?, Box::new(blocking_messages(more)));
+        Ok(Some(Snapshot { index, incarnation, digest: u128::from_le_bytes(digest), stamp, frames }))
+    }
+
+    async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
+        let read = self.ask().entries(range.start, range.end, bytes_max).await.map_err(|failure| self.error(&failure))?;
+        let purged =
+            || io::Error::new(io::ErrorKind::NotFound, format!("entry {} of g{} is no longer in the log", range.start, self.end.group));
+        let entry = |(index, term, node, payload): (_, _, _, ByteVec)| Entry {
+            id: EntryId { term, node, index },
+            payload: Vec::from(payload).into(),
+        };
+        Ok(read.value.ok_or_else(purged)?.into_iter().map(entry).collect())
+    }
+}

@@ -1,0 +1,147 @@
+//! The answers to the queries for user groups.
+
+use boxoffice_api::backend::{BackendResult, Failure, Read};
+use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity, Notice, Pointer};
+use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
+use boxoffice_ledger::tickets::TicketRecord;
+use boxoffice_ledger::time::{Now, Timestamp};
+
+use super::Local;
+use crate::blocking::blocking;
+use crate::inspect::check::{self, Compared, Expected};
+use crate::mail::{Refusal, SendError, templates};
+
+/// Accounts that are read at a time. Their group cannot apply entries meanwhile.
+const PEOPLE_BATCH: usize = 1_024;
+
+/// An account, if it exists, and the times of its group's last entry.
+pub type AccountState = (Option<Account>, Now);
+
+/// What the mail server has said, and whether it has refused only this e-mail.
+pub type MailError = (String, Option<Refusal>);
+
+/// The result of a query that sends an e-mail.
+pub fn mail_result(answer: BackendResult<Read<Result<bool, MailError>>>) -> Result<bool, SendError> {
+    answer?.value.map_err(|(why, refusal)| match refusal {
+        Some(refusal) => SendError::Refused(why, refusal),
+        None => SendError::Unavailable(why),
+    })
+}
+
+impl Local<'_> {
+    pub(super) async fn accounts<T>(self, look: impl FnOnce(&AccountLedger) -> T) -> BackendResult<Read<T>> {
+        self.service.read(self.cx, self.service.accounts(self.group)?, look).await
+    }
+
+    pub(super) async fn standing(
+        self,
+        user: UserId,
+        version: u32,
+        session: Option<SessionId>,
+    ) -> BackendResult<Read<(Option<bool>, Option<bool>)>> {
+        self.accounts(|ledger| {
+            // An account that is being erased may have been reopened since.
+            let Some(account) = ledger.user(user).filter(|account| account.erasure.is_none()) else {
+                return (ledger.is_erased(user).then_some(false), None);
+            };
+            let is_valid = match session {
+                _ if account.version > version => Some(false),
+                Some(session) if account.session(session, ledger.at()).is_none() => None,
+                _ => Some(true),
+            };
+            (is_valid, Some(account.email_confirmed))
+        })
+        .await
+    }
+
+    pub(super) async fn account(self, user: UserId) -> BackendResult<Read<AccountState>> {
+        self.accounts(|ledger| (ledger.user(user).cloned(), ledger.now())).await
+    }
+
+    pub(super) async fn address(self, email: String) -> BackendResult<Read<(Option<Account>, Option<Pointer>)>> {
+        self.accounts(|ledger| (ledger.user_by_email(&email).cloned(), ledger.pointer(&email))).await
+    }
+
+    pub(super) async fn password_wait(self, name: String) -> BackendResult<Read<Option<Timestamp>>> {
+        let steady = self.service.steady(self.group);
+        self.accounts(|ledger| ledger.guesses().waits_until(&name, steady).map(|until| ledger.now().moment(until))).await
+    }
+
+    pub(super) async fn reply_exists(self, request: Request) -> BackendResult<Read<bool>> {
+        self.accounts(|ledger| ledger.first_reply(request).is_some()).await
+    }
+
+    pub(super) async fn identity(self) -> BackendResult<Read<ClusterIdentity>> {
+        self.accounts(|ledger| ledger.identity().clone()).await
+    }
+
+    pub(super) async fn people(self, users: Vec<UserId>) -> BackendResult<Read<Vec<(UserId, String, String)>>> {
+        let (position, mut people) = (self.position().await?, Vec::with_capacity(users.len()));
+        for batch in users.chunks(PEOPLE_BATCH) {
+            {
+                let accounts = self.service.accounts(self.group)?.read();
+                let known = batch.iter().filter_map(|&user| accounts.user(user));
+                people.extend(known.map(|account| (account.id, account.name.clone(), account.email.to_string())));
+            }
+            tokio::task::yield_now().await;
+        }
+        Ok(position.map(|()| people))
+    }
+
+    /// Roles have no index, so this scans a frozen copy, and the group goes on applying entries.
+    pub(super) async fn staff(self) -> BackendResult<Read<Vec<Account>>> {
+        let Read { value: frozen, revision, age_ms } = self.accounts(AccountLedger::clone).await?;
+        let staff = blocking(move || Ok(frozen.staff().cloned().collect())).await;
+        Ok(Read { value: staff.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
+    }
+
+    pub(super) async fn guests_at(self, email: String, limit: usize) -> BackendResult<Read<Vec<Account>>> {
+        self.accounts(|ledger| ledger.guests_at(&email).take(limit).cloned().collect()).await
+    }
+
+    pub(super) async fn guests_of(self, heir: UserId, email: Option<String>) -> BackendResult<Read<Vec<Account>>> {
+        self.accounts(|ledger| {
+            ledger.guests_of(heir, email.as_deref()).into_iter().filter_map(|guest| ledger.user(guest).cloned()).collect()
+        })
+        .await
+    }
+
+    pub(super) async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<(String, u32)>>> {
+        self.accounts(|ledger| ledger.pointers_to(user).into_iter().map(|(email, change)| (email.to_string(), change)).collect()).await
+    }
+
+    pub(super) async fn tickets_of(self, user: UserId, limit: usize) -> BackendResult<Read<Vec<TicketRecord>>> {
+        self.accounts(|ledger| ledger.tickets_of(user, None).take(limit).collect()).await
+    }
+
+    pub(super) async fn orders_of(self, user: UserId) -> BackendResult<Read<Vec<(EventId, OrderId)>>> {
+        self.accounts(|ledger| ledger.orders_of(user, None).map(|order| (order.event, order.id)).collect()).await
+    }
+
+    pub(super) async fn event_of_order(self, user: UserId, order: OrderId) -> BackendResult<Read<Option<EventId>>> {
+        self.accounts(|ledger| ledger.order(user, order).map(|order| order.event)).await
+    }
+
+    pub(super) async fn send_notice(self, notice: Notice) -> BackendResult<Read<Result<bool, MailError>>> {
+        self.position().await?;
+        self.mailed(self.service.send_notice(self.group, &notice).await)
+    }
+
+    pub(super) async fn mail_guest(self, guest: Account) -> BackendResult<Read<Result<bool, MailError>>> {
+        let message = self.service.guest_email(self.cx, &guest, templates::ASKED, 0).await?;
+        self.mailed(self.service.mailer.send(message).await.map(|()| true))
+    }
+
+    fn mailed(self, sent: Result<bool, SendError>) -> BackendResult<Read<Result<bool, MailError>>> {
+        self.done(match sent {
+            Ok(is_sent) => Ok(is_sent),
+            Err(SendError::Unavailable(why)) => Err((why, None)),
+            Err(SendError::Refused(why, refusal)) => Err((why, Some(refusal))),
+            Err(SendError::Unwritten(failure)) => return Err(failure),
+        })
+    }
+
+    pub(super) async fn check_delivered(self, records: Vec<Expected>) -> BackendResult<Read<Compared>> {
+        self.accounts(|ledger| records.iter().filter_map(|record| check::compare_delivered(record, ledger)).collect()).await
+    }
+}

@@ -1,0 +1,183 @@
+//! Everything that a node can ask of a group. Each line becomes a method of [`Ask`], which the method of [`Local`] with the same name
+//! answers, on this node or on a holder.
+
+use boxoffice_api::backend::{BackendResult, Read};
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::{Account, ClusterIdentity, Notice, Pointer};
+use boxoffice_ledger::change::ChangeId;
+use boxoffice_ledger::command::{Delivery, SaleSummary};
+use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
+use boxoffice_ledger::journal::JournalRow;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::merkle::Tree;
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::orders::Order;
+use boxoffice_ledger::outcome::HoldInfo;
+use boxoffice_ledger::seats::{Gate, ListedFile, WaitlistView};
+use boxoffice_ledger::ticket_types::TicketType;
+use boxoffice_ledger::tickets::{TicketRecord, TicketState};
+use boxoffice_ledger::time::{Steady, Timestamp};
+use boxoffice_raft::calls::Answer;
+use minicbor::bytes::ByteVec;
+
+use super::of_events::{ArchiveCounts, MapState, SaleFacts};
+use super::of_groups::{GroupMembers, SnapshotHead};
+use super::of_users::{AccountState, MailError};
+use super::wire::{self, Streamed};
+use super::{Ask, Local, WireHeaders, WireResponse};
+use crate::inspect::check::{Compared, Expected};
+use crate::service::{Service, StepOutcome};
+
+/// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another holder if its answer is lost, unless it is marked `once`.
+macro_rules! queries {
+    ($($(#[$doc:meta])* $number:literal $([$once:ident])? fn $name:ident($($argument:ident: $type:ty),*) -> $reply:ty;)*) => {
+        impl Ask<'_> {$(
+            $(#[$doc])*
+            pub async fn $name(self, $($argument: $type),*) -> BackendResult<$reply> {
+                let Self { service, cx, group } = self;
+                if service.has_group(group) {
+                    return Local { service, cx, group }.$name($($argument),*).await;
+                }
+                // Without the box, the futures of all local queries would be large enough for it.
+                Box::pin(self.send($number, !concat!($(stringify!($once))?).is_empty(), ($($argument,)*))).await
+            }
+        )*}
+
+        /// Answers the query of another node.
+        pub(super) async fn answer(service: &Service, group: GroupId, request: &[u8]) -> Answer {
+            let Some((number, cx, arguments)) = wire::open(request) else { return wire::unknown_query() };
+            let local = Local { service, cx, group };
+            let answering: futures::future::BoxFuture<'_, Answer> = match number {
+                $($number => {
+                    let Ok(($($argument,)*)) = minicbor::decode::<($($type,)*)>(arguments) else { return wire::unknown_query() };
+                    Box::pin(async move { wire::answer(local.$name($($argument),*).await) })
+                })*
+                _ => return wire::unknown_query(),
+            };
+            answering.await
+        }
+    };
+}
+
+queries! {
+    /// A forwarded GET request of the client at this address.
+    1 fn http_read(from: String, target: String, headers: WireHeaders) -> WireResponse;
+    /// Any other forwarded request.
+    2 [once] fn http_write(from: String, target: String, headers: WireHeaders, method: String, body: ByteVec) -> WireResponse;
+    /// Commits an encoded command that needs this feature level, and returns the ledger's encoded reply.
+    3 [once] fn commit(needed: Level, command: ByteVec) -> Read<ByteVec>;
+    /// Only the revision.
+    4 fn position() -> Read<()>;
+    /// Whether the ledger has no reply to a request.
+    5 fn request_is_new(request: Request) -> Read<bool>;
+    /// The members of the group, as one replica knows them.
+    6 fn members() -> Read<GroupMembers>;
+    /// One step from a membership towards these voters and members. Returns the members that are behind if the target is reached, `None`
+    /// after a change, or else what the step waits for.
+    7 fn change_members(from: (u64, u64, u64), voters: Vec<u64>, members: Vec<u64>) -> Read<Result<Option<Vec<u64>>, String>>;
+    /// Moves the leadership to the preferred node. Returns that node, unless it led already.
+    8 fn rebalance() -> Read<Option<u64>>;
+    /// Sets the group's time back if it is ahead. Returns by how many microseconds.
+    9 fn reset_time() -> Read<u64>;
+    /// Rows of the change journal after a position, and whether they are the newest. If they are gone: where the journal starts.
+    10 fn journal(after: ChangeId) -> Read<Result<(Vec<JournalRow>, bool), Option<ChangeId>>>;
+    /// The positions before the oldest change in the journal, and after the newest.
+    11 fn journal_range() -> Read<(ChangeId, ChangeId)>;
+    /// The digest of the state at the revision, if the replica still has it.
+    12 fn digest() -> Read<Option<[u8; 16]>>;
+    /// The newest snapshot, followed by its frames.
+    13 fn snapshot() -> Streamed<Option<SnapshotHead>>;
+    /// Index, term, node and payload of log entries from `first` on, up to the revision of the context. `None` if they are purged.
+    14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<(u64, u64, u64, ByteVec)>>>;
+
+    /// Whether a token of this version and session is valid (`None` = the replica cannot tell), and whether the address is confirmed.
+    20 fn standing(user: UserId, version: u32, session: Option<SessionId>) -> Read<(Option<bool>, Option<bool>)>;
+    21 fn account(user: UserId) -> Read<AccountState>;
+    /// The account that still has this as its first address, or else the pointer to another one.
+    22 fn address(email: String) -> Read<(Option<Account>, Option<Pointer>)>;
+    /// Until when unknown devices must wait before they try another password for this name.
+    23 fn password_wait(name: String) -> Read<Option<Timestamp>>;
+    24 fn identity() -> Read<ClusterIdentity>;
+    /// The names and addresses of those of these accounts that exist.
+    25 fn people(users: Vec<UserId>) -> Read<Vec<(UserId, String, String)>>;
+    26 fn staff() -> Read<Vec<Account>>;
+    /// The newest guests who have bought with an address.
+    27 fn guests_at(email: String, limit: usize) -> Read<Vec<Account>>;
+    /// The guests who handed their tickets over to an account, and all guests with an address.
+    28 fn guests_of(heir: UserId, email: Option<String>) -> Read<Vec<Account>>;
+    /// The addresses that point to an account, each with the number of its change.
+    29 fn pointers_to(user: UserId) -> Read<Vec<(String, u32)>>;
+    /// The newest tickets of an account.
+    30 fn tickets_of(user: UserId, limit: usize) -> Read<Vec<TicketRecord>>;
+    31 fn orders_of(user: UserId) -> Read<Vec<(EventId, OrderId)>>;
+    /// The event of an order that this account has bought.
+    32 fn event_of_order(user: UserId, order: OrderId) -> Read<Option<EventId>>;
+    /// Sends the e-mail for a notice. Returns whether there was one.
+    33 [once] fn send_notice(notice: Notice) -> Read<Result<bool, MailError>>;
+    /// Mails a guest the link to their tickets.
+    34 [once] fn mail_guest(guest: Account) -> Read<Result<bool, MailError>>;
+    /// Checks that the accounts see these records.
+    35 fn check_delivered(records: Vec<Expected>) -> Read<Compared>;
+    /// Whether a request repeats an earlier one, with the same content.
+    36 fn reply_exists(request: Request) -> Read<bool>;
+
+    40 fn sale(event: EventId) -> Read<Option<SaleFacts>>;
+    /// The summary, the revenue, and the numbers of failed refunds and open disputes.
+    41 fn figures(event: EventId) -> Read<(Option<SaleSummary>, u64, (usize, usize))>;
+    /// The states of the seats; `None` if the replica has applied nothing after this index.
+    42 fn seat_states(event: EventId, after: Option<u64>) -> Read<Option<MapState>>;
+    43 fn plan_exists(plan: PlanHash) -> Read<bool>;
+    44 fn hold(event: EventId, hold: HoldId) -> Read<Option<HoldInfo>>;
+    /// A ticket of an event in memory, with its type. A quorum confirms that there is none.
+    45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<(TicketRecord, Option<TicketType>)>>;
+    /// The gates of an event in memory. Fails if it is archived or unknown.
+    46 fn gates(event: EventId) -> Read<Vec<Gate>>;
+    /// The active promo codes and the gates of an event; none unless it is in memory.
+    47 fn grants(event: EventId) -> Read<(Vec<String>, Vec<Gate>)>;
+    /// An order, from memory or from the archive, and the steady time of its group.
+    48 fn order(event: EventId, order: OrderId) -> Read<Option<(Currency, Order, Steady)>>;
+    /// Those of these orders whose events are in memory.
+    49 fn orders_in_memory(orders: Vec<(EventId, OrderId)>) -> Read<Vec<(EventId, Order)>>;
+    /// The events that may have orders, from this one on.
+    50 fn events_with_orders(from: EventId) -> Read<Vec<EventId>>;
+    /// The orders of an event after this one, until they have `attempts` attempts.
+    51 fn orders_after(event: EventId, after: OrderId, attempts: usize) -> Read<(Currency, Vec<Order>)>;
+    /// The records for an account that wait in the outbox.
+    52 fn undelivered(user: UserId) -> Read<Vec<Delivery>>;
+    /// The present states of tickets with these epochs; `None` where the replica has another epoch.
+    53 fn ticket_states(tickets: Vec<(EventId, TicketId, u32)>) -> Read<Vec<Option<TicketState>>>;
+    /// The state that a ticket had when its event was archived; `None` if the event is back.
+    54 fn past_ticket_state(event: EventId, ticket: TicketId) -> Read<Option<TicketState>>;
+    /// The tickets that are offered to an address.
+    55 fn offers(email: String) -> Read<Vec<TicketRecord>>;
+    /// The same, including expired offers.
+    56 fn addressed_to(email: String) -> Read<Vec<(EventId, TicketId)>>;
+    /// The entries of an account in waiting lists, each with whether its sale is over.
+    57 fn waitlists(user: UserId) -> Read<Vec<(EventId, WaitlistView, bool)>>;
+    /// Whether an account holds seats, and whether tickets or orders for it wait in the outbox.
+    58 fn activity(user: UserId) -> Read<(bool, bool)>;
+    /// Brings an archived event back.
+    59 fn recall(event: EventId) -> Read<()>;
+    /// Waits until everything that is in the outbox now has been delivered.
+    60 fn await_deliveries() -> Read<()>;
+    /// Runs the next step of an attempt, if it is open.
+    61 fn reconcile(event: EventId, order: OrderId, attempt: AttemptId) -> Read<StepOutcome>;
+    /// Runs a step of every open attempt, if there is a provider. Returns their number; `None` if the provider does not respond.
+    62 fn reconcile_all() -> Read<Option<u64>>;
+    /// The first refund from this one on that is pending at the provider, with its order and the reference of its payment.
+    63 fn pending_refund(from: RefundId) -> Read<Option<(RefundId, EventId, OrderId, String)>>;
+    /// The events whose join lists are kept, each with whether people still need it.
+    64 fn queues() -> Read<Vec<(EventId, bool)>>;
+    /// The tree of a join list, followed by its tiles.
+    65 fn join_list(event: EventId) -> Streamed<Option<Tree>>;
+    66 fn archive_counts() -> Read<ArchiveCounts>;
+    /// The archive files of the group. Their number only grows, so there are none if it is still `known`.
+    67 fn archive_files(known: usize) -> Read<Vec<ListedFile>>;
+    68 fn archive_file(file: ListedFile) -> Read<ByteVec>;
+    /// Lets a node store an archive file. Returns whether there is nothing left to do for it.
+    69 fn copy_file(file: ListedFile, to: u64) -> Read<bool>;
+    /// Checks that these tickets and orders were issued.
+    70 fn check_issued(records: Vec<Delivery>) -> Read<Compared>;
+    /// Checks that these events exist.
+    71 fn check_provisioned(events: Vec<EventId>) -> Read<Compared>;
+}

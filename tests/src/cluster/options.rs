@@ -1,0 +1,102 @@
+//! What tests can choose about their cluster.
+
+use std::path::PathBuf;
+
+use boxoffice_cluster_config::accounts::Accounts;
+use boxoffice_cluster_config::archive::Archive;
+use boxoffice_cluster_config::backup::Backup;
+use boxoffice_cluster_config::changes::Changes;
+use boxoffice_cluster_config::file::{Limits, RaftTuning};
+use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_cluster_config::media::Media;
+
+/// The options of a cluster.
+#[derive(Clone, Debug)]
+pub struct Options {
+    pub nodes: u64,
+    pub groups: GroupCounts,
+    /// The founders take turns in founding this many shards: node 1 has `first_shard`.
+    pub shards: u32,
+    pub first_shard: u32,
+    pub accounts: Accounts,
+    pub single_organiser: bool,
+    /// Rate limits.
+    pub limits: Limits,
+    /// The timers and sizes of Raft.
+    pub raft: RaftTuning,
+    /// When past events leave memory.
+    pub archive: Archive,
+    /// The size of the change journal on each node.
+    pub changes: Changes,
+    /// Whether the nodes use the sandbox provider. It runs in any case.
+    pub takes_payments: bool,
+    /// How long buyers may take at their bank, in seconds; `None` = the default.
+    pub bank_time_s: Option<u64>,
+    /// The mail server. Without one, e-mails are stored in the cluster's folder.
+    pub smtp: Option<String>,
+    /// Where images are stored and served.
+    pub media: Media,
+    /// The backups. By default there is no schedule.
+    pub backup: Backup,
+    /// Whether clients use HTTPS.
+    pub https: bool,
+    /// Whether [`Cluster::arm`](super::Cluster::arm) works: the nodes then check for an armed crash point.
+    pub can_be_armed: bool,
+    /// The offset of each node's clock, such as `+1h`. Needs [`crate::faketime`]. Other nodes, and those with an empty text, have the right
+    /// time.
+    pub clocks: Vec<String>,
+    /// Environment variables of the nodes, such as `BOXOFFICE_LOG`.
+    pub environment: Vec<(&'static str, String)>,
+    /// Planted bugs, as in `BOXOFFICE_PLANTED`; empty = none.
+    pub planted: &'static str,
+    /// A folder that is kept. If it has the data of an earlier cluster, that one is continued. `None` = a temporary folder.
+    pub folder: Option<PathBuf>,
+    /// A file with the secret of another cluster, for a restore. `None` = a new secret.
+    pub secret: Option<PathBuf>,
+    /// Whether several tests share the cluster until the test run ends. It needs no permit then.
+    pub is_shared: bool,
+}
+
+impl Default for Options {
+    /// Three nodes with TLS between them, few groups, small segments, and no rate limits for this machine's addresses.
+    fn default() -> Self {
+        Self {
+            nodes: 3,
+            groups: GroupCounts { events: 2, users: 2 },
+            shards: 1,
+            first_shard: 1,
+            limits: Limits {
+                exempt: vec!["127.0.0.0/8".into()],
+                metrics_readers: vec!["127.0.0.0/8".into()],
+                user_per_minute: 1_000_000,
+                ..Limits::default()
+            },
+            // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
+            raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
+            archive: Archive::default(),
+            accounts: Accounts::default(),
+            single_organiser: false,
+            changes: Changes::default(),
+            takes_payments: true,
+            bank_time_s: None,
+            smtp: None,
+            media: Media::default(),
+            backup: Backup { enabled: false, ..Backup::default() },
+            https: false,
+            can_be_armed: false,
+            clocks: Vec::new(),
+            environment: Vec::new(),
+            planted: "",
+            folder: None,
+            secret: None,
+            is_shared: false,
+        }
+    }
+}
+
+impl Options {
+    /// Three nodes, each a shard of its own. Node 1 has only the catalog, node 2 the only event group, and node 3 the only user group.
+    pub fn with_catalog_apart() -> Self {
+        Self { groups: GroupCounts { events: 1, users: 1 }, shards: 3, first_shard: 3, ..Self::default() }
+    }
+}
