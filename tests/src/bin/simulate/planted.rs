@@ -42,7 +42,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("late-refund-not-found", 2),
     ("archived-created-again", 8),
     ("refused-before-gone", 14),
-    ("reply-without-time", 7),
+    ("reply-without-time", 14),
     ("lost-write-is-503", 7),
 ];
 
