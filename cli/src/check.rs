@@ -108,7 +108,6 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     let first = &survey.nodes.first().context("no node responds")?.status;
     let (counts, mut report) = (coverage::counts(first), Report { cluster: first.cluster.clone(), ..Report::default() });
     report.unchecked.extend(survey.failed.iter().map(|(endpoint, error)| format!("the node at {endpoint}: {error}")));
-    report.unchecked.extend(coverage::describe_missing(&survey.missing()));
     let mut alone = Vec::new();
     for GroupId(group) in counts.all() {
         let holders: Vec<&Reached> = survey.nodes.iter().filter(|node| coverage::holds(&node.status, group)).collect();
@@ -134,6 +133,8 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
             }
         }
     }
+    // Last, where it is seen: it is the cause of most other lines.
+    report.unchecked.extend(coverage::describe_missing(&survey.missing()));
     report.groups.sort_unstable();
     Ok(report)
 }

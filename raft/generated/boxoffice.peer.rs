@@ -681,6 +681,9 @@ pub struct Discovered {
     pub cluster_id: u64,
     #[prost(fixed64, repeated, tag = "3")]
     pub founders: ::prost::alloc::vec::Vec<u64>,
+    /// The founders and their shards in the sender's configuration, as text.
+    #[prost(string, tag = "4")]
+    pub layout: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Refused {

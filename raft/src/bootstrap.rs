@@ -2,7 +2,7 @@
 //! until an operator says that it is new.
 //!
 //! ```text
-//! operator -> any founder -> the first founder: do all founders respond, and belong to no cluster?
+//! operator -> any founder -> the first founder: do all founders respond, agree on the shards, and belong to no cluster?
 //!                                               draws the cluster id, stores it with the ids of the founders' data directories
 //! each waiting founder: asks its peers until one has an id, and adopts it if its own directory is listed
 //! ```
@@ -40,7 +40,7 @@ const FORWARD_MAX: Duration = Duration::from_secs(3);
 /// Why a bootstrap did not create a cluster. The texts are for operators.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BootstrapError {
-    /// A node already belongs to a cluster. Nothing was changed.
+    /// A node already belongs to a cluster, or has other members in its configuration. Nothing was changed.
     #[error("{0}")]
     Refused(String),
     /// A founder does not respond, or cannot write. It is safe to try again.
@@ -80,14 +80,16 @@ pub(crate) struct Bootstrap {
     peers: Arc<PeerClient>,
     /// Ascending. Empty on a node that joined later.
     founders: Vec<u64>,
+    /// See [`crate::options::RaftOptions::layout`].
+    layout: String,
     random: Arc<dyn Random>,
     /// Peers whose cluster does not list this node's directory, as they last responded.
     excluded_by: Mutex<BTreeMap<u64, ClusterId>>,
 }
 
 impl Bootstrap {
-    pub fn new(peers: Arc<PeerClient>, founders: Vec<u64>, random: Arc<dyn Random>) -> Self {
-        Self { peers, founders, random, excluded_by: Mutex::default() }
+    pub fn new(peers: Arc<PeerClient>, founders: Vec<u64>, layout: String, random: Arc<dyn Random>) -> Self {
+        Self { peers, founders, layout, random, excluded_by: Mutex::default() }
     }
 
     /// Creates the cluster, or lets the first founder do so. The other founders follow by themselves.
@@ -117,7 +119,7 @@ impl Bootstrap {
     pub fn describe(&self) -> proto::Discovered {
         let identity = self.peers.identity();
         let (cluster_id, founders) = identity.founding().map(|own| (own.cluster_id.to_wire(), own.directories.clone())).unwrap_or_default();
-        proto::Discovered { directory: identity.directory, cluster_id, founders }
+        proto::Discovered { directory: identity.directory, cluster_id, founders, layout: self.layout.clone() }
     }
 
     /// Returns when this node belongs to a cluster.
@@ -168,7 +170,7 @@ impl Bootstrap {
         }
     }
 
-    /// Checks that all founders respond now, and that none belongs to a cluster. Returns their data directories.
+    /// Checks that all founders respond now, have the same layout, and that none belongs to a cluster. Returns their data directories.
     async fn check_founders(&self) -> Result<Vec<u64>, BootstrapError> {
         if let Some(cluster_id) = self.peers.cluster_id() {
             return Err(exists(self.node(), cluster_id));
@@ -181,12 +183,22 @@ impl Bootstrap {
             match found {
                 Ok(found) => match ClusterId::from_wire(found.cluster_id) {
                     Some(cluster_id) => return Err(exists(peer, cluster_id)),
+                    None if found.layout != self.layout => return Err(self.disagreement(peer, &found.layout)),
                     None => directories.push(found.directory),
                 },
                 Err(error) => missing = missing.or_else(|| Some(unavailable(peer, &error))),
             }
         }
         missing.map_or(Ok(directories), Err)
+    }
+
+    fn disagreement(&self, peer: u64, theirs: &str) -> BootstrapError {
+        BootstrapError::Refused(format!(
+            "n{} has the members [{}], but n{peer} has [{theirs}]: make [[members]] the same on all nodes and restart them, \
+             with an empty data directory where a node's own shard changes",
+            self.node(),
+            self.layout
+        ))
     }
 
     fn create(&self, directories: Vec<u64>) -> Result<ClusterId, BootstrapError> {

@@ -268,6 +268,7 @@ impl Inner {
         let peers = open_peers(&options, &env, identity, book, transport, &acceptor, synced_at_start(&log, &snapshots))?;
         let peers = Arc::new(peers.with_incarnation(incarnation.clone()).with_level(options.level));
         let founders: BTreeMap<GroupId, _> = options.groups.iter().map(|group| (*group, options.founders(*group))).collect();
+        let bootstrap = Bootstrap::new(peers.clone(), options.founders(CATALOG), options.layout(), env.random.clone());
         let (listener, address) = bind(options.listen).await?;
         peers.apply_book();
         let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
@@ -291,9 +292,7 @@ impl Inner {
             groups.insert(id, Arc::new(GroupCore::new(parts)));
         }
         learn_incarnation(&incarnation, &groups);
-        let (blobs, bootstrap) =
-            (BlobServer::default(), Bootstrap::new(peers.clone(), founders.get(&CATALOG).cloned().unwrap_or_default(), env.random.clone()));
-        let calls = Arc::new(Calls::new(peers.clone(), time.clone()));
+        let (blobs, calls) = (BlobServer::default(), Arc::new(Calls::new(peers.clone(), time.clone())));
         let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time, log: log.clone(), blobs, calls, bootstrap });
         let inner = Arc::new(Self { node: options.node, groups, peers, log, handler, address, running: Running::default() });
         if let Some(listener) = listener {

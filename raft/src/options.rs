@@ -58,6 +58,12 @@ impl RaftOptions {
         self.members.keys().filter(holds).map(|member| member.0).collect()
     }
 
+    /// The founders with their shards, such as `n1 1/2, n2 2/2`. All founders must agree on it.
+    pub(crate) fn layout(&self) -> String {
+        let describe = |node: &NodeId| format!("n{} {}", node.0, self.shards.get(node).copied().unwrap_or_default());
+        self.members.keys().map(describe).collect::<Vec<_>>().join(", ")
+    }
+
     /// Checks that the options do not contradict each other. `is_prepared`: whether the data directory has an address book.
     pub(crate) fn check(&self, is_prepared: bool) -> Result<(), &'static str> {
         if !self.cluster.is_valid() {

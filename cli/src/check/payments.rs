@@ -14,6 +14,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::connection::Connection;
+use crate::coverage::{self, Survey};
 use crate::exit;
 use crate::output::{Output, table};
 
@@ -54,10 +55,13 @@ struct Comparison {
 /// Runs the command.
 ///
 /// # Errors
-/// When no node responds, or the provider does not.
+/// When no node of a shard responds, or the provider does not.
 pub fn run(args: &PaymentsArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let found = crate::runtime(1)?.block_on(async {
+        if let Some(missing) = coverage::describe_missing(&Survey::of(&args.connection).await?.missing()) {
+            anyhow::bail!("cannot read all payments: {missing}");
+        }
         let first = read(&client).await?;
         if first.differences.is_empty() {
             return anyhow::Ok(first);

@@ -2,12 +2,14 @@
 
 use std::process::ExitCode;
 
+use boxoffice_api::backend::NodeView;
 use boxoffice_api::client::ClientError;
 use boxoffice_cluster_config::groups::Shard;
 use clap::Args;
 use serde_json::json;
 
 use crate::connection::Connection;
+use crate::coverage;
 use crate::output::Output;
 use crate::write::{Attempt, definite_result};
 
@@ -41,13 +43,18 @@ pub struct AddArgs {
 /// Invites a node.
 pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
+    let status: NodeView = serde_json::from_value(client.get("/status").await?)?;
+    super::check_shard_count(coverage::counts(&status), args.shard.count())?;
+    if args.shard == Shard::WHOLE && coverage::has_shards([status.shard.as_str()]) {
+        eprintln!("warning: this cluster has shards, but the node will hold every group; to give it one shard, invite it with --shard");
+    }
     if args.dry_run {
         let members = client.members().await?;
         let next = members.iter().map(|member| member.node).max().unwrap_or(0) + 1;
         eprintln!("dry run: would invite node {next} at {} and {}, with shard {}", args.peer, args.http, args.shard);
         return Ok(ExitCode::SUCCESS);
     }
-    let cluster = client.get("/status").await?["cluster"].as_str().unwrap_or_default().to_owned();
+    let cluster = status.cluster;
     let key = args.attempt.key();
     let body = json!({"peer": args.peer, "http": args.http, "shard": args.shard, "ttl_s": args.hours * 3600});
     let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;

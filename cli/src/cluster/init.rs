@@ -100,6 +100,7 @@ pub fn run(args: &InitArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn nodes(args: &InitArgs) -> anyhow::Result<Vec<Node>> {
+    super::check_shard_count(GroupCounts::default(), args.shards)?;
     let shards = shards_in_turn(args.node.len(), args.shards)?;
     let node = |((number, shard), text): ((u64, Shard), &String)| {
         let Some((peer, http)) = text.split_once(',') else {

@@ -16,7 +16,7 @@ mod time;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use boxoffice_api::backend::MemberView;
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
@@ -145,6 +145,13 @@ fn note_uneven_shards(counts: GroupCounts, shards: u32) {
     if !counts.events.is_multiple_of(shards) {
         eprintln!("note: {} event groups do not divide evenly into {shards} shards, so some nodes get more work", counts.events);
     }
+}
+
+/// Refuses more shards than there are groups, because a shard would be empty.
+fn check_shard_count(counts: GroupCounts, shards: u32) -> anyhow::Result<()> {
+    let groups = counts.events + counts.users;
+    ensure!(shards <= groups, "{shards} shards are too many: the cluster has only {groups} event and user groups, and that cannot change");
+    Ok(())
 }
 
 /// Waits until `is_settled` is true for a node. Prints the number of its groups to stderr whenever it changes.

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use anyhow::{bail, ensure};
+use anyhow::bail;
 use boxoffice_api::backend::MemberView;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_ledger::members::MemberState;
@@ -44,8 +44,8 @@ enum Step {
 pub async fn run(args: &PlanArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let (counts, nodes) = (coverage::read_counts(&client).await?, settled(&client.members().await?)?);
-    let (shards, groups) = (args.shards, counts.events + counts.users);
-    ensure!(shards <= groups, "--shards {shards}: the cluster has only {groups} event and user groups, and that number cannot change");
+    let shards = args.shards;
+    super::check_shard_count(counts, shards)?;
     let steps = plan(counts, &nodes, shards, args.copies);
     let machines = machines(nodes.len(), &steps);
     let lines: Vec<Value> = steps.iter().map(|step| step.json()).collect();

@@ -36,7 +36,7 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &lags)).collect();
     let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
     let id = responses.iter().flatten().find_map(|response| response["cluster_id"].as_str()).unwrap_or_default();
-    let problems: Vec<String> = lines.iter().filter_map(problem).chain(coverage::describe_missing(&missing)).collect();
+    let problems = problems(&lines, &statuses);
     match args.output {
         Output::Table => {
             println!("cluster {cluster} (id {id}), {} nodes, {} reachable", lines.len(), responses.iter().flatten().count());
@@ -52,13 +52,28 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
 }
 
-/// Why a node takes no part in the cluster, if that is so.
-fn problem(line: &Value) -> Option<String> {
-    let node = &line["node"];
-    if line["answers"] != true {
-        return Some(format!("n{node} does not respond: start it, or replace it with `boxoffice cluster remove {node}`"));
+/// The nodes that take no part in the cluster, and the groups that this stops, each with what to do.
+fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
+    let is_led = |group: &u32| statuses.iter().flat_map(|node| &node.groups).any(|view| view.group == *group && view.role == "leader");
+    let groups = statuses.first().into_iter().flat_map(|first| coverage::counts(first).all());
+    let stopped: Vec<u32> = groups.map(|group| group.0).filter(|group| !is_led(group)).collect();
+    let problem = |line: &Value| {
+        let node = &line["node"];
+        match (line["answers"] == true, stopped.is_empty()) {
+            (true, _) => line["expelled"].as_str().map(|reason| format!("n{node}: {reason}")),
+            (false, true) => Some(format!("n{node} does not respond: start it, or replace it with `boxoffice cluster remove {node}`")),
+            // Without a quorum, no node can be removed.
+            (false, false) => Some(format!("n{node} does not respond: start it")),
+        }
+    };
+    let mut problems: Vec<String> = lines.iter().filter_map(problem).collect();
+    if !problems.is_empty() && !stopped.is_empty() {
+        let groups = coverage::names(&stopped);
+        problems
+            .push(format!("no leader for {groups}: a group needs a majority of its nodes. If their disks are lost, see docs/backup.md"));
     }
-    line["expelled"].as_str().map(|reason| format!("n{node}: {reason}"))
+    problems.extend(coverage::describe_missing(&coverage::missing(statuses)));
+    problems
 }
 
 /// The age of the last successful backup.

@@ -98,7 +98,9 @@ async fn ask(client: &Client) -> Result<NodeResponses, String> {
 }
 
 fn unreachable(place: &str, why: &str) -> Finding {
-    Finding::new(Verdict::Fail, "reachable", place, why, "check that it is running, and that the address and the token are right")
+    let remedy =
+        "check that it is running, and that the address and the token are right; if it was removed, name the nodes with --endpoint";
+    Finding::new(Verdict::Fail, "reachable", place, why, remedy)
 }
 
 fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::NodeId;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, bootstrap, eventually, quick, sum};
@@ -35,6 +36,19 @@ async fn empty_nodes_wait_and_concurrent_bootstraps_create_one_cluster() {
         assert!(matches!(node.bootstrap().await, Err(Refused(_))));
     }
     assert_eq!(sum(&cluster.add(2, 0, 1).await.expect("it still works")), 6);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn founders_that_disagree_about_their_shards_create_no_cluster() {
+    let mut cluster = Cluster::waiting(1, quick());
+    cluster.shards.insert(NodeId(2), "2/2".parse().expect("a shard"));
+    wipe(&mut cluster, 3);
+    for node in cluster.nodes.values() {
+        assert!(matches!(node.bootstrap().await, Err(Refused(why)) if why.contains("[n1 1/1, n2 2/2, n3 1/1]")));
+    }
+    cluster.shards.clear();
+    wipe(&mut cluster, 3);
+    bootstrap(&cluster.nodes[&1]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

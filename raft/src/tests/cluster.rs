@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -133,6 +134,8 @@ pub struct Cluster {
     pub tuning: Tuning,
     /// The newest feature level that the next started nodes support.
     pub level: u32,
+    /// The shards of the founders, in the configuration of the next started nodes.
+    pub shards: BTreeMap<NodeId, Shard>,
     views: BTreeMap<(u64, GroupId), Arc<Mutex<State>>>,
 }
 
@@ -181,7 +184,8 @@ impl Cluster {
     pub fn waiting(groups: u32, tuning: Tuning) -> Self {
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
-        let mut cluster = Self { wires: Wires::default(), nodes: BTreeMap::new(), disks, groups, tuning, level: 0, views: BTreeMap::new() };
+        let (nodes, shards, views) = Default::default();
+        let mut cluster = Self { wires: Wires::default(), nodes, disks, groups, tuning, level: 0, shards, views };
         for node in 1..=3 {
             cluster.start(node);
         }
@@ -195,7 +199,7 @@ impl Cluster {
     pub fn options(&self, node: u64) -> RaftOptions {
         RaftOptions {
             shard: Default::default(),
-            shards: Default::default(),
+            shards: self.shards.clone(),
             cluster: cluster_name(),
             node: NodeId(node),
             data_dir: DATA_DIR.into(),

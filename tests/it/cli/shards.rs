@@ -35,10 +35,11 @@ async fn commands_cover_all_shards_and_fail_without_one() {
     changes_of_members_keep_three_holders(&admin);
 
     [2, 4, 6].into_iter().for_each(|node| cluster.kill(node));
-    let commands: [(&[&str], i32); 7] = [
+    let commands: [(&[&str], i32); 8] = [
         (&["cluster", "status"], 8),
         (&["doctor"], 8),
         (&["check", "ledger"], 9),
+        (&["check", "payments"], 1),
         (&["top"], 9),
         (&["archive", "verify"], 9),
         (&["archive", "repair"], 9),
@@ -52,6 +53,7 @@ async fn commands_cover_all_shards_and_fail_without_one() {
                 let done = admin.run(words);
                 let said = done.out + &done.err;
                 assert!(done.code == code && said.contains(MISSING), "{words:?} exits with {}: {said}", done.code);
+                assert!(!said.contains("cluster remove"), "{words:?} advises what is refused without a quorum: {said}");
             });
         }
     });
@@ -109,6 +111,9 @@ fn changes_of_members_keep_three_holders(admin: &Caller) {
     let plan = admin.json(&["cluster", "plan", "--shards", "4"]);
     assert_eq!((&plan["machines"], &plan["steps"][0]["shard"]), (&json!(13), &json!("1/4")));
     assert!(admin.refused(1, &["cluster", "plan", "--shards", "5"]).contains("only 4 event and user groups"));
+    let add = ["cluster", "add", "--peer", "box7:7580", "--http", "http://box7:7480", "--dry-run", "--shard", "5/5"];
+    assert!(admin.refused(1, &add).contains("only 4 event and user groups"));
+    assert!(admin.run(&add[..7]).err.contains("the node will hold every group"));
     for verb in ["drain", "remove"] {
         let warned = admin.run(&["cluster", verb, "2", "--dry-run"]).err;
         assert!(warned.contains("without n2, fewer than 3 active nodes hold g2 g4,"), "{warned}");
