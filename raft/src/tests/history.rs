@@ -10,7 +10,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::cluster::{Cluster, DATA_DIR, book, bootstrap, cluster_name, eventually, quick, sum};
+use super::cluster::{Cluster, DATA_DIR, add_once, book, bootstrap, cluster_name, eventually, quick, sum};
 use super::counter::{Counter, State};
 use crate::bootstrap::prepare;
 use crate::disk::{Disk, SimDisk};
@@ -43,8 +43,7 @@ fn start(dir: &Path, shown: &Arc<Mutex<State>>) -> RaftNode {
 
 async fn add(node: &RaftNode, number: u64) -> (u64, u64) {
     let group = node.group(GROUP).expect("it is there");
-    let deadline = Instant::now() + Duration::from_secs(30);
-    let position = group.propose(Bytes::from(format!("+{number}")), deadline).await.expect("committed").position;
+    let position = add_once(&group, number).await.expect("committed").position;
     (position.incarnation, position.index)
 }
 
