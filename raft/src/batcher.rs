@@ -69,7 +69,7 @@ async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Action {
     if matches!(route, Route::Nowhere) || !core.queue.has_free_slot() {
         return Action::Wait;
     }
-    if matches!(route, Route::Here(_)) && !core.time.is_agreed() {
+    if matches!(route, Route::Here(_)) && !core.time.is_agreed() && !core.time.agree_among_voters(core.voters().len()) {
         // A node that has just started knows only its own clock. If that is wrong, its stamps would let holds expire too early.
         return Action::WaitUntil(Instant::now() + RETRY);
     }

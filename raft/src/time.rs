@@ -20,6 +20,8 @@ use crate::stamp::is_ahead;
 const REPORT_AGE_MAX: Duration = Duration::from_secs(5);
 /// How long after a start the clocks of all members are required. After that, those of a quorum are enough.
 const STARTUP_WAIT: Duration = Duration::from_millis(1500);
+/// How long after a start a leader waits for the clocks of a quorum of all members. See [`ClusterTime::agree_among_voters`].
+const QUORUM_WAIT: Duration = Duration::from_secs(3);
 /// Maximum rate of a slew: one part in this many.
 const SLEW_PARTS: i64 = 20;
 /// A difference larger than this is stepped once it has lasted for `STEP_AFTER`.
@@ -187,28 +189,32 @@ impl ClusterTime {
 
     /// Compares the clocks and corrects cluster time. Called at least once per round of pings.
     pub fn correct(&self) {
-        let mono_us = self.mono_us();
-        let own_us = self.clock.now_us() as i64 - mono_us;
+        let (mono_us, wall_us) = (self.mono_us(), self.wall_us());
         let mut state = self.state.lock();
         state.slew(mono_us);
-        let oldest_us = mono_us - REPORT_AGE_MAX.as_micros() as i64;
-        state.reports.retain(|_, report| report.heard_us >= oldest_us);
-        let mut offsets: Vec<i64> = state.reports.values().map(|report| report.offset_us).collect();
-        offsets.push(own_us);
-        offsets.sort_unstable();
-        let members = self.members.load(Relaxed);
+        let (offsets, members) = (state.offsets(mono_us, wall_us), self.members.load(Relaxed));
         let Some((earliest_us, latest_us)) = bounds(&offsets, members) else { return };
-        let others_us = state.reports.values().filter_map(|report| report.agreed_us).max();
         if state.agreed {
-            let ahead_us = others_us.filter(|other_us| other_us.saturating_sub(state.offset_us) > BEHIND_MAX.as_micros() as i64);
+            let ahead_us = state.others_us().filter(|other_us| other_us.saturating_sub(state.offset_us) > BEHIND_MAX.as_micros() as i64);
             state.target_us = ahead_us.unwrap_or(state.offset_us).clamp(earliest_us, latest_us);
             state.step(mono_us);
         } else if offsets.len() >= members || mono_us - state.comparing_since_us >= STARTUP_WAIT.as_micros() as i64 {
-            // If no other node knows the time, it is better to be late than ahead of every correct clock.
-            let begin_us = others_us.unwrap_or(earliest_us).clamp(earliest_us, latest_us);
-            state.agreed = true;
-            (state.offset_us, state.target_us) = (begin_us, begin_us);
+            state.agree(earliest_us, latest_us);
         }
+    }
+
+    /// Like [`Self::is_agreed`], for the leader of a group with this many voters. A group can have a quorum while most members are away:
+    /// other shards may be down, or new nodes not started yet. After `QUORUM_WAIT`, as many clocks as that quorum are enough to begin.
+    pub fn agree_among_voters(&self, voters: usize) -> bool {
+        let (mono_us, wall_us) = (self.mono_us(), self.wall_us());
+        let mut state = self.state.lock();
+        if !state.agreed && mono_us - state.comparing_since_us >= QUORUM_WAIT.as_micros() as i64 {
+            let offsets = state.offsets(mono_us, wall_us);
+            if let Some((earliest_us, latest_us)) = bounds(&offsets, voters.max(offsets.len() * 2 - 1)) {
+                state.agree(earliest_us, latest_us);
+            }
+        }
+        state.agreed
     }
 
     fn mono_us(&self) -> i64 {
@@ -226,6 +232,26 @@ fn bounds(offsets: &[i64], members: usize) -> Option<(i64, i64)> {
 }
 
 impl State {
+    /// The recent clocks of the peers and this node's own, minus monotonic time; ascending.
+    fn offsets(&mut self, mono_us: i64, wall_us: u64) -> Vec<i64> {
+        let oldest_us = mono_us - REPORT_AGE_MAX.as_micros() as i64;
+        self.reports.retain(|_, report| report.heard_us >= oldest_us);
+        let mut offsets: Vec<i64> = self.reports.values().map(|report| report.offset_us).chain([wall_us as i64 - mono_us]).collect();
+        offsets.sort_unstable();
+        offsets
+    }
+
+    /// The latest cluster time of any peer, minus monotonic time.
+    fn others_us(&self) -> Option<i64> {
+        self.reports.values().filter_map(|report| report.agreed_us).max()
+    }
+
+    /// Begins with a time in this range. If no other node knows the time, it is better to be late than ahead of every correct clock.
+    fn agree(&mut self, earliest_us: i64, latest_us: i64) {
+        let begin_us = self.others_us().unwrap_or(earliest_us).clamp(earliest_us, latest_us);
+        (self.agreed, self.offset_us, self.target_us) = (true, begin_us, begin_us);
+    }
+
     fn refuse(&mut self, at_us: u64, now_us: u64) {
         self.refused += 1;
         // An older stamp from far ahead has no effect any more.
@@ -265,220 +291,4 @@ impl State {
 }
 
 #[cfg(test)]
-mod tests {
-    use std::sync::atomic::{AtomicU64, Ordering};
-
-    use super::*;
-
-    struct SetClock(AtomicU64);
-
-    impl WallClock for SetClock {
-        fn now_us(&self) -> u64 {
-            self.0.load(Ordering::Relaxed)
-        }
-    }
-
-    const DAY_US: u64 = 86_400_000_000;
-
-    #[tokio::test(start_paused = true)]
-    async fn one_wrong_clock_in_three_is_outvoted() {
-        let own = Arc::new(SetClock(AtomicU64::new(10 * DAY_US)));
-        let time = ClusterTime::new(own, 3);
-        time.report(2, 5 * DAY_US, 0, Duration::ZERO);
-        time.report(3, 5 * DAY_US + 10, 0, Duration::ZERO);
-        time.correct();
-        assert_eq!(time.now_us(), 5 * DAY_US + 10);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn two_wrong_clocks_in_five_are_outvoted_even_when_only_three_are_heard() {
-        let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(9 * DAY_US))), 5);
-        tokio::time::advance(STARTUP_WAIT).await;
-        time.report(2, 9 * DAY_US, 0, Duration::ZERO);
-        time.correct();
-        assert!(!time.is_agreed(), "two of five are no quorum");
-        time.report(3, 5 * DAY_US, 0, Duration::ZERO);
-        time.correct();
-        assert_eq!((time.is_agreed(), time.now_us()), (true, 5 * DAY_US));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn an_own_clock_that_is_behind_does_not_count_because_another_one_was_heard_first() {
-        let start = || ClusterTime::new(Arc::new(SetClock(AtomicU64::new(4 * DAY_US))), 3);
-        let time = start();
-        time.report(2, 5 * DAY_US, 0, Duration::ZERO);
-        time.correct();
-        assert!(!time.is_agreed(), "which one of two is wrong cannot be known");
-        time.report(3, 5 * DAY_US, 0, Duration::ZERO);
-        time.correct();
-        assert_eq!((time.is_agreed(), time.now_us()), (true, 5 * DAY_US));
-        // If the third one does not respond, two are enough.
-        let time = start();
-        tokio::time::advance(STARTUP_WAIT).await;
-        time.report(2, 5 * DAY_US + STARTUP_WAIT.as_micros() as u64, 0, Duration::ZERO);
-        time.correct();
-        assert_eq!((time.is_agreed(), time.now_us()), (true, 4 * DAY_US));
-    }
-
-    /// Otherwise the two remaining nodes of three would refuse each other's timestamps for good.
-    #[tokio::test(start_paused = true)]
-    async fn a_restarted_node_uses_the_time_of_the_others_although_a_clock_is_wrong_and_a_node_is_missing() {
-        for own_us in [4 * DAY_US, 6 * DAY_US] {
-            let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(own_us))), 3);
-            tokio::time::advance(STARTUP_WAIT).await;
-            time.report(2, 5 * DAY_US, 5 * DAY_US + 10, Duration::ZERO);
-            time.correct();
-            let expected_us = if own_us < 5 * DAY_US { 5 * DAY_US } else { 5 * DAY_US + 10 };
-            assert!(time.is_agreed() && time.now_us().abs_diff(expected_us) <= 10, "{}", time.now_us());
-        }
-    }
-
-    /// All clocks of a paused machine stand still, and it may take hours until they are corrected. The third node is away.
-    #[tokio::test(start_paused = true)]
-    async fn of_two_nodes_the_one_that_was_paused_catches_up_with_the_other() {
-        const PAUSE_US: i64 = 600_000_000;
-        for (other_is_ahead_us, expected_ms) in [(PAUSE_US, PAUSE_US / 1000), (-PAUSE_US, 0)] {
-            let node = Members::new(3);
-            node.pings(3, &[0, 0, 0]).await;
-            for _ in 0..20 {
-                tokio::time::advance(Duration::from_secs(1)).await;
-                node.own.0.store(node.real_us() as u64, Ordering::Relaxed);
-                let other_us = (node.real_us() + other_is_ahead_us) as u64;
-                node.time.report(2, other_us, other_us, Duration::ZERO);
-                node.time.correct();
-            }
-            assert_eq!(node.ahead_ms(), expected_ms);
-        }
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_peer_cannot_set_a_time_that_the_clocks_rule_out() {
-        let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(5 * DAY_US))), 3);
-        time.report(2, 5 * DAY_US, 9 * DAY_US, Duration::ZERO);
-        time.report(3, 5 * DAY_US, 9 * DAY_US, Duration::ZERO);
-        time.correct();
-        assert_eq!(time.now_us(), 5 * DAY_US);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn without_a_quorum_time_follows_the_monotonic_clock() {
-        let own = Arc::new(SetClock(AtomicU64::new(DAY_US)));
-        let time = ClusterTime::new(own.clone(), 3);
-        time.report(2, DAY_US, 0, Duration::ZERO);
-        time.correct();
-        own.0.store(9 * DAY_US, Ordering::Relaxed);
-        tokio::time::advance(Duration::from_secs(10)).await;
-        time.correct();
-        assert_eq!(time.now_us(), DAY_US + 10_000_000);
-    }
-
-    const HOUR_US: u64 = 3_600_000_000;
-
-    /// A node and the clocks of its peers.
-    struct Members {
-        own: Arc<SetClock>,
-        time: ClusterTime,
-        begun: Instant,
-    }
-
-    impl Members {
-        fn new(members: usize) -> Self {
-            let own = Arc::new(SetClock(AtomicU64::new(0)));
-            Self { time: ClusterTime::new(own.clone(), members), own, begun: Instant::now() }
-        }
-
-        fn real_us(&self) -> i64 {
-            (10 * DAY_US) as i64 + self.begun.elapsed().as_micros() as i64
-        }
-
-        /// Runs one round of pings per second. `clocks` are the offsets of the members' clocks from the real time, in microseconds.
-        async fn pings(&self, seconds: u64, clocks: &[i64]) {
-            for _ in 0..seconds {
-                tokio::time::advance(Duration::from_secs(1)).await;
-                self.own.0.store((self.real_us() + clocks[0]) as u64, Ordering::Relaxed);
-                for (peer, offset_us) in (2..).zip(&clocks[1..]) {
-                    self.time.report(peer, (self.real_us() + offset_us) as u64, 0, Duration::ZERO);
-                }
-                self.time.correct();
-            }
-        }
-
-        /// How far cluster time is ahead, in milliseconds.
-        fn ahead_ms(&self) -> i64 {
-            (self.time.now_us() as i64 - self.real_us()) / 1000
-        }
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn time_follows_corrected_clocks_within_a_minute_in_both_directions() {
-        for wrong_us in [8 * HOUR_US as i64, -(8 * HOUR_US as i64), 40 * DAY_US as i64, 3_000_000, -900_000] {
-            for members in [1, 2, 3, 5] {
-                let cluster = Members::new(members);
-                cluster.pings(3, &vec![wrong_us; members]).await;
-                assert_eq!(cluster.ahead_ms(), wrong_us / 1000, "{members} members");
-                cluster.pings(60, &vec![0; members]).await;
-                assert_eq!(cluster.ahead_ms(), 0, "{members} members that were {wrong_us} us ahead");
-            }
-        }
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn one_wrong_clock_in_three_never_moves_the_time() {
-        for wrong_us in [8 * HOUR_US as i64, -(8 * HOUR_US as i64)] {
-            let cluster = Members::new(3);
-            cluster.pings(3, &[0, 0, 0]).await;
-            cluster.pings(60, &[wrong_us, 0, 0]).await;
-            assert_eq!(cluster.ahead_ms(), 0, "its own");
-            cluster.pings(60, &[0, wrong_us, 0]).await;
-            assert_eq!(cluster.ahead_ms(), 0, "a peer's");
-            // The third node has stopped. If two clocks disagree, neither is trusted.
-            cluster.pings(60, &[0, wrong_us]).await;
-            assert_eq!(cluster.ahead_ms(), 0, "a peer's, and the third one is away");
-            cluster.pings(60, &[wrong_us, 0]).await;
-            assert_eq!(cluster.ahead_ms(), 0, "its own, and the third one is away");
-        }
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_small_or_short_difference_is_slewed() {
-        let cluster = Members::new(1);
-        cluster.pings(1, &[0]).await;
-        cluster.pings(1, &[500_000]).await;
-        cluster.pings(1, &[500_000]).await;
-        assert_eq!(cluster.ahead_ms(), 50);
-        cluster.pings(20, &[500_000]).await;
-        assert_eq!(cluster.ahead_ms(), 500);
-        cluster.pings(3, &[HOUR_US as i64]).await;
-        assert!((500..700).contains(&cluster.ahead_ms()), "{}", cluster.ahead_ms());
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_stamp_far_ahead_is_refused_and_others_are_remembered() {
-        let cluster = Members::new(3);
-        cluster.pings(3, &[0, 0, 0]).await;
-        let now_us = cluster.real_us() as u64;
-        assert!(cluster.time.observe(now_us + 900_000) && cluster.time.observe(now_us + 5));
-        assert_eq!(cluster.time.observed_us(), now_us + 900_000);
-        assert!(!cluster.time.observe(now_us + 1_100_000));
-        assert_eq!((cluster.time.observed_us(), cluster.time.refused()), (now_us + 900_000, 1));
-        // After time was set back, earlier observations have no effect.
-        cluster.pings(10, &[-(HOUR_US as i64); 3]).await;
-        assert_eq!(cluster.time.observed_us(), 0);
-        let now_us = cluster.real_us() as u64 - HOUR_US;
-        assert!(cluster.time.observe(now_us));
-        assert_eq!(cluster.time.observed_us(), now_us);
-    }
-
-    /// While clocks are corrected, the effect of an entry in another group waits until it can get a later stamp.
-    #[tokio::test(start_paused = true)]
-    async fn a_node_catches_up_with_a_stamp_that_was_a_little_ahead() {
-        let cluster = Members::new(1);
-        cluster.pings(1, &[0]).await;
-        for (ahead_us, is_seen) in [(3_000_000, true), (HOUR_US, false)] {
-            let (begun, cause_us) = (Instant::now(), cluster.time.now_us() + ahead_us);
-            assert!(!cluster.time.observe(cause_us));
-            cluster.time.catch_up().await;
-            assert_eq!((cluster.time.observed_us() == cause_us, begun.elapsed() > SLEW_MAX), (is_seen, is_seen));
-        }
-    }
-}
+mod tests;

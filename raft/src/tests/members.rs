@@ -170,3 +170,13 @@ async fn an_operator_chooses_the_leader() {
     let stranger = cluster.group(2, 0).hand_over(NodeId(9), false).await;
     assert!(stranger.is_err(), "{stranger:?}");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restarted_voters_take_commands_although_most_members_never_started() {
+    let mut cluster = Cluster::new(1, quick()).await;
+    cluster.meet(&[1, 2, 3, 4, 5, 6], &[]);
+    (1..=3).for_each(|node| cluster.kill(node));
+    (1..=2).for_each(|node| cluster.start(node));
+    assert_eq!(cluster.nodes[&1].book().members.len(), 6);
+    cluster.add(1, 0, 1).await.expect("two of three voters are a quorum");
+}
