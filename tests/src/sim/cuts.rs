@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Context;
 use boxoffice_cluster_config::groups::CATALOG;
@@ -19,15 +20,19 @@ use super::world::{Crash, DATA_DIR, World};
 
 /// The maximum number of checked times per run. The latest ones are chosen.
 const MOMENTS_MAX: usize = 8;
+/// A replay ends at the commit index in the log, which is written a little later than the entries. Without this wait, one node's log can
+/// end before an entry that another one's depends on.
+const COMMITS_WRITTEN: Duration = Duration::from_secs(1);
 
 /// Stops one node of each shard, and replays their logs up to several times around deliveries. Logs reach back only to the last
 /// snapshots.
 ///
 /// Does nothing when all clocks were corrected: until each node has followed, which takes seconds, groups disagree about the time.
-pub fn check(world: &World) {
+pub async fn check(world: &World) {
     if world.options.all_ahead_h != 0 {
         return;
     }
+    tokio::time::sleep(COMMITS_WRITTEN).await;
     let nodes: BTreeSet<u64> = world.groups().filter_map(|group| world.up_with(group).first().copied()).collect();
     let dirs: anyhow::Result<Vec<DataDir>> = nodes.iter().map(|node| stop(world, *node)).collect();
     if let Err(error) = dirs.and_then(|dirs| look(world, &dirs)) {

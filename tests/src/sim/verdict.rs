@@ -76,7 +76,7 @@ pub async fn check(world: &World, history: &History, events: &[EventId], queue: 
         check_money(world, &sale);
         check_tickets(world, &sale);
     }
-    cuts::check(world);
+    cuts::check(world).await;
 }
 
 /// If clocks were ahead, resets the time of groups as an operator would. No group may be ahead afterwards.

@@ -225,6 +225,7 @@ impl World {
     pub async fn save(&self, node: u64) -> anyhow::Result<Saved> {
         let live = self.live.lock().remove(&node).context("the node is down")?;
         self.lost_files.lock().insert((node, None));
+        *self.reverted.lock() = Some(node);
         let copy = self.disks[&node].fork();
         copy.kill();
         copy.restart();
@@ -241,12 +242,12 @@ impl World {
             stand_in.calls.iter().for_each(AbortHandle::abort);
             stand_in.node.end_workers();
         }
-        *self.reverted.lock() = Some(node);
         self.trace.log(|| format!("node {node} is reverted"));
     }
 
     /// Like [`World::ask`], for a linearizable read. `None` also if a reverted node runs meanwhile: until it is refused, it can confirm
-    /// reads of its old state (`docs/members.md`).
+    /// reads of its old state (`docs/members.md`). So can its stand-in, which goes on leading but has lost the commit index. A real node
+    /// never leads after a restart without an election.
     pub async fn read<T, F>(&self, node: u64, call: impl FnOnce(Arc<dyn Backend>) -> F) -> Option<T>
     where
         T: Send + 'static,
