@@ -112,6 +112,9 @@ struct Queue {
 struct Delta {
     prev: u64,
     rev: u64,
+    /// The revision of the last loaded map. A comparison with it misses seats that changed and changed back, so the delta is wrong for a
+    /// reader that has seen a revision between `prev` and this one.
+    loaded: u64,
     difference: Difference,
 }
 
@@ -140,6 +143,12 @@ impl State {
     /// Whether a reader waits for a revision after this one.
     fn waits_past(&self, rev: u64) -> bool {
         self.wanted.is_some_and(|(wanted, until)| wanted > rev && Instant::now() < until)
+    }
+
+    /// Whether the ring has all changes after this revision, and the revision is not the newest.
+    fn has_changes_after(&self, seen: u64) -> bool {
+        let next = self.ring.iter().find(|delta| delta.rev > seen);
+        next.is_some_and(|delta| seen == delta.prev || seen >= delta.prev.max(delta.loaded))
     }
 }
 
@@ -303,7 +312,7 @@ impl Feed {
         state.snapshot = None;
         state.older.clear();
         state.ring_seats += difference.seats.len();
-        state.ring.push_back(Delta { prev, rev, difference });
+        state.ring.push_back(Delta { prev, rev, loaded: state.loaded, difference });
         while state.ring.len() > RING_DELTAS_MAX || state.ring_seats > RING_SEATS_MAX {
             let Some(oldest) = state.ring.pop_front() else { break };
             state.ring_seats -= oldest.difference.seats.len();
@@ -335,7 +344,7 @@ impl Feed {
         }
     }
 
-    /// The message for a reader that has seen this revision: a delta, or a snapshot if the ring does not reach back that far. `None` if
+    /// The message for a reader that has seen this revision: a delta, or a snapshot if the ring lacks changes since then. `None` if
     /// nothing is new, or if the reader must start over.
     fn after(&self, history: u64, seen: Option<u64>) -> Option<Frame> {
         let mut guard = self.state.lock();
@@ -344,7 +353,7 @@ impl Feed {
         if state.history != history || seen == Some(rev) {
             return None;
         }
-        let Some(seen) = seen.filter(|&seen| seen < rev && state.ring.front().is_some_and(|oldest| oldest.prev <= seen)) else {
+        let Some(seen) = seen.filter(|&seen| state.has_changes_after(seen)) else {
             let text = state.snapshot.get_or_insert_with(|| map.snapshot(rev).into()).clone();
             return Some(Frame { rev, kind: "snapshot", text });
         };

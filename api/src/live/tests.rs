@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::POLL_TICKS;
 use super::feed::{Frame, Subscription};
-use crate::tests::fake::event_id;
+use crate::tests::fake::{GROUP, event_id};
 use crate::tests::harness::{TestApp, config};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::states::SeatState;
@@ -38,6 +38,26 @@ async fn slow_readers_share_one_message_with_all_missed_changes() {
     let (one, other) = (quick.next().await, slow.next().await);
     assert_eq!(one, other);
     assert_eq!(one.text.as_str().as_ptr(), other.text.as_str().as_ptr(), "encoded once");
+}
+
+/// A node of another shard only compares maps, and so does one that installs a snapshot.
+#[tokio::test]
+async fn a_reader_from_between_two_compared_maps_gets_a_snapshot() {
+    let app = TestApp::with(config());
+    let (hub, mut first) = (app.fake.hub.get().unwrap(), watching(&app).await);
+    {
+        let mut inner = app.fake.inner.lock();
+        (inner.index, inner.seats[3]) = (200, SeatState::Sold);
+    }
+    hub.reset(GROUP);
+    assert_eq!(first.next().await.rev, 200);
+    let rev = app.fake.move_seats(&[0], SeatState::Held);
+    assert_eq!(first.next().await.rev, rev);
+    // At 150, another node may have shown a hold that has ended since.
+    for (since, kind) in [(100, "delta"), (150, "snapshot"), (200, "delta")] {
+        let frame = hub.subscribe(event_id(), Some(since)).await.unwrap().next().await;
+        assert_eq!((frame.kind, frame.rev), (kind, rev), "since {since}");
+    }
 }
 
 /// Anyone can request the maps of invented events.
