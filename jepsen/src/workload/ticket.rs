@@ -46,8 +46,9 @@ struct KnownTicket {
     codes: Vec<(u64, String)>,
 }
 
-/// The time from the start of the sale to the start of the event: the doors are open, and tickets are still on sale.
-const SECONDS_TO_START: u64 = 3 * 3600;
+/// The time from the start of the sale to the start of the event: the doors are open, and tickets are still on sale. That also holds
+/// while all clocks are eight hours wrong.
+const SECONDS_TO_START: u64 = 12 * 3600;
 
 impl Tickets {
     /// Puts an event on sale whose doors are open now.
@@ -58,6 +59,7 @@ impl Tickets {
         let venue = setup::venue(cluster, http, &coordinator, "Open Doors", seats).await?;
         let mut body = setup::event_body("Open Doors", &venue, 0);
         body["starts_at"] = setup::time_in(SECONDS_TO_START).into();
+        body["entry"]["doors_before_s"] = (2 * SECONDS_TO_START).into();
         let event = setup::id(&setup::post_until_definite(cluster, http, Some(&coordinator), "/event", "event of tickets", &body).await?)?;
         let mut people = Vec::new();
         for number in 0..plan.clients.min(8) {
