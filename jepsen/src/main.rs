@@ -12,7 +12,7 @@ use jepsen::nemesis::Fault;
 use jepsen::net::Net;
 use jepsen::run::{Outcome, Plan};
 use jepsen::store;
-use jepsen::suite::Suite;
+use jepsen::suite::{Suite, Worst};
 use jepsen::workload::Workload;
 
 /// The exit code when a check finds a violation.
@@ -245,9 +245,14 @@ fn suite(args: SuiteArgs) -> anyhow::Result<ExitCode> {
     if !args.table {
         runtime()?.block_on(suite.run())?;
     }
-    let (table, is_good) = suite.table();
+    let (table, worst) = suite.table();
     print!("{table}");
-    Ok(if is_good { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) })
+    Ok(match worst {
+        Worst::Valid => ExitCode::SUCCESS,
+        Worst::Unknown => ExitCode::from(EXIT_UNKNOWN),
+        Worst::Failed => ExitCode::FAILURE,
+        Worst::Anomaly => ExitCode::from(EXIT_VIOLATION),
+    })
 }
 
 fn setting(args: LoadArgs) -> anyhow::Result<Setting> {

@@ -32,6 +32,17 @@ pub struct Suite {
     pub only: Vec<String>,
 }
 
+/// The worst result of any run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Worst {
+    Valid,
+    /// A run is void, or not everything could be checked.
+    Unknown,
+    /// A run did not reach its end.
+    Failed,
+    Anomaly,
+}
+
 /// The file with the reason why a run failed.
 const FAILED: &str = "failed.txt";
 
@@ -139,18 +150,21 @@ impl Suite {
         Ok(())
     }
 
-    /// The tables of completed runs in Markdown: one line per run, and one line per fault. The second value is false when a run found an
-    /// anomaly.
-    pub fn table(&self) -> (String, bool) {
+    /// The tables of completed runs in Markdown: one line per run, and one line per fault. Also returns the worst of their results.
+    pub fn table(&self) -> (String, Worst) {
         let head = "| run | operations | faults | no writes for, p50 | max | reads: all, failed, over 1 s | valid |\n";
-        let (mut text, mut is_good) = (format!("{head}|---|---|---|---|---|---|---|\n"), true);
+        let (mut text, mut worst) = (format!("{head}|---|---|---|---|---|---|---|\n"), Worst::Valid);
         let mut by_fault: BTreeMap<String, Vec<f64>> = BTreeMap::new();
         for cell in self.cells() {
             let folder = self.folder.join(&cell.name);
             let failed = std::fs::read_to_string(folder.join(FAILED)).ok();
             let line = match (done(&folder), failed) {
                 (Some(outcome), _) => {
-                    is_good &= outcome.valid != "false";
+                    worst = worst.max(match outcome.valid.as_str() {
+                        "true" => Worst::Valid,
+                        "false" => Worst::Anomaly,
+                        _ => Worst::Unknown,
+                    });
                     for fault in &outcome.faults {
                         let name = fault["fault"].as_str().unwrap_or_default().to_owned();
                         by_fault.entry(name).or_default().extend(fault["without_service_s"].as_f64());
@@ -158,6 +172,7 @@ impl Suite {
                     row(&cell.name, &outcome)
                 }
                 (None, Some(why)) => {
+                    worst = worst.max(Worst::Failed);
                     let why = why.lines().next().unwrap_or_default().to_owned();
                     format!("| {} | failed: {why} | | | | | |", cell.name)
                 }
@@ -170,7 +185,7 @@ impl Suite {
             seconds.sort_by(f64::total_cmp);
             let _ = writeln!(text, "| `{fault}` | {} | {} | {} |", seconds.len(), at(&seconds, 0.5), at(&seconds, 1.0));
         }
-        (text, is_good)
+        (text, worst)
     }
 
     async fn run_cell(&self, cell: &Cell, folder: &Path) -> anyhow::Result<Outcome> {
