@@ -61,13 +61,14 @@ impl Suite {
         let all = || Fault::value_variants().iter().copied().filter(|fault| *fault != Fault::Bridge || self.nodes >= 5);
         let is_special = |fault: &Fault| fault.changes_members() || fault.is_of_money() || fault.is_of_archive() || fault.is_of_shards();
         let still = || all().filter(|fault| !is_special(fault));
+        let has_namespaces = namespaces::why_unavailable().is_none();
         let single = |workload: Workload| {
             still().map(move |fault| Cell {
                 name: format!("{}-{}", workload.name(), fault.name()),
                 workload,
                 faults: vec![fault],
                 time: self.cell,
-                net: Net::Links,
+                net: if fault == Fault::ClientCut && has_namespaces { Net::Namespaces } else { Net::Links },
                 shards: 1,
             })
         };
@@ -97,7 +98,7 @@ impl Suite {
         let faults = all().filter(|fault| fault.changes_members() || moving.contains(fault)).collect();
         let (workload, time) = (Workload::Membership, self.cell * 3);
         cells.push(Cell { name: "membership-mixed".into(), workload, faults, time, net, shards });
-        if namespaces::why_unavailable().is_none() {
+        if has_namespaces {
             cells.push(Cell { net: Net::Namespaces, ..mixed("seat-namespaces", Workload::Seat, self.cell * 2) });
         }
         cells.extend(self.sharded_cells());
@@ -163,6 +164,8 @@ impl Suite {
                     worst = worst.max(match outcome.valid.as_str() {
                         "true" => Worst::Valid,
                         "false" => Worst::Anomaly,
+                        // This machine or binary does not support the fault. The table says so.
+                        _ if outcome.faults.is_empty() && !outcome.skipped.is_empty() => Worst::Valid,
                         _ => Worst::Unknown,
                     });
                     for fault in &outcome.faults {
