@@ -116,7 +116,8 @@ impl Buyer {
             }
             tokio::time::sleep(Duration::from_millis(20 + self.draw.below(150))).await;
         }
-        if !unknown {
+        // A refused hold takes no effect when it is repeated. At the end of a long run it could, because refusals are kept for 15 minutes.
+        if !unknown || write.f == "repeat" {
             let details = Details { error: Some(format!("not executed: {last}")), ..Details::default() };
             shared.recorder.note(self.process, Kind::Fail, write.f, Value::Null, details);
             return Outcome::Nothing;

@@ -301,6 +301,8 @@ impl Queues {
             match state["state"].as_str() {
                 // After a restore, people have ten more minutes to join early.
                 Some("joining") if state["incarnation"] != 0 => break false,
+                // Clocks that were hours ahead have moved the close by as much, and it never moves back (`docs/queue.md`).
+                Some("joining") if state["closes_at"].as_str() > Some(&super::setup::time_in(3600)) => break false,
                 // Each outage in the last minute has moved the close.
                 Some("joining") if state["as_of"].as_str() < state["closes_at"].as_str() => {
                     tokio::time::sleep(PAUSE).await;
