@@ -81,6 +81,8 @@ pub struct Record {
     pub threshold: u64,
     /// Whether the cluster was restored from a backup. Then people may still join early.
     pub is_restored: bool,
+    /// Whether clocks that were ahead announced the last close. It is then hours away, and may not move back.
+    pub closes_late: bool,
     /// The join list of each node.
     pub lists: Vec<(u64, Vec<u128>)>,
     /// Everyone who entered, in order.
@@ -118,7 +120,7 @@ pub fn check(ops: &[Op]) -> Verdict {
             continue;
         }
         entered += seen.record.entries.len();
-        is_any_open |= !seen.record.is_restored;
+        is_any_open |= !seen.record.is_restored && !seen.record.closes_late;
         verdict.count("people who joined queues", seen.people());
         verdict.count("draws that were recomputed", usize::from(seen.record.published.draw.is_some()));
         verdict.count("states of queues compared with the join list", seen.looks.len());
@@ -232,14 +234,14 @@ impl QueueObservations {
 
     /// The draw took place, and follows from what was published.
     fn check_draw(&self, list: &[u128]) -> Vec<Violation> {
-        let Record { published, is_restored, .. } = &self.record;
+        let Record { published, is_restored, closes_late, .. } = &self.record;
         let mut found = Vec::new();
         let mut wrong = |name: &'static str, detail: &str| found.push((name, detail.to_owned(), Vec::new()));
         if !is_restored && published.commitment != self.promised {
             wrong("wrong_draw", "the commitment differs from the one before anyone joined");
         }
         let Some((early, tree)) = published.closing else {
-            if !is_restored {
+            if !is_restored && !closes_late {
                 wrong("queue_did_not_open", "people still join early");
             }
             return found;
@@ -394,6 +396,7 @@ fn record(got: &Value) -> Option<Record> {
         published,
         threshold: number_of(&state["threshold"])?,
         is_restored: state["incarnation"].as_u64()? > 0,
+        closes_late: got["draw"]["closes"].as_array().into_iter().flatten().any(|close| close["at"].as_str() > state["as_of"].as_str()),
         lists: lists.collect::<Option<_>>()?,
         entries: entries.collect::<Option<_>>()?,
     })

@@ -24,7 +24,8 @@ impl Tale {
     fn of(list: &[u128]) -> Self {
         let (entries, ops) = (json!([entry(1, 1, THRESHOLD)]), Vec::new());
         let record = json!({
-            "state": {"threshold": format!("{THRESHOLD:016x}"), "incarnation": 0}, "draw": drawn(&list[..EARLY]), "entries": entries,
+            "state": {"threshold": format!("{THRESHOLD:016x}"), "incarnation": 0, "as_of": "2031-05-01T10:00:00Z"},
+            "draw": drawn(&list[..EARLY]), "entries": entries,
             "lists": [{"node": 1, "tiles": [tile(list)]}, {"node": 2, "tiles": [tile(list)]}],
         });
         let mut tale = Self { ops, record };
@@ -93,7 +94,7 @@ fn drawn(early: &[u128]) -> Value {
     let draw = Draw { secret: SECRET, ..Draw::default() };
     let seed = Published { commitment, closing: Some((count, tree)), draw: Some(draw) }.seed().expect("there was a draw");
     json!({
-        "commitment": hex(&commitment), "closing": {"early": count, "root": hex(&tree)},
+        "commitment": hex(&commitment), "closing": {"early": count, "root": hex(&tree)}, "closes": [],
         "draw": {"secret": hex(&SECRET), "distinct": early.iter().collect::<BTreeSet<_>>().len(), "seed": hex(&seed)},
     })
 }
@@ -156,6 +157,8 @@ fn a_queue_that_does_not_open_is_found() {
     assert!(joining().names().contains(&"queue_did_not_open".to_owned()));
     let restored = joining().with("/state/incarnation", json!(1));
     assert!(!restored.names().contains(&"queue_did_not_open".to_owned()), "people have more time to join after a restore");
+    let announced = |at: &str| joining().with("/draw/closes", json!([{"at": at}])).names().contains(&"queue_did_not_open".to_owned());
+    assert!(announced("2031-05-01T09:00:00Z") && !announced("2031-05-01T18:00:00Z"), "a close from the future stays");
     let waiting = Tale::new().with("/draw/draw", Value::Null).names();
     assert!(waiting.contains(&"queue_did_not_open".to_owned()), "{waiting:?}");
 }
