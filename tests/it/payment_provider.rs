@@ -274,6 +274,22 @@ async fn a_payment_without_a_response_is_found_later() {
 }
 
 #[tokio::test]
+async fn many_payments_without_a_response_cause_few_searches() {
+    let bench = bench(Vec::new());
+    let lost: Vec<Charge> = (1..=20).map(|number| charge(number, "pm_test_lost_answer")).collect();
+    for charge in &lost {
+        assert_eq!(bench.stripe.authorize(charge).await, Err(NoResponse));
+    }
+    let found = futures::future::try_join_all(lost.iter().map(|charge| bench.stripe.find(charge))).await.expect("responses");
+    assert_eq!((found.iter().flatten().count(), bench.stripe.requests().responded), (4, 4));
+    for charge in &lost {
+        assert!(bench.stripe.find(charge).await.expect("a response").is_some(), "a single search is never skipped");
+        assert_eq!(bench.stripe.authorize(charge).await.map(|(status, _)| status), Ok(AUTHORIZED));
+    }
+    assert_eq!(bench.provider.ledger().await.len(), lost.len());
+}
+
+#[tokio::test]
 async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
     let bench = bench(Vec::new());
     let paid = charge(1, "pm_test_ok");

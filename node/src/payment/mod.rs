@@ -174,7 +174,7 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Creates and confirms the attempt, to be captured later. While the provider remembers the key, a repeat returns the current state.
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse>;
 
-    /// Looks for an attempt whose reference is unknown. Creates nothing.
+    /// Looks for an attempt whose reference is unknown. Creates nothing. During a large sale, it may miss one that exists.
     async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse>;
 
     /// A payment; `None` if the provider has none of this cluster with this reference.

@@ -19,6 +19,7 @@ use async_trait::async_trait;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::orders::{RefundReport, failure};
 use serde_json::Value;
+use tokio::sync::Semaphore;
 
 pub use amounts::{has_valid_decimals, minor_units, payable};
 pub use events::receive;
@@ -46,6 +47,10 @@ const CONFIRMATION_TOKEN: &str = "ctoken_";
 /// the key still prevents a second one. And if the key is forgotten too, one of the two is cancelled when its event arrives.
 const SEARCH_PAGES_MAX: usize = 5;
 const SEARCH_MARGIN_S: u64 = 15;
+
+/// The most concurrent searches. Further ones are skipped, and count as a miss. A search costs far more than a payment, so the searches
+/// after a crash during a large sale would slow the provider down, which leaves yet more attempts to search for.
+const SEARCHES_MAX: usize = 4;
 
 /// The most pages of that search once Stripe refuses the key, as it does if the event was renamed since the first try. A miss then fails
 /// the payment, so the search covers far more intents than Stripe's rate limit allows in the 30 s of an attempt.
@@ -81,6 +86,7 @@ pub struct StripeProvider {
     return_url: String,
     cluster: String,
     webhook_secrets: Vec<Vec<u8>>,
+    searches: Semaphore,
 }
 
 impl StripeProvider {
@@ -91,7 +97,7 @@ impl StripeProvider {
     pub fn new(access: Access) -> anyhow::Result<Self> {
         let wire = Wire::new(&access.base_url, &access.key, access.pacer)?;
         let webhook_secrets = access.webhook_secrets.into_iter().map(String::into_bytes).collect();
-        Ok(Self { wire, return_url: access.return_url, cluster: access.cluster, webhook_secrets })
+        Ok(Self { wire, return_url: access.return_url, cluster: access.cluster, webhook_secrets, searches: Semaphore::new(SEARCHES_MAX) })
     }
 
     /// The metadata from which [`reading::origin`] reads.
@@ -234,6 +240,7 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn find(&self, charge: &Charge) -> Result<Option<ProviderAttempt>, NoResponse> {
+        let Ok(_permit) = self.searches.try_acquire() else { return Ok(None) };
         self.search(charge, SEARCH_PAGES_MAX).await
     }
 
