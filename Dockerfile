@@ -5,7 +5,7 @@ WORKDIR /src
 COPY . .
 ARG BOXOFFICE_COMMIT
 RUN --mount=type=cache,target=/usr/local/cargo/registry --mount=type=cache,target=/src/target \
-    cargo build --release --locked --features otel && cp target/release/boxoffice /boxoffice
+    cargo build --release --locked --no-default-features --features otel && cp target/release/boxoffice /boxoffice
 
 FROM scratch AS binary
 COPY --from=build /boxoffice /boxoffice

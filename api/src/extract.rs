@@ -173,11 +173,7 @@ pub struct Json<T>(pub T);
 
 impl<T: DeserializeOwned + JsonSchema> Describe for Json<T> {
     fn describe(route: &mut Route) {
-        route.operation.body = Some(JsonBody {
-            schema: schemas::request::<T>,
-            #[cfg(feature = "fuzz")]
-            parses: |body| json::parse::<T>(body).is_ok(),
-        });
+        route.operation.body = Some(JsonBody { schema: schemas::request::<T>, parses: |body| json::parse::<T>(body).is_ok() });
     }
 }
 

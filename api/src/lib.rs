@@ -16,11 +16,9 @@ pub mod beacon;
 pub mod cache;
 pub mod change_message;
 pub mod changes;
-#[cfg(feature = "client")]
 pub mod client;
 pub mod config;
 pub mod error;
-#[cfg(feature = "fuzz")]
 pub mod fuzz;
 pub mod live;
 pub mod openapi;

@@ -5,12 +5,10 @@ pub mod harness;
 
 mod backups;
 mod changes;
-#[cfg(feature = "client")]
 mod clients;
 mod denied;
 mod gates;
 mod guests;
-#[cfg(feature = "client")]
 mod https;
 mod identity;
 mod imports;

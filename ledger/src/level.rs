@@ -26,9 +26,9 @@ pub struct Level(#[n(0)] pub u32);
 pub const HISTORY: &[&str] = &["0.1.0"];
 
 fn history() -> impl Iterator<Item = &'static str> {
-    #[cfg(feature = "next-level")]
+    #[cfg(debug_assertions)]
     let added = crate::next_level::history();
-    #[cfg(not(feature = "next-level"))]
+    #[cfg(not(debug_assertions))]
     let added: &[&str] = &[];
     HISTORY.iter().chain(added).copied()
 }

@@ -26,14 +26,13 @@ pub mod machine;
 pub mod members;
 pub mod merkle;
 pub mod money;
-#[cfg(feature = "next-level")]
+#[cfg(debug_assertions)]
 pub mod next_level;
 pub mod orders;
 pub mod origin;
 pub mod outbox;
 pub mod outcome;
 pub mod plan;
-#[cfg(feature = "planted")]
 pub mod planted;
 pub mod pricing;
 pub mod promos;

@@ -1,6 +1,6 @@
 //! A feature level above the newest of this version, for the test of a rolling upgrade: a new command, a new field of an existing command,
-//! and a changed rule. It exists only under the cargo feature `next-level`, which no release enables. A process with the feature behaves
-//! like an old build until it calls [`enable`], and like a newer build afterwards.
+//! and a changed rule. It exists only in builds with debug assertions. A process behaves like an old build until it calls [`enable`],
+//! which only a test program does, and like a newer build afterwards.
 
 use alloc::boxed::Box;
 use alloc::vec;

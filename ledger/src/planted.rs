@@ -1,4 +1,4 @@
-//! The switch of the one planted bug that no wrapper around a ledger can cause. `node/src/planted` sets it. Only in test builds.
+//! The switch of the one planted bug that no wrapper around a ledger can cause. `node/src/planted` sets it.
 
 use core::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
@@ -10,5 +10,5 @@ pub fn create_archived_events() {
 }
 
 pub(crate) fn creates_archived_events() -> bool {
-    CREATES_ARCHIVED_EVENTS.load(Relaxed)
+    cfg!(debug_assertions) && CREATES_ARCHIVED_EVENTS.load(Relaxed)
 }

@@ -2,14 +2,12 @@
 
 use std::io;
 
-#[cfg(feature = "sim")]
 thread_local! {
     /// Whether this thread runs a simulation, which must not depend on other threads.
     static IS_SIMULATION: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
 }
 
 /// From now on, tasks of this thread do their file I/O in place.
-#[cfg(feature = "sim")]
 pub fn begin_simulation() {
     IS_SIMULATION.set(true);
 }
@@ -19,7 +17,6 @@ pub fn begin_simulation() {
 /// # Errors
 /// The errors of `work`, or `Other` if it panicked.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> io::Result<T> {
-    #[cfg(feature = "sim")]
     if IS_SIMULATION.get() {
         return work();
     }

@@ -14,7 +14,6 @@ mod event_counters;
 mod event_lists;
 mod feed;
 pub mod files;
-#[cfg(feature = "fuzz")]
 pub mod fuzz;
 pub mod inspect;
 mod join_list;
@@ -27,7 +26,6 @@ mod overload;
 mod passwords;
 pub mod payment;
 pub mod permissions;
-#[cfg(feature = "crash-points")]
 mod planted;
 mod replica;
 pub mod scheduling;
@@ -36,7 +34,6 @@ pub mod secret;
 mod service;
 pub mod settings;
 mod shared_settings;
-#[cfg(feature = "sim")]
 pub mod sim;
 pub mod start;
 pub mod stderr;

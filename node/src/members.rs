@@ -61,9 +61,7 @@ pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
     let mut book = AddressBook { revision: members.revision() + u64::from(level), level, ..AddressBook::default() };
     for member in members.all().filter(|member| member.state != MemberState::Invited) {
         let node = NodeId(member.node);
-        let is_refused = member.is_gone;
-        #[cfg(feature = "crash-points")]
-        let is_refused = is_refused || (member.state == MemberState::Removed && boxoffice_raft::planted::has("refused-before-gone"));
+        let is_refused = member.is_gone || (member.state == MemberState::Removed && boxoffice_raft::planted::has("refused-before-gone"));
         if is_refused {
             book.removed.insert(node);
         } else {

@@ -83,11 +83,8 @@ impl Node {
         let feed = Arc::new(Feed::new(Hub::new(), journal, lists, config.groups.of_shard(options.shard)));
         let replicas = Replicas::new(config.groups, options.shard);
         let machines = replicas.machines(&feed);
-        #[cfg(feature = "crash-points")]
         let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
-        let disk = Arc::clone(&env.disk);
-        #[cfg(feature = "crash-points")]
-        let disk = boxoffice_raft::planted::wrap_disk(disk);
+        let disk = boxoffice_raft::planted::wrap_disk(Arc::clone(&env.disk));
         let archive_files = Files::new(disk, &options.data_dir);
         let raft = Arc::new(RaftNode::open(options, env, machines).await?);
         let outside = Dependencies {

@@ -85,7 +85,6 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
 
     let replicas = Replicas::new(config.groups, shard);
     let machines = replicas.machines(&feed);
-    #[cfg(feature = "crash-points")]
     let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
     let raft = start_raft(raft_options(&config, shard, &certificates)?, machines).await?;
     let outside = Dependencies {

@@ -124,7 +124,6 @@ impl Calls {
             match answer {
                 Ok((first, rest)) => return Ok(Answer { first, more: (rest != 0).then(|| self.messages(node, rest).boxed()) }),
                 Err(_) if can_repeat => {}
-                #[cfg(feature = "crash-points")]
                 Err(_) if crate::planted::has("lost-write-is-503") => break,
                 Err(failure) => return Err(failure),
             }
@@ -194,7 +193,6 @@ impl Calls {
             None => return Err(refusal(Reason::Failed, "the answer cannot be completed")),
         };
         piece.observed_us = self.time.observed_us();
-        #[cfg(feature = "crash-points")]
         if crate::planted::has("reply-without-time") {
             piece.observed_us = 0;
         }

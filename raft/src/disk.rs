@@ -6,7 +6,6 @@
 
 mod read_only;
 mod real;
-#[cfg(any(test, feature = "sim"))]
 pub mod sim;
 
 use std::any::Any;
@@ -15,7 +14,6 @@ use std::path::Path;
 
 pub use read_only::ReadOnlyDisk;
 pub use real::RealDisk;
-#[cfg(any(test, feature = "sim"))]
 pub use sim::SimDisk;
 
 /// A file system, real or simulated.

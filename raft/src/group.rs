@@ -225,7 +225,6 @@ impl Group {
     }
 
     /// What this node's log has reported as durable: (term, node) of the vote, and the last entry. Both must survive any crash.
-    #[cfg(feature = "sim")]
     pub fn durable(&self) -> (Option<(u64, u64)>, Option<u64>) {
         let vote = self.core.group_log.state().vote.map(|vote| (vote.term, vote.node));
         (vote, self.core.group_log.written())

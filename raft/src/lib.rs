@@ -35,7 +35,6 @@ pub mod group;
 pub mod history;
 pub mod node;
 pub mod options;
-#[cfg(feature = "crash-points")]
 pub mod planted;
 pub mod settings;
 pub mod status;
@@ -81,7 +80,6 @@ mod types;
 pub mod crash;
 pub mod disk;
 pub mod env;
-#[cfg(feature = "fuzz")]
 pub mod fuzz;
 pub mod log;
 

@@ -255,7 +255,6 @@ impl Inner {
         options.check(is_prepared(env.disk.as_ref(), &options.data_dir)).map_err(|text| StartError::Options(text.to_owned()))?;
         let acceptor = acceptor(&options);
         let transport = env.peers.clone().unwrap_or_else(|| Arc::new(GrpcPeers::new(options.node, acceptor.clone(), Handle::current())));
-        #[cfg(feature = "crash-points")]
         let (env, transport) = crate::planted::plant(env, transport);
         let config = supervise::raft_config(&options.tuning, &options.cluster.0, &env).map_err(StartError::Options)?;
         env.disk.create_dir_all(&options.data_dir).map_err(StartError::io("create the data directory"))?;

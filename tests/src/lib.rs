@@ -23,6 +23,7 @@ pub mod cluster;
 pub mod drand;
 pub mod faketime;
 pub mod fuzz;
+pub mod hooks;
 pub mod http;
 pub mod mail_server;
 pub mod moto;

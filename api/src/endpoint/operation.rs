@@ -41,7 +41,6 @@ pub struct Parameter {
 pub struct JsonBody {
     pub schema: SchemaOf,
     /// Whether these bytes are a valid body. Fuzzers call it.
-    #[cfg(feature = "fuzz")]
     pub parses: fn(&[u8]) -> bool,
 }
 
@@ -76,11 +75,7 @@ impl Route {
 
     /// Sets the schema of a JSON body that the handler takes as raw bytes.
     pub fn request_schema(&mut self, schema: SchemaOf) -> &mut Self {
-        self.operation.body = Some(JsonBody {
-            schema,
-            #[cfg(feature = "fuzz")]
-            parses: |_| false,
-        });
+        self.operation.body = Some(JsonBody { schema, parses: |_| false });
         self
     }
 

@@ -52,7 +52,6 @@ impl Server {
         Self { app, address, stop: Some(stop), done }
     }
 
-    #[cfg(feature = "client")]
     pub fn url(&self) -> String {
         format!("http://{}", self.address)
     }

@@ -193,7 +193,7 @@ impl Fault {
             Self::Bridge if cluster.size() < 5 => no("it needs five nodes"),
             Self::ClientCut if !cluster.network.reaches_clients() => no("it needs network namespaces (--net namespaces)"),
             Self::SlowLinks if cluster.network.reaches_clients() => no("it needs the links of the harness (--net links)"),
-            Self::CrashPoint if !cluster.can_crash() => no("it needs a test build (cargo build -p boxoffice --features crash-points)"),
+            Self::CrashPoint if !cluster.can_crash() => no("it needs --binary target/campaign/boxoffice_under_test: see docs/faults.md"),
             _ => None,
         }
     }

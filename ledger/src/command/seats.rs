@@ -318,7 +318,7 @@ pub enum SeatCommand {
     #[n(99)]
     Audited(#[cbor(n(0), with = "crate::codec::audited")] Audited<SeatCommand>),
     /// Commands of the level after the newest of this version.
-    #[cfg(feature = "next-level")]
+    #[cfg(debug_assertions)]
     #[n(100)]
     Next(#[n(0)] crate::next_level::Next),
 }

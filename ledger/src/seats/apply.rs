@@ -59,7 +59,7 @@ impl Machine for SeatLedger {
         self.level
     }
 
-    #[cfg(feature = "next-level")]
+    #[cfg(debug_assertions)]
     fn needed_level(command: &SeatCommand) -> Level {
         crate::next_level::needed(command)
     }
@@ -103,14 +103,14 @@ impl Machine for SeatLedger {
     }
 
     fn encode_command(command: &SeatCommand) -> Vec<u8> {
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         return crate::next_level::encode(command);
-        #[cfg(not(feature = "next-level"))]
+        #[cfg(not(debug_assertions))]
         codec::encode(command)
     }
 
     fn decode_command(bytes: &[u8]) -> Result<SeatCommand, CodecError> {
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         if let Some(command) = crate::next_level::decode(bytes) {
             return Ok(command);
         }
@@ -253,10 +253,7 @@ impl SeatLedger {
     }
 
     fn create_event(&mut self, event: EventId, plan_hash: PlanHash, terms: &SaleTerms, changes: &mut Vec<Change>) -> Result<(), Rejection> {
-        let exists = self.has_event(event);
-        #[cfg(feature = "planted")]
-        let exists = exists && !(crate::planted::creates_archived_events() && self.stubs.archived(event).is_some());
-        if exists {
+        if self.has_event(event) && !(crate::planted::creates_archived_events() && self.stubs.archived(event).is_some()) {
             return Ok(());
         }
         let sale = self.new_sale(event, plan_hash, terms)?;
@@ -390,7 +387,7 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         })),
         SeatCommand::Money(command) => run_money(tx, command),
         SeatCommand::Block { seats, action, .. } => new(tx.block(seats, *action)),
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         SeatCommand::Next(next) => new(next.run(tx)),
         SeatCommand::Ticket { action, .. } => tx.ticket_action(action),
         SeatCommand::Promo { action, .. } => new(tx.promo_action(action)),

@@ -240,9 +240,9 @@ impl Transaction<'_> {
 
     /// The most seats that a buyer may hold or own; 0 = no limit.
     pub(crate) fn user_limit(&self) -> u32 {
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         return crate::next_level::per_user_limit(self.level, self.sale.terms.per_user_limit);
-        #[cfg(not(feature = "next-level"))]
+        #[cfg(not(debug_assertions))]
         self.sale.terms.per_user_limit
     }
 

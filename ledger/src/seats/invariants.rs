@@ -285,7 +285,7 @@ fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Chec
     for (user, count) in expected {
         must!(sale.users.get(user) == Some(count), "user {user} has {count:?}, not {:?}", sale.users.get(user));
         let limit = sale.terms.per_user_limit;
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         let limit = crate::next_level::per_user_limit(crate::level::Level::newest(), limit);
         let is_limited = limit > 0 && sale.terms.version == 0 && !exempt.contains(user);
         must!(!is_limited || count.total() <= limit, "user {user} has {count:?} of at most {limit}");

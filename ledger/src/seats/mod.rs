@@ -75,9 +75,9 @@ pub use refund_progress::{Incidents, RefundProgress};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
 pub use stubs::{ListedFile, Stub, Stubs};
 pub use tickets::{Conflict, DeadCode, Gate};
-#[cfg(feature = "next-level")]
+#[cfg(debug_assertions)]
 pub(crate) use transaction::Transaction;
-#[cfg(feature = "next-level")]
+#[cfg(debug_assertions)]
 pub(crate) use validate::event_of;
 pub use waitlist::WaitlistView;
 

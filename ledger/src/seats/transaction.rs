@@ -24,7 +24,7 @@ pub(crate) struct Transaction<'a> {
     /// The entry's times.
     pub(crate) now: Now,
     /// The group's feature level. It decides which rules apply to the command.
-    #[cfg_attr(not(feature = "next-level"), expect(dead_code, reason = "no rule depends on the level yet"))]
+    #[cfg_attr(not(debug_assertions), expect(dead_code, reason = "no rule depends on the level yet"))]
     pub(crate) level: Level,
     pub(crate) sale: &'a mut EventSale,
     pub(crate) digest: &'a mut Accumulator,

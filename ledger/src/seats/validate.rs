@@ -45,7 +45,7 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::SetPolicy { event, .. } => Some(*event),
         SeatCommand::Money(command) => Some(command.event()),
         SeatCommand::Queue(command) => Some(command.event()),
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         SeatCommand::Next(next) => next.event(),
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
@@ -115,7 +115,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         | SeatCommand::Archive(_)
         | SeatCommand::Pulse
         | SeatCommand::Raise(_) => Ok(()),
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         SeatCommand::Next(_) => Ok(()),
         // Audited commands are unwrapped before validation, so this one is nested in another.
         SeatCommand::Audited(_) => Err(malformed("", "an audited command cannot contain another audited command")),

@@ -62,7 +62,6 @@ impl StoredFiles {
         };
         let (new, mut missing) = (files.filter(|listed| !stored.contains(&listed.id)).collect::<Vec<_>>(), Vec::new());
         for listed in new {
-            #[cfg(feature = "crash-points")]
             if boxoffice_raft::planted::has("backup-newest-file-only") && !listed.is_needed {
                 continue;
             }

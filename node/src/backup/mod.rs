@@ -22,7 +22,6 @@ pub mod archive;
 pub mod chain;
 pub mod disk;
 pub mod format;
-#[cfg(feature = "fuzz")]
 pub mod fuzz;
 pub mod lists;
 pub mod location;

@@ -30,6 +30,9 @@ use provider::PlantedProvider;
 
 /// Wraps the state machines of a node and its payment provider.
 pub fn plant(replicas: &Replicas, machines: Machines, provider: Arc<dyn PaymentProvider>) -> (Machines, Arc<dyn PaymentProvider>) {
+    if !boxoffice_raft::planted::is_enabled() {
+        return (machines, provider);
+    }
     if boxoffice_raft::planted::has("archived-created-again") {
         boxoffice_ledger::planted::create_archived_events();
     }

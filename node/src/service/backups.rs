@@ -140,7 +140,6 @@ impl Service {
         let (until_us, cx) = (self.clock().0, linearizable(context_of_system()));
         let mut groups = BTreeMap::new();
         for group in self.counts.all() {
-            #[cfg(feature = "crash-points")]
             if boxoffice_raft::planted::has("backup-without-group") && !self.has_group(group) {
                 continue;
             }

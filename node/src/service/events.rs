@@ -190,7 +190,7 @@ impl Events for Service {
         let WriteContext { cx, caller, request } = write;
         self.own_event(cx, caller, event).await?;
         let command = SeatCommand::Block { request, event, seats, action, reason };
-        #[cfg(feature = "next-level")]
+        #[cfg(debug_assertions)]
         let command = boxoffice_ledger::next_level::upgrade_command(command);
         let command = SeatCommand::Audited(audited(cx, caller, command));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;

@@ -334,7 +334,6 @@ async fn extend(service: &Arc<Service>, target: &Target, previous: Option<Chain>
 /// other events: the alert about it is raised, and it is copied once it is repaired.
 async fn cut_with_files(service: &Arc<Service>, target: &Target, files: &mut ArchiveFiles) -> anyhow::Result<Cut> {
     let cut = service.cut_for_backup().await?;
-    #[cfg(feature = "crash-points")]
     if boxoffice_raft::planted::has("backup-log-before-files") {
         return Ok(cut);
     }
@@ -416,7 +415,6 @@ fn no_quorum(group: GroupId) -> anyhow::Error {
 }
 
 async fn add_images(service: &Service, target: &Target, known: &mut HashSet<MediaHash>) -> anyhow::Result<()> {
-    #[cfg(feature = "crash-points")]
     if boxoffice_raft::planted::has("backup-log-before-files") {
         add_archive_files(service, target, &mut ArchiveFiles::default()).await?;
     }

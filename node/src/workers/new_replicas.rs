@@ -37,7 +37,6 @@ impl NewReplicas {
             Some(left) => left,
             None => fence(service, node).await?,
         };
-        #[cfg(feature = "crash-points")]
         left.retain(|_| !boxoffice_raft::planted::has("votes-without-archive"));
         let mut next = left.split_off(left.len().saturating_sub(FILES_PER_CALL));
         {

@@ -117,7 +117,6 @@ impl Memory {
     }
 
     /// Index of the last entry that is on the disk.
-    #[cfg(feature = "sim")]
     pub fn written(&self) -> Option<u64> {
         let written = self.slots.iter().rposition(|slot| !slot.is_pending())?;
         Some(self.first + written as u64)

@@ -36,7 +36,6 @@
 
 mod durable;
 mod format;
-#[cfg(feature = "fuzz")]
 pub(crate) mod fuzz;
 mod keeper;
 mod memory;
@@ -256,7 +255,6 @@ impl GroupLog {
     }
 
     /// Index of the last entry that is on the disk.
-    #[cfg(feature = "sim")]
     pub(crate) fn written(&self) -> Option<u64> {
         self.cell.memory.lock().written()
     }

@@ -2,26 +2,37 @@
 //! proves nothing about a good one.
 //!
 //! `BOXOFFICE_PLANTED=skip-fsync,stale-reads` switches them on. Most are in a wrapper around a trait: here those around the disk and the
-//! transport to the peers, in `node` those around the state machines and the payment provider. All of this exists under the cargo feature
-//! `crash-points` only.
+//! transport to the peers, in `node` those around the state machines and the payment provider.
+//!
+//! Only test programs read that variable and call [`enable`]. Without debug assertions, the bugs compile to nothing.
 
 mod disk;
 mod peers;
 
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, OnceLock};
 
 use crate::disk::Disk;
 use crate::env::{Env, Peers};
 use disk::PlantedDisk;
 use peers::PlantedPeers;
 
-/// Whether this process was told to have this bug.
+static BUGS: OnceLock<Vec<String>> = OnceLock::new();
+
+/// Gives this process the bugs in a comma-separated list, which may be empty. Call it once, before a node starts.
+pub fn enable(bugs: &str) {
+    let _ = BUGS.set(bugs.split(',').map(str::to_owned).collect());
+}
+
+/// Whether this is a test program, whose nodes get the wrappers.
+#[inline]
+pub fn is_enabled() -> bool {
+    cfg!(debug_assertions) && BUGS.get().is_some()
+}
+
+/// Whether this process has this bug.
+#[inline]
 pub fn has(bug: &str) -> bool {
-    static BUGS: LazyLock<Vec<String>> = LazyLock::new(|| {
-        let bugs = std::env::var("BOXOFFICE_PLANTED").unwrap_or_default();
-        bugs.split(',').filter(|bug| !bug.is_empty()).map(str::to_owned).collect()
-    });
-    BUGS.iter().any(|planted| planted == bug)
+    cfg!(debug_assertions) && BUGS.get().is_some_and(|bugs| bugs.iter().any(|planted| planted == bug))
 }
 
 /// Wraps a disk that is used outside Raft.
@@ -31,5 +42,8 @@ pub fn wrap_disk(disk: Arc<dyn Disk>) -> Arc<dyn Disk> {
 
 /// Wraps the disk of a node and its transport to the peers.
 pub(crate) fn plant(env: Env, transport: Arc<dyn Peers>) -> (Env, Arc<dyn Peers>) {
+    if !is_enabled() {
+        return (env, transport);
+    }
     (Env { disk: wrap_disk(env.disk), ..env }, Arc::new(PlantedPeers(transport)))
 }

@@ -1,5 +1,4 @@
-//! The `boxoffice` binary for tests: the same program with crash points that the environment can arm, and with one more feature level if
-//! `BOXOFFICE_NEXT_LEVEL` is set. It belongs to this package, so that cargo builds it together with the tests, from the same libraries.
+//! The `boxoffice` binary for tests: the same program, but the environment can switch on its [hooks](boxoffice_tests::hooks).
 
 use std::process::ExitCode;
 
@@ -7,8 +6,9 @@ use std::process::ExitCode;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    if std::env::var_os("BOXOFFICE_NEXT_LEVEL").is_some() {
-        boxoffice_ledger::next_level::enable();
+    if let Err(error) = boxoffice_tests::hooks::enable() {
+        eprintln!("error: {error}");
+        return ExitCode::FAILURE;
     }
     boxoffice::main()
 }

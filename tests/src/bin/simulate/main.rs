@@ -9,6 +9,7 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use batch::{Job, Report};
+use boxoffice_tests::hooks;
 use boxoffice_tests::sim::options::Options;
 use clap::Parser;
 
@@ -50,20 +51,26 @@ struct Cli {
 }
 
 fn main() -> ExitCode {
-    let cli = Cli::parse();
-    let done = match (cli.child, cli.seed) {
-        (true, Some(seed)) => child(Options::draw(seed, cli.secs)),
-        (_, Some(seed)) => one(&cli, seed),
-        _ if cli.planted => planted(&cli),
-        _ => many(&cli),
-    };
-    match done {
+    match run(&Cli::parse()) {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::FAILURE,
         Err(error) => {
             eprintln!("error: {error:#}");
             ExitCode::FAILURE
         }
+    }
+}
+
+fn run(cli: &Cli) -> anyhow::Result<bool> {
+    hooks::enable()?;
+    if cli.planted || cli.plant.is_some() {
+        hooks::check_available("a planted bug")?;
+    }
+    match (cli.child, cli.seed) {
+        (true, Some(seed)) => child(Options::draw(seed, cli.secs)),
+        (_, Some(seed)) => one(cli, seed),
+        _ if cli.planted => planted(cli),
+        _ => many(cli),
     }
 }
 

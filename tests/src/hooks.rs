@@ -1,0 +1,35 @@
+//! Switches on the test hooks that the environment asks for. Only the programs of this crate do, so `boxoffice` ignores these variables.
+//!
+//! | variable | hook |
+//! |---|---|
+//! | `BOXOFFICE_CRASH` | a [crash point](boxoffice_raft::crash) |
+//! | `BOXOFFICE_PLANTED` | [planted bugs](boxoffice_raft::planted) |
+//! | `BOXOFFICE_NEXT_LEVEL` | one more feature level, for the test of a rolling upgrade |
+
+use anyhow::ensure;
+
+/// Call it first in `main`.
+///
+/// # Errors
+/// When a hook is asked for that this build lacks. A test would otherwise pass without its fault.
+pub fn enable() -> anyhow::Result<()> {
+    if let Some(point) = variable("BOXOFFICE_CRASH")? {
+        boxoffice_raft::crash::arm(point);
+    }
+    boxoffice_raft::planted::enable(&variable("BOXOFFICE_PLANTED")?.unwrap_or_default());
+    if variable("BOXOFFICE_NEXT_LEVEL")?.is_some() {
+        #[cfg(debug_assertions)]
+        boxoffice_ledger::next_level::enable();
+    }
+    Ok(())
+}
+
+/// Refuses the variable or flag `name` if this build has no hooks.
+pub fn check_available(name: &str) -> anyhow::Result<()> {
+    ensure!(cfg!(debug_assertions), "{name} needs a build with test hooks: use --profile campaign instead of --release");
+    Ok(())
+}
+
+fn variable(name: &str) -> anyhow::Result<Option<String>> {
+    std::env::var(name).ok().filter(|value| !value.is_empty()).map(|value| check_available(name).map(|()| value)).transpose()
+}
