@@ -83,7 +83,18 @@ impl AccountLedger {
             | AccountCommand::Password { user, .. }
             | AccountCommand::Guest { user, .. }
             | AccountCommand::Key { user, .. } => user,
-            _ => return false,
+            AccountCommand::Email { .. }
+            | AccountCommand::Deliver { .. }
+            | AccountCommand::Pulse
+            | AccountCommand::Raise(_)
+            | AccountCommand::Cluster(_)
+            | AccountCommand::WrongPassword { .. }
+            | AccountCommand::EventChanged { .. }
+            | AccountCommand::Mailed { .. }
+            | AccountCommand::Audited(_)
+            | AccountCommand::Denied { .. }
+            | AccountCommand::WebhookDisabled { .. }
+            | AccountCommand::Erasure { .. } => return false,
         };
         self.erasing.contains(user) || self.is_erased(*user)
     }

@@ -1,4 +1,5 @@
 //! Privileged commands of the catalog. They run like any other command and are recorded in the audit trail if they changed something.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::format;
 use alloc::string::String;
@@ -47,7 +48,19 @@ fn audit_details(command: &CatalogCommand, id: u128, version: u64) -> Option<(Au
         CatalogCommand::BackupStatus(BackupCommand::Ask { .. }) => {
             (AuditAction::BackupAsked, text(BackupId(id)), String::from("a full backup"))
         }
-        _ => return None,
+        CatalogCommand::BackupStatus(
+            BackupCommand::Note(_) | BackupCommand::Restored(_) | BackupCommand::Reconciled { .. } | BackupCommand::Shipped(_),
+        )
+        | CatalogCommand::PlanChunk(_)
+        | CatalogCommand::Provisioned { .. }
+        | CatalogCommand::Told { .. }
+        | CatalogCommand::Summaries(_)
+        | CatalogCommand::Views(_)
+        | CatalogCommand::Webhook(_)
+        | CatalogCommand::Pulse
+        | CatalogCommand::Raise(_)
+        | CatalogCommand::PaymentCursor(_)
+        | CatalogCommand::Audited(_) => return None,
     };
     Some((action, object, format!("{}: {what}", if version == 1 { "created" } else { "changed" })))
 }

@@ -281,10 +281,17 @@ impl MoneyCommand {
     }
 
     /// The request id of the commands that a client sends.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub fn request(&self) -> Option<Request> {
         match self {
             Self::Refund { request, .. } | Self::PaidElsewhere { request, .. } | Self::SellInPerson { request, .. } => Some(*request),
-            _ => None,
+            Self::Note { .. }
+            | Self::Voided { .. }
+            | Self::CaptureFailed { .. }
+            | Self::RefundsReported { .. }
+            | Self::RefundRefused { .. }
+            | Self::RefundNext { .. }
+            | Self::Dispute { .. } => None,
         }
     }
 }

@@ -204,6 +204,7 @@ impl QueueCommand {
     }
 
     /// The request id of the commands that staff or buyers send.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub fn request(&self) -> Option<Request> {
         match self {
             Self::Create { request, .. }
@@ -211,7 +212,14 @@ impl QueueCommand {
             | Self::Void { request, .. }
             | Self::JoinWaitlist { request, .. }
             | Self::LeaveWaitlist { request, .. } => Some(*request),
-            _ => None,
+            Self::Join { .. }
+            | Self::Close { .. }
+            | Self::Draw { .. }
+            | Self::Enter { .. }
+            | Self::Admit { .. }
+            | Self::Restored { .. }
+            | Self::SalesEnd { .. }
+            | Self::Watch { .. } => None,
         }
     }
 }

@@ -147,6 +147,7 @@ pub(super) fn refused(rejection: Rejection) -> Reply<SeatOutcome> {
 }
 
 /// The request id of a command, with the way to recognise repeats. Holds and allocations are creations: a repeat would take more seats.
+#[deny(clippy::wildcard_enum_match_arm)]
 fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
     match command {
         SeatCommand::Hold { request, .. } | SeatCommand::Promo { request, action: PromoAction::Allocate { .. }, .. } => {
@@ -159,13 +160,28 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Void { request, .. }
         | SeatCommand::Block { request, .. }
         | SeatCommand::Ticket { request, .. }
-        | SeatCommand::Promo { request, .. }
+        | SeatCommand::Promo { request, action: PromoAction::Create { .. } | PromoAction::Change { .. }, .. }
         | SeatCommand::SetCapacity { request, .. }
         | SeatCommand::SetTypes { request, .. }
         | SeatCommand::SetPolicy { request, .. } => Some(request.changes(slot)),
         SeatCommand::Money(command) => command.request().map(|request| request.changes(slot)),
         SeatCommand::Queue(command) => command.request().map(|request| request.changes(slot)),
-        _ => None,
+        SeatCommand::Audited(audited) => write_of(&audited.command, slot),
+        // These recognise a repeat by the state that the first one left.
+        SeatCommand::PlanChunk(_)
+        | SeatCommand::CreateEvent { .. }
+        | SeatCommand::Confirm { .. }
+        | SeatCommand::PayFail { .. }
+        | SeatCommand::PayUnknown { .. }
+        | SeatCommand::Captured { .. }
+        | SeatCommand::Reprice { .. }
+        | SeatCommand::SetTerms { .. }
+        | SeatCommand::OutboxAck { .. }
+        | SeatCommand::Pulse
+        | SeatCommand::Raise(_)
+        | SeatCommand::Archive(_) => None,
+        #[cfg(debug_assertions)]
+        SeatCommand::Next(_) => None,
     }
 }
 
@@ -230,7 +246,8 @@ impl SeatLedger {
         reply
     }
 
-    /// Runs a command that is not about one event's sale.
+    /// Runs a command that is not about one event's sale. Nothing remembers its request, so a repeat must change nothing.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn run_group(&mut self, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
         let done = match command {
             SeatCommand::PlanChunk(chunk) => self.blobs.put(chunk).map(|_| ()),
@@ -244,7 +261,31 @@ impl SeatLedger {
                 self.level = self.level.max(*level);
                 Ok(())
             }
-            _ => Ok(()),
+            SeatCommand::Pulse => Ok(()),
+            // `run` has these.
+            SeatCommand::SetSale { .. }
+            | SeatCommand::Hold { .. }
+            | SeatCommand::Extend { .. }
+            | SeatCommand::Release { .. }
+            | SeatCommand::PayBegin { .. }
+            | SeatCommand::Confirm { .. }
+            | SeatCommand::PayFail { .. }
+            | SeatCommand::PayUnknown { .. }
+            | SeatCommand::Captured { .. }
+            | SeatCommand::Money(_)
+            | SeatCommand::Void { .. }
+            | SeatCommand::Block { .. }
+            | SeatCommand::Ticket { .. }
+            | SeatCommand::Promo { .. }
+            | SeatCommand::Reprice { .. }
+            | SeatCommand::SetPolicy { .. }
+            | SeatCommand::SetTerms { .. }
+            | SeatCommand::SetCapacity { .. }
+            | SeatCommand::SetTypes { .. }
+            | SeatCommand::Queue(_)
+            | SeatCommand::Audited(_) => Ok(()),
+            #[cfg(debug_assertions)]
+            SeatCommand::Next(_) => Ok(()),
         };
         match done {
             Ok(()) => first(SeatOutcome::Done),

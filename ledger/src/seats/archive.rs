@@ -28,16 +28,61 @@ use crate::time::Timestamp;
 
 /// The event that a command brings back if it is archived: staff and the payment provider do, buyers and gates do not. A guest's tickets
 /// must move to their account, however old they are.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
-    match command {
-        SeatCommand::Audited(audited) => event_of(&audited.command),
-        SeatCommand::Money(MoneyCommand::Refund { .. } | MoneyCommand::RefundNext { .. }) => None,
-        SeatCommand::Money(_)
-        | SeatCommand::Confirm { .. }
-        | SeatCommand::SetTerms { .. }
-        | SeatCommand::Ticket { action: TicketAction::HandOver { .. }, .. } => event_of(command),
-        _ => None,
-    }
+    let recalls = match command {
+        SeatCommand::Audited(audited) => return event_of(&audited.command),
+        SeatCommand::Confirm { .. } | SeatCommand::SetTerms { .. } => true,
+        SeatCommand::Money(command) => match command {
+            MoneyCommand::Refund { .. } | MoneyCommand::RefundNext { .. } => false,
+            MoneyCommand::Note { .. }
+            | MoneyCommand::Voided { .. }
+            | MoneyCommand::CaptureFailed { .. }
+            | MoneyCommand::RefundsReported { .. }
+            | MoneyCommand::RefundRefused { .. }
+            | MoneyCommand::PaidElsewhere { .. }
+            | MoneyCommand::SellInPerson { .. }
+            | MoneyCommand::Dispute { .. } => true,
+        },
+        SeatCommand::Ticket { action, .. } => match action {
+            TicketAction::HandOver { .. } => true,
+            TicketAction::Scan(_)
+            | TicketAction::SetGate { .. }
+            | TicketAction::AddScanner { .. }
+            | TicketAction::UndoScan { .. }
+            | TicketAction::Offer { .. }
+            | TicketAction::Withdraw { .. }
+            | TicketAction::Claim { .. }
+            | TicketAction::Reissue { .. }
+            | TicketAction::Decline { .. }
+            | TicketAction::EraseReasons { .. } => false,
+        },
+        // The queue and the promo codes of a past event matter only to staff, whose commands are audited.
+        SeatCommand::Queue(_) | SeatCommand::Promo { .. } => false,
+        SeatCommand::PlanChunk(_)
+        | SeatCommand::CreateEvent { .. }
+        | SeatCommand::SetSale { .. }
+        | SeatCommand::Hold { .. }
+        | SeatCommand::Extend { .. }
+        | SeatCommand::Release { .. }
+        | SeatCommand::PayBegin { .. }
+        | SeatCommand::PayFail { .. }
+        | SeatCommand::PayUnknown { .. }
+        | SeatCommand::Captured { .. }
+        | SeatCommand::Void { .. }
+        | SeatCommand::Block { .. }
+        | SeatCommand::Reprice { .. }
+        | SeatCommand::SetPolicy { .. }
+        | SeatCommand::SetCapacity { .. }
+        | SeatCommand::SetTypes { .. }
+        | SeatCommand::OutboxAck { .. }
+        | SeatCommand::Pulse
+        | SeatCommand::Raise(_)
+        | SeatCommand::Archive(_) => false,
+        #[cfg(debug_assertions)]
+        SeatCommand::Next(_) => false,
+    };
+    event_of(command).filter(|_| recalls)
 }
 
 impl SeatLedger {

@@ -1,4 +1,5 @@
 //! Commands of staff. They run like all others, and those that changed something are recorded in the group's audit trail.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::format;
 use alloc::string::String;
@@ -8,7 +9,7 @@ use super::SeatLedger;
 use crate::audit::{Audit, AuditAction};
 use crate::change::Change;
 use crate::command::{Audited, MoneyCommand, QueueCommand, SeatCommand};
-use crate::ids::text;
+use crate::ids::{EventId, text};
 use crate::money::Money;
 use crate::orders::{Tender, order_of};
 use crate::outcome::{Reply, SeatOutcome};
@@ -25,70 +26,121 @@ impl SeatLedger {
     /// Runs a staff command. Records it in the audit trail unless it was refused or is a repeat.
     pub(super) fn execute_audited(&mut self, asked: &Audited<SeatCommand>, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
         let reply = self.execute(&asked.command, changes);
-        if !reply.replayed && !matches!(reply.outcome, SeatOutcome::Rejected(_)) {
-            let (action, object, detail) = audit_details(&asked.command, &reply.outcome);
-            if let Some(action) = action {
-                self.audit.push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
-            }
+        if !reply.replayed
+            && !matches!(reply.outcome, SeatOutcome::Rejected(_))
+            && let Some((action, object, detail)) = audit_details(&asked.command, &reply.outcome)
+        {
+            self.audit.push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
         }
         reply
     }
 }
 
-/// Action, object and details of a command for the audit trail. There is no action for commands that are not recorded.
-fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> (Option<AuditAction>, String, String) {
-    match command {
-        SeatCommand::SetSale { event, action, .. } => (Some(AuditAction::SaleMoved), text(*event), action.into_str().into()),
+/// The action, object and detail of an entry in the audit trail.
+type Details = (AuditAction, String, String);
+
+/// `None` for commands that are not recorded.
+fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details> {
+    Some(match command {
+        SeatCommand::SetSale { event, action, .. } => (AuditAction::SaleMoved, text(*event), action.into_str().into()),
         SeatCommand::Block { event, seats, action, reason, .. } => {
-            (Some(AuditAction::SeatsBlocked), text(*event), format!("{} {} seats: {reason}", action.into_str(), seats.len()))
+            (AuditAction::SeatsBlocked, text(*event), format!("{} {} seats: {reason}", action.into_str(), seats.len()))
         }
         SeatCommand::Void { tickets, reason, .. } => {
             let order = tickets.first().map(|&ticket| text(order_of(ticket).0)).unwrap_or_default();
-            (Some(AuditAction::OrderRefunded), order, describe_refund(outcome, tickets.len(), reason))
-        }
-        SeatCommand::Money(MoneyCommand::Refund { order, tickets, reason, .. }) => {
-            (Some(AuditAction::OrderRefunded), text(*order), describe_refund(outcome, tickets.len(), reason))
-        }
-        SeatCommand::Money(MoneyCommand::PaidElsewhere { order, reason, .. }) => {
-            (Some(AuditAction::OrderRefunded), text(*order), format!("failed refunds paid in another way: {reason}"))
-        }
-        SeatCommand::Ticket { event, action: TicketAction::SetGate { gate, users, is_closed }, .. } => {
-            let detail = if *is_closed { format!("{gate}: closed") } else { format!("{gate}: {} people", users.len()) };
-            (Some(AuditAction::GateChanged), text(*event), detail)
+            (AuditAction::OrderRefunded, order, describe_refund(outcome, tickets.len(), reason))
         }
         SeatCommand::Promo { event, action, .. } => describe_allocation(action).map_or_else(
-            || (Some(AuditAction::PromoChanged), text(*event), describe_promo(action)),
-            |detail| (Some(AuditAction::SeatsAllocated), text(*event), detail),
+            || (AuditAction::PromoChanged, text(*event), describe_promo(action)),
+            |detail| (AuditAction::SeatsAllocated, text(*event), detail),
         ),
-        SeatCommand::Ticket { event, action: TicketAction::AddScanner { gate, user }, .. } => {
-            (Some(AuditAction::GateChanged), text(*event), format!("{gate}: added {user}"))
-        }
-        SeatCommand::Ticket { action: TicketAction::UndoScan { ticket, gate, .. }, .. } => {
-            (Some(AuditAction::ScanUndone), text(*ticket), gate.clone().unwrap_or_default())
-        }
-        SeatCommand::Money(MoneyCommand::SellInPerson { order, sale, .. }) => {
-            (Some(AuditAction::SoldInPerson), text(*order), describe_sale(outcome, sale.tender))
-        }
         SeatCommand::SetCapacity { event, area, capacity, .. } => {
-            (Some(AuditAction::CapacityChanged), text(*event), format!("area {}: {capacity} places", area.0))
+            (AuditAction::CapacityChanged, text(*event), format!("area {}: {capacity} places", area.0))
         }
         SeatCommand::SetPolicy { event, level, policy, reason, price, .. } => {
             let price = price.map(|price| format!(" at {price}")).unwrap_or_default();
-            (Some(AuditAction::PricePolicyChanged), text(*event), format!("level {}: {}{price}: {reason}", level.0, policy.into_str()))
+            (AuditAction::PricePolicyChanged, text(*event), format!("level {}: {}{price}: {reason}", level.0, policy.into_str()))
         }
-        SeatCommand::Queue(QueueCommand::Create { event, .. }) => (Some(AuditAction::QueueChanged), text(*event), "create".into()),
-        SeatCommand::Queue(QueueCommand::Draw { event, beacon, .. }) => {
-            let value = beacon.map_or_else(|| "none".into(), |signature| signature.value());
-            (Some(AuditAction::QueueChanged), text(*event), format!("draw with beacon {value}"))
+        SeatCommand::Money(command) => money_details(command, outcome)?,
+        SeatCommand::Ticket { event, action, .. } => ticket_details(*event, action)?,
+        SeatCommand::Queue(command) => (AuditAction::QueueChanged, text(command.event()), queue_detail(command)?),
+        SeatCommand::PlanChunk(_)
+        | SeatCommand::CreateEvent { .. }
+        | SeatCommand::Hold { .. }
+        | SeatCommand::Extend { .. }
+        | SeatCommand::Release { .. }
+        | SeatCommand::PayBegin { .. }
+        | SeatCommand::Confirm { .. }
+        | SeatCommand::PayFail { .. }
+        | SeatCommand::PayUnknown { .. }
+        | SeatCommand::Captured { .. }
+        | SeatCommand::Reprice { .. }
+        | SeatCommand::SetTerms { .. }
+        | SeatCommand::SetTypes { .. }
+        | SeatCommand::OutboxAck { .. }
+        | SeatCommand::Pulse
+        | SeatCommand::Raise(_)
+        | SeatCommand::Archive(_)
+        | SeatCommand::Audited(_) => return None,
+        #[cfg(debug_assertions)]
+        SeatCommand::Next(_) => return None,
+    })
+}
+
+fn money_details(command: &MoneyCommand, outcome: &SeatOutcome) -> Option<Details> {
+    Some(match command {
+        MoneyCommand::Refund { order, tickets, reason, .. } => {
+            (AuditAction::OrderRefunded, text(*order), describe_refund(outcome, tickets.len(), reason))
         }
-        SeatCommand::Queue(QueueCommand::Control { event, action, reason, .. }) => {
-            (Some(AuditAction::QueueChanged), text(*event), format!("{}: {reason}", describe_queue(*action)))
+        MoneyCommand::PaidElsewhere { order, reason, .. } => {
+            (AuditAction::OrderRefunded, text(*order), format!("failed refunds paid in another way: {reason}"))
         }
-        SeatCommand::Queue(QueueCommand::Void { event, people, reason, .. }) => {
-            (Some(AuditAction::QueueChanged), text(*event), format!("void the places of {} people: {reason}", people.len()))
+        MoneyCommand::SellInPerson { order, sale, .. } => (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender)),
+        MoneyCommand::Note { .. }
+        | MoneyCommand::Voided { .. }
+        | MoneyCommand::CaptureFailed { .. }
+        | MoneyCommand::RefundsReported { .. }
+        | MoneyCommand::RefundRefused { .. }
+        | MoneyCommand::RefundNext { .. }
+        | MoneyCommand::Dispute { .. } => return None,
+    })
+}
+
+fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
+    Some(match action {
+        TicketAction::SetGate { gate, is_closed: true, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: closed")),
+        TicketAction::SetGate { gate, users, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: {} people", users.len())),
+        TicketAction::AddScanner { gate, user } => (AuditAction::GateChanged, text(event), format!("{gate}: added {user}")),
+        TicketAction::UndoScan { ticket, gate, .. } => (AuditAction::ScanUndone, text(*ticket), gate.clone().unwrap_or_default()),
+        TicketAction::Scan(_)
+        | TicketAction::Offer { .. }
+        | TicketAction::Withdraw { .. }
+        | TicketAction::HandOver { .. }
+        | TicketAction::Claim { .. }
+        | TicketAction::Reissue { .. }
+        | TicketAction::Decline { .. }
+        | TicketAction::EraseReasons { .. } => return None,
+    })
+}
+
+fn queue_detail(command: &QueueCommand) -> Option<String> {
+    Some(match command {
+        QueueCommand::Create { .. } => "create".into(),
+        QueueCommand::Draw { beacon, .. } => {
+            format!("draw with beacon {}", beacon.map_or_else(|| "none".into(), |signature| signature.value()))
         }
-        _ => (None, String::new(), String::new()),
-    }
+        QueueCommand::Control { action, reason, .. } => format!("{}: {reason}", describe_queue(*action)),
+        QueueCommand::Void { people, reason, .. } => format!("void the places of {} people: {reason}", people.len()),
+        QueueCommand::Join { .. }
+        | QueueCommand::Close { .. }
+        | QueueCommand::Enter { .. }
+        | QueueCommand::Admit { .. }
+        | QueueCommand::Restored { .. }
+        | QueueCommand::JoinWaitlist { .. }
+        | QueueCommand::LeaveWaitlist { .. }
+        | QueueCommand::SalesEnd { .. }
+        | QueueCommand::Watch { .. } => return None,
+    })
 }
 
 fn describe_queue(action: QueueAction) -> String {
@@ -132,10 +184,6 @@ fn describe_sale(outcome: &SeatOutcome, tender: Tender) -> String {
 /// Describes a refund: its amount in minor units, its tickets and the reason.
 fn describe_refund(outcome: &SeatOutcome, tickets: usize, reason: &str) -> String {
     let what = if tickets == 0 { String::from("the order") } else { format!("{tickets} tickets") };
-    match outcome {
-        SeatOutcome::Voided { refund, currency, .. } => {
-            format!("{} for {what}: {reason}", Money { amount: *refund, currency: *currency })
-        }
-        _ => format!("{what}: {reason}"),
-    }
+    let SeatOutcome::Voided { refund, currency, .. } = outcome else { return format!("{what}: {reason}") };
+    format!("{} for {what}: {reason}", Money { amount: *refund, currency: *currency })
 }
