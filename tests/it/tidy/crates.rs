@@ -11,14 +11,14 @@ const EDGES: [(&str, &[&str]); 13] = [
     ("tls", &[]),
     ("raft", &["cluster-config", "tls"]),
     ("search", &["ledger"]),
-    ("api/import", &["ledger"]),
-    ("api", &["ledger", "cluster-config", "tls", "api/import"]),
+    ("import", &["ledger"]),
+    ("api", &["ledger", "cluster-config", "tls", "import"]),
     ("node", &["ledger", "cluster-config", "tls", "raft", "search", "api"]),
-    ("cli/sandbox", &["ledger", "node"]),
-    ("cli/bench", &["ledger", "cluster-config", "search", "api/import", "api", "node"]),
-    ("cli", &["ledger", "cluster-config", "tls", "raft", "api/import", "api", "node", "cli/sandbox", "cli/bench"]),
+    ("sandbox", &["ledger", "node"]),
+    ("bench", &["ledger", "cluster-config", "search", "import", "api", "node"]),
+    ("cli", &["ledger", "cluster-config", "tls", "raft", "import", "api", "node", "sandbox", "bench"]),
     ("jepsen", &[]),
-    ("tests", &["ledger", "cluster-config", "tls", "raft", "search", "api/import", "api", "node", "cli/bench", "cli", "jepsen"]),
+    ("tests", &["ledger", "cluster-config", "tls", "raft", "search", "import", "api", "node", "bench", "cli", "jepsen"]),
 ];
 
 const TABLES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
@@ -34,9 +34,6 @@ fn dependencies(member: &str) -> Vec<(&'static str, String, toml::Value)> {
 fn folder_of(package: &str) -> Option<&str> {
     match package {
         "boxoffice" => Some("cli"),
-        "boxoffice-import" => Some("api/import"),
-        "boxoffice-bench" => Some("cli/bench"),
-        "boxoffice-sandbox" => Some("cli/sandbox"),
         "jepsen" => Some("jepsen"),
         _ => package.strip_prefix("boxoffice-"),
     }

@@ -6,13 +6,13 @@ use super::source::{files, has_word, members, none, production_code, read, root,
 const HOMES: [(&str, &[&str]); 20] = [
     // HTTP belongs to the edge. Tests and fault tests are clients.
     ("axum", &["api/", "tests/"]),
-    ("hyper", &["api/", "cli/sandbox/src"]),
-    ("hyper_util", &["api/", "cli/sandbox/src", "raft/src/transport"]),
-    ("http_body_util", &["cli/sandbox/src", "api/src/middleware.rs", "api/src/forward.rs"]),
-    ("reqwest", &["api/", "tests/", "jepsen/", "cli/sandbox/", "node/src/payment", "node/src/webhooks", "node/src/beacon.rs"]),
+    ("hyper", &["api/", "sandbox/src"]),
+    ("hyper_util", &["api/", "sandbox/src", "raft/src/transport"]),
+    ("http_body_util", &["sandbox/src", "api/src/middleware.rs", "api/src/forward.rs"]),
+    ("reqwest", &["api/", "tests/", "jepsen/", "sandbox/", "node/src/payment", "node/src/webhooks", "node/src/beacon.rs"]),
     ("jsonwebtoken", &["api/"]),
     // JSON, too. But the output of commands for scripts is JSON: the CLI, the ready line of `dev`, the load generator.
-    ("serde_json", &["api/", "tests/", "jepsen/", "cli/", "node/src/payment", "node/src/beacon.rs"]),
+    ("serde_json", &["api/", "tests/", "jepsen/", "cli/", "bench/", "sandbox/", "import/", "node/src/payment", "node/src/beacon.rs"]),
     ("blst", &["api/src/beacon.rs", "tests/"]),
     ("openraft", &["raft/"]),
     ("tonic", &["raft/", "tests/it/traces.rs"]),
@@ -35,8 +35,8 @@ const LOCAL_CLOCK: [(&str, &[&str]); 3] = [
         "SystemTime",
         &["raft/src/env.rs", "node/src/new_id.rs", "node/src/backup/restore.rs", "api/src/config.rs", "tls/", "tests/", "jepsen/"],
     ),
-    ("Timestamp::now", &["node/src/mail/", "cli/", "tests/"]),
-    ("now_ms()", &["node/src/new_id.rs", "node/src/mail/", "cli/"]),
+    ("Timestamp::now", &["node/src/mail/", "cli/", "bench/", "sandbox/", "tests/"]),
+    ("now_ms()", &["node/src/new_id.rs", "node/src/mail/", "cli/", "bench/", "sandbox/"]),
 ];
 
 /// What the ledger must not use: clocks, randomness, floats, I/O, hash order.
