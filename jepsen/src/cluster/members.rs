@@ -11,8 +11,8 @@ use serde_json::Value;
 use super::{Cluster, lock, run, tail};
 use crate::shard::Shard;
 
-/// A text in the binary of test builds, which have crash points.
-const CRASH_WORDS: &str = "crash point reached";
+/// The variable that arms a crash point. Only test programs contain its name.
+const CRASH_WORDS: &str = "BOXOFFICE_CRASH";
 /// Exit codes after which a command can be repeated with the same key: not executed, and outcome unknown.
 const AGAIN: [i32; 2] = [6, 7];
 /// The exit code when the state of the cluster does not allow a command.
